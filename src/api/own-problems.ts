@@ -1,6 +1,7 @@
 import { sortedTexts } from '../base/order.ts';
 import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
+import { pauseMaxMsOf } from '../model/lease-lost.ts';
 import { mustRunOnce } from '../model/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
@@ -61,6 +62,14 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   const stopped = own.filter(
     ({ role, assignment }) => role === 'stopped' && assignment !== undefined,
   );
+  const paused = facts.instances.filter(({ isPaused }) => isPaused);
+  if (paused[0] !== undefined) {
+    const leftMs = Math.max(0, paused[0].sinceMs + pauseMaxMsOf(status) - wallMs);
+    const text =
+      `${self} has lost its lease and has paused ${namesOf(paused)}: too few voters receive its heartbeats. ` +
+      `The same processes continue if that ends within ${spanText(leftMs)}, and no other node takes over`;
+    return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
+  }
   if (interim !== undefined) {
     if (stopped.length === 0) return [];
     const text = `${self} has stopped ${namesOf(stopped)}: without a lease it runs only resources that may overlap`;
@@ -76,7 +85,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     keep: 'keeps its resources running',
     demote: `has demoted its promoted copies and stopped its exclusive resources${except}`,
     stop: `has stopped its exclusive resources${except}`,
-  }[options.onLeaseLost];
+  }[options.onLeaseLost === 'pause' ? 'stop' : options.onLeaseLost];
   const text = `${self} has lost its lease and ${what}: too few voters receive its heartbeats`;
   return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
 }

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
 import type { ApiRequest, ApiResponse, DecisionRequest } from '../api/requests.ts';
 import { unreachable } from '../base/assert.ts';
+import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protocol.ts';
 import type { NodeEffect, NodeInput, PeerAddress } from '../core/node/node-io.ts';
 import { NodeMachine } from '../core/node/node-machine.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
@@ -10,6 +11,7 @@ import { seekingOf } from '../core/node/work/seeking.ts';
 import { Driver } from '../driver/driver.ts';
 import { groupOf } from '../model/access.ts';
 import type { ClusterSecrets } from '../model/command.ts';
+import { gateNameOf } from '../model/gate-number.ts';
 import type { NodeId } from '../model/ids.ts';
 import { readDisks } from '../model/load.ts';
 import { linkAddressText } from '../model/member-links.ts';
@@ -121,7 +123,9 @@ export class Agent {
   readonly #driver: Driver<NodeInput, NodeEffect>;
   readonly #waiting = new Map<number, (response: ApiResponse) => void>();
   #nextRequest = 1;
-  /** The incarnation with open gates. */
+  /** The incarnation in which the present pause began. */
+  #pausedIn: number | undefined;
+  /** The incarnation after which the open gates are named. */
   #openIncarnation: number | undefined;
   /** The version of the configuration whose systemd units are prepared. */
   #preparedVersion = 0;
@@ -150,10 +154,9 @@ export class Agent {
         this.#driver.feed({ kind: 'heart', message });
         if (message.kind === 'view') this.#ports.viewed(message.view);
         if (message.kind === 'ping') shareWakeUp();
-        if (message.kind === 'gate') {
-          this.#openIncarnation = message.open ? message.incarnation : undefined;
-          this.#prepareUnits();
-        }
+        if (message.kind === 'hello' && message.shut)
+          this.#gateChanged({ kind: 'gate', open: false, ...message.shut });
+        if (message.kind === 'gate') this.#gateChanged(message);
       },
       () => this.#heartGone(),
     );
@@ -461,6 +464,7 @@ export class Agent {
       case 'persist':
         return this.#log.write(effect.ticket, effect.write);
       case 'heart':
+        this.#prepareResume(effect.message);
         this.#fenceDevices.look();
         if (effect.message.kind === 'guard') return this.#guards.send(effect.message);
         return this.#heart.send(effect.message);
@@ -610,6 +614,25 @@ export class Agent {
     this.#nextRequest += 1;
     this.#waiting.set(id, respond);
     this.#driver.feed({ kind: 'request', id, request: withFreshKey(request) });
+  }
+
+  #gateChanged({ incarnation, open, pause }: HeartToAgent & { readonly kind: 'gate' }): void {
+    const gate = gateNameOf(this.#machine.state.member(this.#options.node.node), incarnation);
+    this.#pausedIn = pause === 'begins' ? incarnation : undefined;
+    this.#resources.followGate(gate, open ? 'open' : pause === 'begins' ? 'paused' : 'shut');
+    this.#openIncarnation = open ? gate : undefined;
+    this.#prepareUnits();
+  }
+
+  /** P7: before a gate opens for a later incarnation, no unit or address that has left it may return by itself. */
+  #prepareResume(message: AgentToHeart): void {
+    if (message.kind !== 'applied' || this.#pausedIn === undefined) return;
+    const { resumes, incarnation } = message.members.find((fact) => fact.resumes) ?? {};
+    if (resumes === undefined || incarnation === this.#pausedIn) return;
+    const { config } = this.#machine.state;
+    const isResumed = (id: string): boolean => resumes.instances.some((it) => it === id);
+    const units = clusterUnits(config, resumes.gate, (id) => !isResumed(id));
+    this.#resources.narrowGate(isResumed, units);
   }
 
   /** Prepares the units, so that no start has to wait until systemd has read its files again. */

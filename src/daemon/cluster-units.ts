@@ -11,12 +11,13 @@ import type { GatedUnit } from '../runtime/resources/systemd.ts';
 export function clusterUnits(
   config: ClusterConfig | undefined,
   incarnation: number,
+  isMeant: (resource: ResourceId) => boolean = () => true,
 ): readonly GatedUnit[] {
   if (config === undefined) return [];
   const gates = new Map<string, GatedUnit['gate']>();
   for (const { id, agent } of allPrimitives(config)) {
     const unit = unitOf(agent);
-    if (unit === undefined) continue;
+    if (unit === undefined || !isMeant(id)) continue;
     const shape = cloneShapeOf(config, id);
     const instance = instanceId(shape === undefined ? id : `${id}:0`);
     const gate = isBound(instance, shape) ? gateNumber(incarnation, isKept(config, id)) : undefined;

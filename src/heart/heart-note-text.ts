@@ -1,5 +1,6 @@
 import { unreachable } from '../base/assert.ts';
 import type { HeartNote } from '../core/membership/heart-machine.ts';
+import { hiccupText } from '../model/hiccup.ts';
 import type { Urgency } from '../runtime/journal.ts';
 
 /**
@@ -35,9 +36,21 @@ export function heartNoteText(
       return gateOpen
         ? {
             urgency: 'error',
-            text: 'lost the lease: stopping all resources that may run on one node only, to prevent a split brain',
+            text: `lost the lease: ${note.pauses ? 'pausing' : 'stopping'} all resources that may run on one node only, to prevent a split brain`,
           }
         : { urgency: 'notice', text: 'no longer has a lease' };
+    case 'paused':
+      return {
+        urgency: 'notice',
+        text: `paused all exclusive resources in ${Math.round(note.tookMs)} ms: they continue if the lease returns`,
+      };
+    case 'pause-too-long':
+      return {
+        urgency: 'error',
+        text: 'the lease has not returned in time: killing the paused resources',
+      };
+    case 'hiccup':
+      return { urgency: 'notice', text: hiccupText(note) };
     case 'promised':
       return {
         urgency: 'notice',

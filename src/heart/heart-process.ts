@@ -8,13 +8,10 @@ import { linkNumber } from '../model/member-links.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { watchdogIn, watchdogVariable } from '../model/watchdog.ts';
-import type { HeldAddress } from '../runtime/gate/addresses.ts';
-import { processesBelow } from '../runtime/gate/control-group.ts';
 import { ControlGroupGate } from '../runtime/gate/control-group-gate.ts';
 import { IpBatch } from '../runtime/gate/ip-batch.ts';
 import { MacAddresses } from '../runtime/gate/mac-addresses.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
-import { describeProcess } from '../runtime/gate/proc.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
 import type { LocalLink } from '../runtime/net/datagram-link.ts';
@@ -29,6 +26,7 @@ import { DeferredWrites } from './deferred-writes.ts';
 import type { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { FormerAgent } from './former-agent.ts';
+import { GateStops } from './gate-stops.ts';
 import { Guard } from './guard/guard.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
 import { heartNoteText } from './heart-note-text.ts';
@@ -88,6 +86,7 @@ export class HeartProcess {
   readonly #outages: OutageNotices;
   readonly #stops: LateStops;
   readonly #gate;
+  readonly #gateStops: GateStops;
   readonly #guard: Guard | undefined;
   // Renewals and removals cannot wait for a turn on a busy processor.
   readonly #addresses = new MacAddresses(new IpBatch(inRealTime(['ip'])));
@@ -99,8 +98,6 @@ export class HeartProcess {
   readonly #driver: Driver<HeartInput, HeartEffect>;
   /** All exclusive resources are being stopped; then the agent is ended. */
   #isStopping = false;
-  /** Addresses are being taken away in a put-down. */
-  #isRemoving = false;
   /** The agent ends as soon as the lease is long enough for a restart. */
   #isRestarting = false;
   #isEnding = false;
@@ -125,6 +122,10 @@ export class HeartProcess {
     this.#formerAgent = new FormerAgent(directories.run);
     this.#stops = new LateStops(options.resets);
     this.#gate = openGates(directories.run);
+    this.#gateStops = new GateStops(this.#gate, this.#addresses, (gate, progress) => {
+      this.#stops.progress(gate, progress.isHarmless ? [] : progress.left);
+      this.#driver.feed({ kind: 'put-down-progress', gate, ...progress });
+    });
     this.#guard = this.#newGuard();
     this.#outages = new OutageNotices(directories.run, () =>
       this.#driver.feed({ kind: 'outage-ahead' }),
@@ -165,6 +166,7 @@ export class HeartProcess {
       note: this.#memory.loadNote(),
       now: this.#clock.now(),
       prng: new Prng(run),
+      cannotPause: !this.#gateStops.canPause,
     });
     this.#heart = heart;
     options.disk.attach({
@@ -394,9 +396,14 @@ export class HeartProcess {
         return this.#gate.open(effect.gate);
       case 'put-down':
         this.#guard?.endFormer();
-        return this.#putDown(effect);
+        this.#gateOpen ||= effect.pause !== undefined;
+        this.#stops.signalled(effect.gate, effect.signal);
+        return this.#gateStops.putDown(effect);
+      case 'thaw-gate':
+        return this.#gateStops.thaw(effect.gate, effect.controlGroups);
       case 'set-address': {
         const { request, held } = effect;
+        this.#gateStops.expectAddress();
         return this.#addresses.set(held, (error) =>
           this.#driver.feed({ kind: 'address-done', request, error }),
         );
@@ -450,32 +457,6 @@ export class HeartProcess {
       default:
         return unreachable(effect);
     }
-  }
-
-  /** Addresses first: a request must not reach what is about to end. */
-  #putDown(effect: HeartEffect & { readonly kind: 'put-down' }): void {
-    const { gate, signal, controlGroups, spared, addresses } = effect;
-    const report = (standing: readonly HeldAddress[], processes: readonly string[]): void => {
-      const left = [
-        ...processes,
-        ...spared.flatMap(processesBelow).map(describeProcess),
-        ...standing.map(({ address }) => `address ${address}`),
-      ];
-      this.#stops.progress(gate, left);
-      this.#driver.feed({ kind: 'put-down-progress', gate, left });
-    };
-    this.#stops.signalled(gate, signal);
-    // This is asked again and again until all is down: on a busy machine one removal is waited for, not joined by more.
-    if (addresses.length > 0 && !this.#isRemoving) {
-      this.#isRemoving = true;
-      this.#addresses.removeAll(addresses, (left) => {
-        this.#isRemoving = false;
-        const standing = left.map(({ held }) => held);
-        // Only a look: by now the same gate may be open again.
-        report(standing, this.#gate.left(gate, controlGroups));
-      });
-    }
-    report(addresses, this.#gate.putDown(gate, signal, controlGroups));
   }
 }
 

@@ -5,6 +5,7 @@ import type { GateNumber } from '../model/gate-number.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { journal } from '../runtime/journal.ts';
 import { Clock } from '../runtime/time/clock.ts';
+import { stopPass } from './gate-stops.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
 import { LateStops } from './late-stops.ts';
 import type { ResetRecord } from './reset-record.ts';
@@ -68,15 +69,15 @@ export class Leftovers {
     let actions: readonly GateAction[] = [
       gate.resumeClosing(incarnation, stop.at, selfStopMs, this.#clock.now()),
     ];
-    while (gate.incarnation !== undefined) {
+    while (!gate.isQuiet) {
       for (const action of actions) {
         if (action.kind === 'reset') this.#resetHost(this.#stops.reason(action.reason));
         if (action.kind !== 'put-down') continue;
         const gates = openGates(this.#runDirectory);
-        const left = gates.putDown(stop.gate, action.signal, stop.controlGroups);
+        const progress = stopPass(gates, stop.gate, action.signal, stop.controlGroups);
         this.#stops.signalled(stop.gate, action.signal);
-        this.#stops.progress(stop.gate, left);
-        gate.progress(incarnation, left, this.#clock.now());
+        this.#stops.progress(stop.gate, progress.isHarmless ? [] : progress.left);
+        gate.progress(incarnation, progress, this.#clock.now());
       }
       await pause(askMs);
       actions = gate.check(this.#clock.now(), stop.at, selfStopMs);

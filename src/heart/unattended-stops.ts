@@ -23,7 +23,7 @@ export function unattendedStops(memory: HeartMemory, now: Instant): readonly Una
     const inGate = (item: { readonly keeps?: boolean | undefined }): boolean =>
       memory.isDisarmed !== true && (item.keeps ?? false) === keeps;
     return {
-      gate: gateNumber(memory.incarnation, keeps),
+      gate: gateNumber(memory.gate ?? memory.incarnation, keeps),
       at,
       controlGroups: memory.guards.filter(inGate).flatMap((guard) => guard.controlGroups),
       addresses: memory.addresses.filter(inGate),
@@ -40,5 +40,7 @@ export function unattendedEnd(memory: HeartMemory, keeps: boolean, now: Instant)
   if (!(keeps ? memory.keptGateOpen : memory.gateOpen)) return never;
   const ofTickets = new TicketDeadlines(memory.deadlines).due(incarnation);
   const outlivesLease = keeps || configure?.onLeaseLost === 'keep' || isSoleVoter === true;
+  // P4: frozen processes wait for the next heart.
+  if (!keeps && memory.pausedUntil !== undefined) return sooner(memory.pausedUntil, ofTickets);
   return outlivesLease && incarnation > retired ? ofTickets : sooner(leaseUntil, ofTickets);
 }

@@ -18,7 +18,8 @@ export interface Behind {
 }
 
 /** `beta is behind (its disk does not complete writes)`. */
-export function markText(node: NodeId, cause: BehindCause): string {
+export function markText(node: NodeId, cause: BehindCause | 'silent'): string {
+  if (cause === 'silent') return `${node} is silent`;
   return `${node} is behind (${behindText(cause)})`;
 }
 

@@ -86,6 +86,8 @@ type CoreCommand =
       readonly previous: number;
       /** The incarnation whose resources the heart has stopped on this boot; undefined: the host was off since. */
       readonly putDown?: number;
+      /** The gate of that incarnation is only paused (P7). Since feature level 18. */
+      readonly isPaused?: true | undefined;
       /** No gate has been open since the host booted. Since feature level 17. */
       readonly isAfterBoot?: true | undefined;
       readonly addresses: readonly MemberAddress[];
@@ -120,6 +122,13 @@ type CoreCommand =
       readonly node: NodeId;
       readonly incarnation: number;
       readonly cause: BehindCause | undefined;
+    }
+  /** The cluster still waits for a silent member, but not with these instances. None: it is heard again. Since feature level 18. */
+  | {
+      readonly kind: 'silent';
+      readonly node: NodeId;
+      readonly incarnation: number;
+      readonly givenUp: readonly InstanceId[];
     }
   /** A member reports that it is a shared witness. Since feature level 11 (`SHARED_WITNESS_LEVEL`). */
   | { readonly kind: 'shared-witness'; readonly node: NodeId }

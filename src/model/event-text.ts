@@ -13,7 +13,8 @@ import type {
 import { evictionText } from './eviction.ts';
 import type { FenceCause } from './fencing.ts';
 import { healthEventText } from './health/health-text.ts';
-import { listText, reasonText } from './reason-text.ts';
+import { ENDED_WITH_LEASE, hiccupText } from './hiccup.ts';
+import { leaseStopText, listText, reasonText } from './reason-text.ts';
 import { selfResetText } from './self-reset.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
 import { updateEventText } from './updates/update-text.ts';
@@ -58,8 +59,12 @@ export function happeningText(what: Happening): string {
       return `a request to join as ${what.node} was refused: ${what.text}`;
     case 'node-removed':
       return `${what.node} was removed from the cluster`;
-    case 'node-joined':
-      return `${what.node} joined (incarnation ${what.incarnation})`;
+    case 'node-joined': {
+      const resumed = what.resumed && `, and keeps the paused ${listText(what.resumed)}`;
+      return `${what.node} joined (incarnation ${what.incarnation})${resumed ?? ''}`;
+    }
+    case 'node-silent':
+      return `${what.node} is silent: the cluster waits for its costly resources, and moves ${listText(what.givenUp)}`;
     case 'node-left':
       if (what.isUnarmed) return `${what.node} left the cluster, and its resources keep running`;
       return `${what.node} left the cluster after stopping its resources`;
@@ -77,6 +82,8 @@ export function happeningText(what: Happening): string {
       return `${what.node} is lost: its heartbeats do not reach a majority of the voters${silenceText(what.silentMs)}`;
     case 'contact-lost':
     case 'lease-ended':
+    case 'hiccup':
+    case 'pause-ended':
     case 'resumed':
     case 'alone-begun':
     case 'alone-ended':
@@ -182,9 +189,20 @@ function localText(what: LocalHappening): string {
     }
     case 'lease-ended': {
       const cause = what.withoutAgent === true ? ' while its agent did not work' : '';
-      const stops = what.stopped.length === 0 ? [] : [`stops ${listText(what.stopped)}`];
-      const demotes = what.demoted.length === 0 ? [] : [`demotes ${listText(what.demoted)}`];
-      return `${node} has lost its lease${cause}: it ${[...stops, ...demotes].join(' and ')}`;
+      const { paused: pauses = [], demoted: demotes } = what;
+      const stops = what.stopped.filter((instance) => !pauses.includes(instance));
+      const effects = Object.entries({ pauses, stops, demotes }).flatMap(([verb, names]) =>
+        names.length === 0 ? [] : `${verb} ${listText(names)}`,
+      );
+      return `${node} has lost its lease${cause}: it ${effects.join(' and ')}`;
+    }
+    case 'hiccup':
+      return `${node} ${hiccupText(what)}`;
+    case 'pause-ended': {
+      const cause = what.isTooLong
+        ? 'the pause has reached pause-max'
+        : 'the node was lost, or has ended its membership';
+      return `the cluster kills the paused ${listText(what.killed)} on ${node}, because ${cause}`;
     }
     case 'resumed':
       return `${what.instance} ${what.action === 'start' ? 'runs' : 'is promoted'} on ${node}, which had lost its lease ${spanText(what.downMs)} before`;
@@ -276,6 +294,7 @@ function doneText({ action, instance, node, outcome, durationMs }: Of<'done'>): 
 
 function failedText(what: Omit<Of<'failed'>, 'kind'>): string {
   const { action, instance, node, exitCode, text } = what;
+  if (text === ENDED_WITH_LEASE) return leaseStopText(what);
   if (action === 'exit') return `${instance} died on ${node}: ${text}`;
   return `${action} of ${instance} failed on ${node} (exit code ${exitCode}): ${shownFailure(text)}`;
 }

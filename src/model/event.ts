@@ -2,6 +2,7 @@ import type { DisarmHappening } from './disarmed.ts';
 import type { Eviction } from './eviction.ts';
 import type { FenceAction, FenceCause } from './fencing.ts';
 import type { HealthHappening } from './health/health-status.ts';
+import type { Hiccup } from './hiccup.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { AgentAction } from './operation.ts';
 import type { BehindCause } from './progress.ts';
@@ -46,10 +47,19 @@ export type LocalHappening = { readonly node: NodeId } & (
       readonly kind: 'lease-ended';
       readonly incarnation: number;
       readonly stopped: readonly InstanceId[];
+      /** Those of them that are only frozen. Since feature level 18, like `hiccup` and `pause-ended`. */
+      readonly paused?: readonly InstanceId[];
       /** Promoted copies that continue unpromoted. */
       readonly demoted: readonly InstanceId[];
       /** The agent did not work at that moment: the heart acted alone. */
       readonly withoutAgent?: true;
+    }
+  | ({ readonly kind: 'hiccup' } & Hiccup)
+  /** `isTooLong`: the pause has reached its limit. Otherwise the membership of the node is over. */
+  | {
+      readonly kind: 'pause-ended';
+      readonly killed: readonly InstanceId[];
+      readonly isTooLong: boolean;
     }
   /**
    * An order from before the end of the lease is carried out; the log may have the result of an earlier run instead. Or a
@@ -120,7 +130,10 @@ type CoreHappening =
       readonly incarnation: number;
       /** The node's previous incarnation, if that ended with its host while no quorum could declare it lost. */
       readonly unnoticed?: number;
+      /** The paused instances that continue. Since feature level 18, like `node-silent`. */
+      readonly resumed?: readonly InstanceId[];
     }
+  | { readonly kind: 'node-silent'; readonly node: NodeId; readonly givenUp: readonly InstanceId[] }
   | {
       readonly kind: 'node-left' | 'node-leaving' | 'node-stays';
       /** Its resources stay as they are. */

@@ -1,4 +1,5 @@
 import type { Operation } from './operation.ts';
+import type { MemberStatus } from './status.ts';
 
 /**
  * Identifies a gate on its host. Each incarnation has two: resources that stop with the lease run in the gate with its
@@ -17,4 +18,9 @@ export function gateOf({
   keeps,
 }: Pick<Operation, 'exclusive' | 'incarnation' | 'keeps'>): GateNumber | undefined {
   return exclusive ? gateNumber(incarnation, keeps === true) : undefined;
+}
+
+/** The incarnation after which the gates of a given one are named on the host of a member (P7). */
+export function gateNameOf(member: MemberStatus | undefined, incarnation: number): number {
+  return (member?.incarnation === incarnation ? member.gate : undefined) ?? incarnation;
 }

@@ -3,6 +3,7 @@ import { markText } from './behind.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { durationText } from './duration.ts';
+import { ENDED_WITH_LEASE } from './hiccup.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
 import type { OrderedAction, Reason, ReasonOf } from './reason.ts';
 import { shownFailure } from './stored-texts.ts';
@@ -105,8 +106,7 @@ const texts: Texts = {
     `${resource} has written on ${listText(current)} without ${node}, which has old data`,
   unfit: ({ instance, node, text }) => `${instance} on ${node} is not fit: ${text}`,
 
-  failed: ({ instance, node, action, text }) =>
-    `${instance} failed on ${node} (${withText(action, text)})`,
+  failed: failureText,
   'too-many-failures': tooManyFailuresText,
   unusable: ({ resource, node, exitCode, text }) =>
     `${resource} cannot run on ${node} (${withText(exitText(exitCode), text)})`,
@@ -218,7 +218,15 @@ function lastText(last: ReasonOf<'too-many-failures'>['last']): string {
 
 type FailureReason = Extract<Reason, { readonly rule: `failure-${string}` }>;
 
-function failureText({ instance, node, action, text }: FailureReason): string {
+export function leaseStopText({
+  instance,
+  node,
+}: Pick<FailureReason, 'instance' | 'node'>): string {
+  return `the cluster had stopped ${instance} on ${node}, which had lost its lease`;
+}
+
+function failureText({ instance, node, action, text }: Omit<FailureReason, 'rule'>): string {
+  if (text === ENDED_WITH_LEASE) return leaseStopText({ instance, node });
   return `${instance} failed on ${node} (${withText(action, text)})`;
 }
 

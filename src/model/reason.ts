@@ -39,7 +39,8 @@ export type Reason =
   | {
       readonly rule: 'node-behind';
       readonly node: NodeId;
-      readonly cause: BehindCause;
+      /** `silent`: it has none either, and is not lost yet. */
+      readonly cause: BehindCause | 'silent';
       /** By how much a resource that is there prefers to stay; undefined: the node is excluded. */
       readonly score?: number | undefined;
     }
@@ -172,7 +173,7 @@ export type Reason =
       readonly rule: 'waits-for-behind-node';
       readonly resource: ResourceId;
       readonly node: NodeId;
-      readonly cause: BehindCause;
+      readonly cause: BehindCause | 'silent';
     }
   /** The same service may run as that instance of an earlier configuration, which the cluster does not stop now. */
   | {

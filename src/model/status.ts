@@ -3,6 +3,7 @@ import type { MonitorConfig } from './config.ts';
 import type { Disarmed } from './disarmed.ts';
 import type { Eviction } from './eviction.ts';
 import type { HealthStatus } from './health/health-status.ts';
+import type { Hiccup } from './hiccup.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
@@ -104,6 +105,8 @@ export interface MemberStatus {
    * certainly stopped, except those in `outlasting`. left: it has stopped everything and left. absent: known, never joined.
    */
   readonly presence: 'absent' | 'joined' | 'lost' | 'down' | 'left';
+  /** P7: the earlier incarnation whose gate this one continues; undefined: it has its own. Since feature level 18. */
+  readonly gate?: number | undefined;
   /** S of this incarnation (R7). */
   readonly selfStopMs: number;
   /** The timeout of the watchdog of this incarnation; undefined: it has none. */
@@ -123,10 +126,14 @@ export interface MemberStatus {
   readonly lossesMs?: readonly number[];
   /** Cleared by a cleanup of the node. Since feature level 15. */
   readonly reset?: LastReset | undefined;
+  /** The number of hiccups that it has ridden out, and their sums. Since feature level 18. */
+  readonly hiccups?: Hiccup & { readonly count: number };
   /** Why its disk takes no writes at present: it does not vote then. */
   readonly diskTrouble?: string | undefined;
   /** It has heartbeats and does not follow the log. It outlasts a join, until the leader has seen the node work. Since feature level 14. */
   readonly behind?: Behind | undefined;
+  /** It is still a member, and some of its instances have `isGivenUp`. Since feature level 18. */
+  readonly isSilent?: true | undefined;
   /** R20: the lease of this incarnation ends, or has ended, because the node cannot work. Since feature level 14. */
   readonly evicted?: Eviction | undefined;
   /** The member's program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
@@ -181,6 +188,12 @@ export interface InstanceStatus {
   readonly unfit?: Unfit | undefined;
   /** It is not under the lease. With an assignment, its node is taking it over. Since feature level 16. */
   readonly outside?: Outside | undefined;
+  /** Its processes are frozen. Only a node without a lease says that, of its own instances. */
+  readonly isPaused?: true;
+  /** P7: its node is lost, and nothing has happened since that would keep its paused processes from continuing. Since feature level 18. */
+  readonly isResumable?: true | undefined;
+  /** It may overlap, and does not wait for its silent node: it may start on another one. Since feature level 18. */
+  readonly isGivenUp?: true | undefined;
   /** A probe was requested; the instance stays owned by this node until its result. */
   readonly lookAgain?: true;
   /** Where a live migration has taken it: it runs here no more, and is to be stopped here once it runs there. */

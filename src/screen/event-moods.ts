@@ -8,6 +8,7 @@ export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   'node-reset': 'bad',
   'contact-lost': 'bad',
   'lease-ended': 'bad',
+  'pause-ended': 'bad',
   failed: 'bad',
   'update-halted': 'bad',
   'alone-failed': 'bad',

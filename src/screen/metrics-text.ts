@@ -43,6 +43,7 @@ function metricsOf(status: StatusReport): readonly Metric[] {
     ...clusterMetrics(status),
     ...nodeMetrics(status),
     ...progressMetrics(status),
+    ...hiccupMetrics(status),
     ...resourceMetrics(status),
     ...ofSections,
   ];
@@ -81,6 +82,27 @@ function clusterMetrics(status: StatusReport): readonly Metric[] {
         labels: { severity },
         value: problems.filter((item) => item.severity === severity).length,
       })),
+    ),
+  ];
+}
+
+function hiccupMetrics({ facts }: StatusReport): readonly Metric[] {
+  const samples = (field: 'count' | 'forMs' | 'pausedMs', unit: number): readonly Sample[] =>
+    facts.members.map(({ node, hiccups }) => ({
+      labels: { node },
+      value: (hiccups?.[field] ?? 0) / unit,
+    }));
+  return [
+    many(
+      'node_hiccups',
+      'hiccups after which the same processes of a node continued',
+      samples('count', 1),
+    ),
+    many('node_hiccup_seconds', 'sum of their lengths', samples('forMs', 1000)),
+    many(
+      'node_paused_seconds',
+      'the part of it in which its resources were paused',
+      samples('pausedMs', 1000),
     ),
   ];
 }

@@ -43,6 +43,8 @@ export interface ResourceView {
   readonly isPrimaryLost?: true;
   /** With the state `running`: it has done its work and has ended. For rules and counts it still runs. */
   readonly isFinished?: true | undefined;
+  /** Its processes are frozen on the asked node, which has no lease. */
+  readonly isPaused?: true | undefined;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
   readonly stoppedByWish: boolean;
@@ -166,6 +168,7 @@ function primitiveView(
     ...(state === 'running' && started.every(({ finishedMs }) => finishedMs !== undefined)
       ? { isFinished: true }
       : {}),
+    ...(state !== 'running' && facts.some(({ isPaused }) => isPaused) && { isPaused: true }),
     sinceMs: newestOf(
       state === 'stopped' ? times : started.map(({ finishedMs, sinceMs }) => finishedMs ?? sinceMs),
     ),
@@ -244,6 +247,7 @@ function holderView(
     ...(state === 'running' && parts.every(({ isFinished }) => isFinished)
       ? { isFinished: true }
       : {}),
+    ...(state !== 'running' && parts.some(({ isPaused }) => isPaused) && { isPaused: true }),
     sinceMs: undefined,
     ...held,
   };
@@ -277,6 +281,7 @@ export function stateText(view: ResourceView): string {
   const { state, stoppedByWish, lacksPrimary, isPrimaryLost } = view;
   if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
   if (view.isFinished) return 'finished';
+  if (view.isPaused) return 'paused here';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 

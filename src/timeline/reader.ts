@@ -107,6 +107,8 @@ export class TimelineReader {
         return this.#contactLost(what, atMs, number === UNREPORTED);
       case 'lease-ended':
         return this.#leaseEnded(what, atMs);
+      case 'hiccup':
+        return this.#swept.continued(what.node);
       case 'alone-begun':
         return this.#aloneBegun(what, atMs, number === UNREPORTED);
       case 'alone-ended':

@@ -5,7 +5,7 @@ import type { End } from './track.ts';
 
 type Of<K extends Happening['kind']> = Extract<Happening, { readonly kind: K }>;
 
-interface Sweep extends Pick<Of<'lease-ended'>, 'stopped' | 'demoted'> {
+interface Sweep extends Pick<Of<'lease-ended'>, 'stopped' | 'demoted' | 'paused'> {
   readonly atMs: number;
   readonly end: End;
   /** Instances with an operation that began before the end of the lease, and reported its success after it. */
@@ -23,11 +23,23 @@ export class SweptOperations {
   /** Starts without a result so far, by instance and node. */
   readonly #starting = new Set<string>();
 
-  leaseEnded({ node, stopped, demoted }: Of<'lease-ended'>, atMs: number, end: End): void {
+  leaseEnded(
+    { node, stopped, demoted, paused = [] }: Of<'lease-ended'>,
+    atMs: number,
+    end: End,
+  ): void {
     const starts = new Set(
       stopped.filter((id) => isExclusive(id) && this.#starting.has(`${id} ${node}`)),
     );
-    this.#sweeps.set(node, { stopped, demoted, atMs, end, undone: new Set(), starts });
+    this.#sweeps.set(node, { stopped, demoted, paused, atMs, end, undone: new Set(), starts });
+  }
+
+  /** The paused operations of a node go on, so nothing has undone them. */
+  continued(node: NodeId): void {
+    const sweep = this.#sweeps.get(node);
+    if (sweep === undefined) return;
+    const stopped = sweep.stopped.filter((instance) => !sweep.paused?.includes(instance));
+    this.#sweeps.set(node, { ...sweep, stopped });
   }
 
   /** Call it with each event about an instance. */

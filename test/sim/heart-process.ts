@@ -49,6 +49,7 @@ export class HeartProcess extends SimulatedProcess<HeartInput, HeartEffect> {
       case 'start-agent':
       case 'kill-agent':
       case 'open-gate':
+      case 'thaw-gate':
       case 'put-down':
       case 'set-address':
       case 'remove-address':

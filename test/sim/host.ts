@@ -428,6 +428,9 @@ export class Host {
       case 'open-gate':
         world.openGate(this.index, effect.gate);
         break;
+      case 'thaw-gate':
+        world.thawGate(this.index, effect.gate, effect.controlGroups);
+        break;
       case 'put-down':
         this.#putDown(effect);
         break;
@@ -489,13 +492,17 @@ export class Host {
 
   #putDown(effect: Extract<HostEffect, { kind: 'put-down' }>): void {
     const { world } = this.#world;
-    const { gate, controlGroups, spared } = effect;
+    const { gate, controlGroups, spared, pause } = effect;
     const addresses = effect.addresses.map((held) => world.addressName(this.index, held));
-    world.putDown(this.index, gate, effect.signal, controlGroups, addresses);
+    if (pause !== undefined) world.pause(this.index, { ...effect, pause }, addresses);
+    else world.putDown(this.index, gate, effect.signal, controlGroups, addresses);
+    const groups = [...controlGroups, ...spared, ...(pause?.controlGroups ?? [])];
+    const isPause = pause !== undefined;
     this.#feedHeart(between(this.#prng, 1, 6), () => ({
       kind: 'put-down-progress',
       gate,
-      left: this.#left(gate, [...controlGroups, ...spared], addresses),
+      left: this.#left(gate, groups, addresses, isPause),
+      isPause,
     }));
   }
 
@@ -504,9 +511,12 @@ export class Host {
     gate: number,
     controlGroups: readonly string[],
     addresses: readonly InstanceId[],
+    isPause: boolean,
   ): string[] {
     const kernel = this.#world.world.kernel(this.index);
-    const things = kernel.reached(gate, controlGroups).map((thing) => thing.instance);
+    const things = kernel
+      .reached(gate, controlGroups)
+      .flatMap((it) => (isPause && it.isPaused ? [] : it.instance));
     const held = addresses.filter((address) => kernel.holds(address, this.#world.queue.now));
     return [...things, ...held];
   }

@@ -34,10 +34,22 @@ export interface RunningThing extends Marks {
   /** A session manager has moved it out of the gate's control group, though it was started inside. */
   readonly escaped: boolean;
   isPromoted: boolean;
+  /** Its processes stand still in the freezer. */
+  isPaused?: boolean;
+  /** It has got SIGKILL, so no thaw lets it run. */
+  isKilled?: boolean;
   /** The cluster has not started it, or has released it. */
   readonly isOutside?: true | undefined;
   /** The parameter `version` with which it was started. */
   version?: string | undefined;
+}
+
+/** A step of an operation or of a task. */
+export interface PausedStep {
+  readonly instance: InstanceId;
+  readonly run: () => void;
+  /** Called in its place if it is killed in a pause. */
+  readonly killed: () => void;
 }
 
 export interface KernelAddress extends Marks {
@@ -51,6 +63,10 @@ export interface KernelAddress extends Marks {
 /** What the kernel of one host holds in one boot: gates, running things, addresses. True times. */
 export class HostKernel {
   readonly gates: Map<number, boolean> = new Map();
+  /** The paused gates, each with the steps of operations that stand still in it. */
+  readonly paused: Map<number, PausedStep[]> = new Map();
+  /** The addresses whose lifetime has ended. The next renewal sets them again. */
+  readonly expired: Map<InstanceId, KernelAddress> = new Map();
   readonly things: Map<InstanceId, RunningThing> = new Map();
   readonly addresses: Map<InstanceId, KernelAddress> = new Map();
   /** Address commands are carried out one after the other. */
@@ -75,13 +91,14 @@ export class HostKernel {
   }
 
   isOpen(gate: number | undefined): boolean {
-    return gate === undefined || this.gates.get(gate) === true;
+    return gate === undefined || (this.gates.get(gate) === true && !this.paused.has(gate));
   }
 
   /** The remaining processes of an incarnation. */
   left(gate: number, nowMs: number): string[] {
     const left: string[] = [];
-    for (const thing of this.things.values()) if (thing.gate === gate) left.push(thing.instance);
+    for (const thing of this.things.values())
+      if (thing.gate === gate && !thing.isPaused) left.push(thing.instance);
     for (const address of this.addresses.values()) {
       if (this.isOutside(address.instance)) continue;
       if (address.keeps === gate < 0 && address.expiresAtMs > nowMs) left.push(address.instance);
@@ -119,6 +136,10 @@ export class HostKernel {
         ? ({ gate: undefined, isOutside: true } as const)
         : { gate, isOutside: undefined };
     this.things.set(instance, { ...thing, ...place, escaped: false });
+  }
+
+  runs(instance: InstanceId): boolean {
+    return this.things.has(instance) && !this.things.get(instance)?.isPaused;
   }
 
   holds(instance: InstanceId, nowMs: number): boolean {

@@ -31,6 +31,8 @@ export class OwnershipJudge {
   readonly #view: WorldView;
   readonly #hosts: number;
   readonly doubles: DoubleOwner[] = [];
+  /** For each paused instance and its host: another host that has run it since. */
+  readonly #paused = new Map<string, number | undefined>();
 
   constructor(view: WorldView, hosts: number) {
     this.#view = view;
@@ -42,6 +44,8 @@ export class OwnershipJudge {
     if (!isExclusive(instance)) return;
     for (let other = 0; other < this.#hosts; other += 1) {
       if (other === host) continue;
+      if (this.#paused.has(`${instance} ${other}`) && !this.#view.isExcused(host, instance))
+        this.#paused.set(`${instance} ${other}`, host);
       const twin = this.#view.twinOn(other, host, instance) ?? instance;
       if (!this.#view.isActive(other, twin)) continue;
       if ([host, other].some((owner) => this.#view.mayOverlap(owner, instance))) continue;
@@ -54,6 +58,21 @@ export class OwnershipJudge {
         kind: limit ? 'limit' : 'violation',
       });
     }
+  }
+
+  paused(host: number, instance: InstanceId): void {
+    this.#paused.set(`${instance} ${host}`, undefined);
+  }
+
+  /** A frozen process must not continue once it has had a successor, even if that has ended. */
+  thawed(host: number, instance: InstanceId, atMs: number): void {
+    const other = this.#paused.get(`${instance} ${host}`);
+    this.#paused.delete(`${instance} ${host}`);
+    this.activated(host, instance, atMs);
+    if (other === undefined || [host, other].some((it) => this.#view.mayOverlap(it, instance)))
+      return;
+    const kind = this.#view.isExcused(other, instance) ? 'limit' : 'violation';
+    this.doubles.push({ atMs, instance, hosts: [other, host], kind });
   }
 
   get violation(): DoubleOwner | undefined {

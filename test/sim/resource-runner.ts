@@ -81,7 +81,7 @@ export class ResourceRunner {
       ended: (instance, detail) => {
         if (this.#alive && this.#watched.has(instance)) this.#outlets.ended(instance, detail);
       },
-      gateShut: (gate) => this.#gateShut(gate),
+      gateShut: (gate, except) => this.#gateShut(gate, except),
     };
     this.#world.listen(this.#host, this.#listener);
   }
@@ -236,10 +236,19 @@ export class ResourceRunner {
     });
   }
 
+  #inGate(operation: Operation, ms: number, run: () => void): void {
+    const killed = (): void => this.#finish(operation.id, 'done', 1, 'killed with its gate');
+    this.#world.inGate(this.#host, gateOf(operation), ms, {
+      instance: operation.instance,
+      run,
+      killed,
+    });
+  }
+
   /** An OCF script, a unit's job, a command line: processes of their own inside the gate. */
   #command(operation: Operation, script: OperationScript): void {
     if (script.outcome === 'hang') return;
-    this.#world.onHost(this.#host, script.effectAtMs, () => {
+    this.#inGate(operation, script.effectAtMs, () => {
       // Killed before it did anything.
       if (this.#alive ? !this.#running.has(operation.id) : this.#isSucceeded()) return;
       const exitCode = this.#effect(operation, script);
@@ -248,7 +257,7 @@ export class ResourceRunner {
         return;
       }
       if (script.outcome === 'hang-late') return;
-      this.#later(script.durationMs - script.effectAtMs, () => {
+      this.#inGate(operation, script.durationMs - script.effectAtMs, () => {
         this.#finish(operation.id, 'done', exitCode, exitCode === 0 ? '' : 'error by script');
       });
     });
@@ -315,7 +324,8 @@ export class ResourceRunner {
     // An address without a lifetime is the host's own, unless the operation looks for such.
     const isOfHost = this.#world.kernel(this.#host).isOutside(instance) && !operation.seeks;
     if (action === 'monitor') {
-      this.#later(1, () => {
+      // A real one first asks the heart to set a missing address again.
+      this.#later(this.#world.kernel(this.#host).expired.has(instance) ? 20 : 1, () => {
         this.#finish(operation.id, 'done', this.#isThere(instance) && !isOfHost ? 0 : 7, '');
       });
     } else if (action === 'kill' || action === 'release' || (action === 'stop' && isOfHost)) {
@@ -376,11 +386,11 @@ export class ResourceRunner {
     else this.#outlets.toHeart({ kind, request, gate, held });
   }
 
-  #gateShut(gate: number): void {
+  #gateShut(gate: number, except?: readonly InstanceId[]): void {
     for (const { operation } of [...this.#running.values()]) {
-      if (gateOf(operation) !== gate) continue;
+      if (gateOf(operation) !== gate || except?.includes(operation.instance)) continue;
       if (operation.agent.kind === 'address') continue;
-      this.#later(between(this.#prng, 1, 200), () => {
+      this.#later(except ? 0 : between(this.#prng, 1, 200), () => {
         this.#finish(operation.id, 'done', 1, 'killed with its gate');
       });
     }

@@ -1,9 +1,16 @@
 import type { Prng } from '../../src/base/prng.ts';
+import type { HeartEffect } from '../../src/core/membership/heart-machine.ts';
 import type { AgentSpec } from '../../src/model/agent-spec.ts';
 import { type InstanceId, isExclusive } from '../../src/model/ids.ts';
 import { addressService, type Definition, handleOf, serviceOf } from './definitions.ts';
 import type { EventQueue } from './event-queue.ts';
-import { addressLifetimeMs, HostKernel, type Marks, type RunningThing } from './kernel.ts';
+import {
+  addressLifetimeMs,
+  HostKernel,
+  type Marks,
+  type PausedStep,
+  type RunningThing,
+} from './kernel.ts';
 import { OwnershipJudge, type WorldView } from './ownership-judge.ts';
 import { between } from './random-streams.ts';
 
@@ -12,8 +19,10 @@ export interface HostListener {
   /** Something ended there without a request, or its address is gone. */
   ended(instance: InstanceId, detail: string): void;
   /** Everything in the gate gets a signal: operations under way too. */
-  gateShut(gate: number): void;
+  gateShut(gate: number, except?: readonly InstanceId[]): void;
 }
+
+type PausePass = Required<Extract<HeartEffect, { kind: 'put-down' }>>;
 
 interface HostWorld {
   kernel: HostKernel;
@@ -89,7 +98,7 @@ export class World implements WorldView {
   isActive(host: number, instance: InstanceId): boolean {
     const { powered, frozen, kernel } = this.#host(host);
     if (!powered) return false;
-    return kernel.holds(instance, this.#queue.now) || (!frozen && kernel.things.has(instance));
+    return kernel.holds(instance, this.#queue.now) || (!frozen && kernel.runs(instance));
   }
 
   wasImpaired(host: number): boolean {
@@ -217,7 +226,7 @@ export class World implements WorldView {
     state.frozen = false;
     this.repair(host, aftermathMs);
     for (const instance of state.kernel.things.keys()) {
-      this.judge.activated(host, instance, this.#queue.now);
+      if (state.kernel.runs(instance)) this.judge.activated(host, instance, this.#queue.now);
     }
     const { deferred } = state;
     state.deferred = [];
@@ -259,14 +268,72 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     if (kernel.gates.get(gate) !== false) this.#host(host).listener?.gateShut(gate);
     kernel.gates.set(gate, false);
+    for (const { killed } of kernel.paused.get(gate) ?? []) this.onHost(host, 1, killed);
+    kernel.paused.delete(gate);
     // The agent's watch sees this removal too, and the heart refuses to restore the address.
     for (const instance of addresses) {
       this.#command(host, () => {
         if (!this.deleteAddress(host, instance)) this.#dropAddress(host, instance);
       });
     }
-    for (const thing of kernel.reached(gate, controlGroups)) {
-      if (signal === 'term' && thing.stubborn) continue;
+    this.#signal(host, kernel.reached(gate, controlGroups), signal);
+  }
+
+  /** One pass of a pause. Processes that hang in the kernel cannot be frozen. */
+  pause(host: number, pass: PausePass, addresses: readonly InstanceId[]): void {
+    const { kernel, unkillable } = this.#host(host);
+    const { gate, signal, pause } = pass;
+    const steps = kernel.paused.get(gate) ?? [];
+    const isKilled = ({ instance }: PausedStep): boolean =>
+      pause.only?.includes(instance) === false;
+    kernel.paused.set(
+      gate,
+      steps.filter((it) => !isKilled(it)),
+    );
+    for (const { killed } of steps.filter(isKilled)) this.onHost(host, 1, killed);
+    if (pause.only !== undefined) this.#host(host).listener?.gateShut(gate, pause.only);
+    for (const name of addresses) this.#command(host, () => this.#dropAddress(host, name));
+    for (const thing of kernel.reached(gate, [...pass.controlGroups, ...pause.controlGroups])) {
+      const id = thing.owner ?? thing.instance;
+      if (pause.except.includes(id) || pause.only?.includes(id) === false)
+        this.#signal(host, [thing], signal);
+      else if (!thing.isPaused && !unkillable) {
+        thing.isPaused = true;
+        this.judge.paused(host, thing.instance);
+        this.#note(host, thing.instance, false, 'paused');
+      } else if (!thing.isPaused && pause.kills) this.#signal(host, [thing], 'kill');
+    }
+  }
+
+  thawGate(host: number, gate: number, controlGroups: readonly string[]): void {
+    const { kernel } = this.#host(host);
+    kernel.gates.set(gate, true);
+    for (const thing of kernel
+      .reached(gate, controlGroups)
+      .filter((it) => it.isPaused && !it.isKilled)) {
+      thing.isPaused = false;
+      this.#note(host, thing.instance, true, 'thawed');
+      if (thing.isPromoted) this.#note(host, thing.instance, true, 'promoted');
+      this.judge.thawed(host, thing.instance, this.#queue.now);
+    }
+    for (const { run } of kernel.paused.get(gate) ?? []) this.onHost(host, 0, run);
+    kernel.paused.delete(gate);
+  }
+
+  /** As `onHost` for a step of an operation, which stands still with its gate. */
+  inGate(host: number, gate: number | undefined, delayMs: number, step: PausedStep): void {
+    const due = (): void => {
+      const waiting = gate === undefined ? undefined : this.kernel(host).paused.get(gate);
+      if (waiting === undefined) step.run();
+      else waiting.push({ ...step, run: due });
+    };
+    this.onHost(host, delayMs, due);
+  }
+
+  #signal(host: number, things: readonly RunningThing[], signal: 'term' | 'kill'): void {
+    for (const thing of things) {
+      if (signal === 'term' && (thing.stubborn || thing.isPaused)) continue;
+      thing.isKilled ||= signal === 'kill';
       const delayMs = signal === 'kill' ? between(this.#prng, 1, 15) : between(this.#prng, 2, 150);
       this.onHost(host, delayMs, () => this.#die(host, thing, signal));
     }
@@ -338,6 +405,7 @@ export class World implements WorldView {
       const { kernel } = this.#host(host);
       const marks = this.#addressMarks(address);
       this.claim(host, instance, marks.handle);
+      kernel.expired.delete(instance);
       const fresh = !kernel.holds(instance, this.#queue.now);
       const expiresAtMs = this.#queue.now + addressLifetimeMs();
       if (kernel.isOutside(instance)) this.#watchExpiry(host, instance, expiresAtMs);
@@ -408,13 +476,14 @@ export class World implements WorldView {
     this.judge.activated(host, instance, this.#queue.now);
   }
 
-  /** An address that is gone is not set again by this. */
+  /** An address that another program has deleted is not set again by this. */
   renewAddresses(host: number, instances: readonly InstanceId[], forMs = 0): void {
     // The kernel counts in whole seconds.
     const lifetimeMs = addressLifetimeMs(Math.max(1, Math.ceil(forMs / 1000)));
     this.#command(host, () => {
       const { kernel } = this.#host(host);
       for (const instance of instances) {
+        this.#revive(host, instance);
         const address = kernel.addresses.get(instance);
         if (address === undefined || address.expiresAtMs <= this.#queue.now) continue;
         const expiresAtMs = this.#queue.now + lifetimeMs;
@@ -422,6 +491,16 @@ export class World implements WorldView {
         address.expiresAtMs = expiresAtMs;
       }
     });
+  }
+
+  #revive(host: number, instance: InstanceId): void {
+    const { expired, addresses } = this.kernel(host);
+    const address = expired.get(instance);
+    if (!expired.delete(instance) || address === undefined || addresses.has(instance)) return;
+    addresses.set(instance, { ...address, expiresAtMs: this.#queue.now + addressLifetimeMs() });
+    this.#note(host, instance, true, 'address set');
+    this.judge.activated(host, instance, this.#queue.now);
+    this.#watchExpiry(host, instance, this.#queue.now);
   }
 
   #command(host: number, action: () => void): void {
@@ -444,7 +523,12 @@ export class World implements WorldView {
       }
       kernel.addresses.delete(instance);
       this.#note(host, instance, false, 'address expired');
-      this.onHost(host, 1, () => this.#ended(host, instance));
+      kernel.expired.set(instance, address);
+      // The agent's watch reports only an address that the heart does not set again.
+      const look = (): void => {
+        if (kernel.expired.has(instance)) this.#ended(host, instance);
+      };
+      this.onHost(host, 1, () => this.onHost(host, 20, look));
     });
   }
 
@@ -452,6 +536,7 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     const held = kernel.holds(instance, this.#queue.now);
     kernel.addresses.delete(instance);
+    if (kernel.paused.size > 0) kernel.expired.delete(instance);
     if (held) this.#note(host, instance, false, 'address removed');
   }
 

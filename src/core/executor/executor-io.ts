@@ -13,6 +13,8 @@ export interface Work {
   readonly copies?: CloneView | undefined;
   /** Set for a copy of a clone that continues to run without a lease, but must not be promoted then. */
   readonly isOnlyDemoted: boolean;
+  /** The instance stands still while the gate is paused. */
+  readonly isOnlyPaused?: boolean;
   /** The instance continues to run without a lease. */
   readonly isKept: boolean;
   /** The instance may run on two nodes for a moment. */
@@ -102,6 +104,8 @@ export interface Duties {
   readonly awaitsGuard?: boolean;
   /** The heart has shut the gate, and soon kills promoted copies that are not demoted before. */
   readonly gateShut: boolean;
+  /** It has frozen the processes of most instances in place of stopping them. */
+  readonly gatePaused?: boolean;
   /** Number of operations that may be in their first seconds at the same time. */
   readonly operationsMax: number;
   /** Orders for this incarnation that are not yet answered in the log, oldest first. */

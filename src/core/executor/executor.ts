@@ -37,13 +37,14 @@ import { Notices } from './notices.ts';
 import { orderedOperation } from './operations.ts';
 import { OrderChains } from './order-chains.ts';
 import { Pace } from './pace.ts';
+import { isActive } from './role-check.ts';
 
 /** When the lease is back, all instances that its end stopped are checked within this time. */
 const lookedAtMs = 30_000;
 
 /** Marks failures that the end of the lease caused. Only this node can distinguish them from others. */
 class LeaseStops {
-  #assignments: ReadonlyMap<InstanceId, number> = new Map();
+  #assignments = new Map<InstanceId, number>();
   #isShut = false;
   #until: Instant | undefined;
 
@@ -54,6 +55,11 @@ class LeaseStops {
     }
     if (!gateShut && this.#isShut) this.#until = addMs(now, lookedAtMs);
     this.#isShut = gateShut;
+  }
+
+  /** A monitor has found the instance at work. */
+  survived(instance: InstanceId): void {
+    if (!this.#isShut) this.#assignments.delete(instance);
   }
 
   marked(effect: ExecutorEffect, now: Instant): ExecutorEffect {
@@ -131,6 +137,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
         this.#operations.delete(input.operation);
         this.#pace.ended(input.operation);
         if (queue?.runs(input.operation)) {
+          if (queue.isChecking && isActive(input.result)) this.#leaseStops.survived(queue.instance);
           const followed = queue.finish(input.result, now);
           this.#chains.answered(followed);
           effects.push(...followed);
@@ -185,6 +192,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     const pendings = new Set(duties.orders.map((item) => item.order.instance));
     for (const [instance, queue] of this.#queues) {
       const pending = pendings.has(instance);
+      queue.followPause(duties.gatePaused === true, now);
       const place = { owned: owned.get(instance), absent: absent.get(instance) };
       effects.push(...queue.assign(place, orders.get(instance), pending, now));
       const mayHaveRun = owned.has(instance) || begun.has(instance);

@@ -15,6 +15,9 @@
  * the owner and the role in the duties may be outdated: no monitor begins, and if the runtime reports the end of the
  * instance, a monitor checks that afterwards.
  *
+ * While the instance is paused, nothing begins and nothing is concluded. Afterwards a monitor checks it, and an operation
+ * of an order that has failed meanwhile, for example by its timeout, begins again.
+ *
  * Invariants:
  *  - An order that was begun or answered here does not begin again (`knows`).
  *  - Under one assignment at most one failure is reported, and no monitor begins after it.
@@ -85,6 +88,8 @@ interface Running {
   readonly notice?: Notice;
   readonly answerBy: Instant;
   cancelled: boolean;
+  /** It has stood still in a pause. */
+  wasPaused?: true;
 }
 
 /** A node without a lease demotes a promoted copy, then checks with a monitor that it is demoted (`look`). */
@@ -133,9 +138,33 @@ export class InstanceQueue {
   #isUnbegun = false;
   /** The demotion without an order under the present assignment, since the gate was shut. */
   #demotion: Demotion | undefined;
+  #isGatePaused = false;
 
   constructor(instance: InstanceId) {
     this.#instance = instance;
+  }
+
+  get instance(): InstanceId {
+    return this.#instance;
+  }
+
+  /** A monitor runs whose result counts. */
+  get isChecking(): boolean {
+    return this.#running?.checked !== undefined && !this.#running.wasPaused;
+  }
+
+  get #isPaused(): boolean {
+    const work = (this.#owned ?? this.#running?.task ?? this.#next)?.work;
+    return this.#isGatePaused && work?.isOnlyPaused === true;
+  }
+
+  followPause(isGatePaused: boolean, now: Instant): void {
+    const wasPaused = this.#isPaused;
+    this.#isGatePaused = isGatePaused;
+    if (this.#isPaused && this.#running !== undefined) this.#running.wasPaused = true;
+    if (!wasPaused || isGatePaused) return;
+    this.doubt(now);
+    this.#running &&= { ...this.#running, answerBy: answerTime(this.#running.operation, now) };
   }
 
   /** Checks everything: for tests and the simulator. */
@@ -185,6 +214,7 @@ export class InstanceQueue {
   }
 
   deadline(): Instant | undefined {
+    if (this.#isPaused) return undefined;
     if (this.#running !== undefined) return this.#running.answerBy;
     // Any other order that has not begun waits for new duties or for room, and monitors wait for the order.
     if (this.#waiting !== undefined) return this.#delayedUntil;
@@ -266,8 +296,12 @@ export class InstanceQueue {
   advance(turn: Turn): ExecutorEffect[] {
     const { incarnation, gateShut, now, nextId } = turn;
     this.#isHeldUp = false;
+    if (this.#isPaused) return [];
     const effects: ExecutorEffect[] = [];
     this.#planDemotion(gateShut);
+    // P7: its gate may be open again. A stop is completed in any case.
+    const { order } = this.#next ?? {};
+    if (order?.action !== 'stop' && order?.incarnation !== incarnation) this.#next = undefined;
     if (this.#running !== undefined) {
       if (now < this.#running.answerBy) return this.#makeWay();
       effects.push(...this.#giveUp(this.#running, now));
@@ -422,8 +456,7 @@ export class InstanceQueue {
     now: Instant,
   ): ExecutorEffect {
     assert(this.#running === undefined, 'executor: a second operation of one instance');
-    const limitMs = operation.isUnitLimited ? UNIT_LIMIT_MS : operation.timeoutMs;
-    const answerBy = addMs(now, limitMs + ANSWER_GRACE_MS);
+    const answerBy = answerTime(operation, now);
     this.#running = { operation, ...cause, answerBy, cancelled: false };
     return { kind: 'operate', operation };
   }
@@ -441,6 +474,12 @@ export class InstanceQueue {
     const running = this.#running;
     assert(running !== undefined, 'executor: only a running operation is answered');
     this.#running = undefined;
+    const hasSucceeded = result.status === 'done' && result.exitCode === 0;
+    if (running.wasPaused && !(running.task && hasSucceeded)) {
+      // An abandoned start must not begin again.
+      if (!running.task?.isAbandoned) this.#next = running.task;
+      return [];
+    }
     if (running.task !== undefined) this.#checks.worked(now);
     if (running.task !== undefined) return this.#finishTask(running.task, result);
     if (running.demotion !== undefined) return this.#demoted(running.demotion, result);
@@ -502,7 +541,7 @@ export class InstanceQueue {
     }
     const owned = this.#owned;
     if (owned === undefined || owned.failed) return [];
-    if (certain) return this.#report(owned.assignment, 'exit', 7, detail);
+    if (certain && !this.#isPaused) return this.#report(owned.assignment, 'exit', 7, detail);
     this.doubt(now);
     return [];
   }
@@ -517,4 +556,8 @@ export class InstanceQueue {
     this.#reported = assignment;
     return [{ kind: 'failure', instance: this.#instance, assignment, action, exitCode, reason }];
   }
+}
+
+function answerTime({ timeoutMs, isUnitLimited }: Operation, now: Instant): Instant {
+  return addMs(now, (isUnitLimited ? UNIT_LIMIT_MS : timeoutMs) + ANSWER_GRACE_MS);
 }

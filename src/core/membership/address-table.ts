@@ -55,6 +55,26 @@ export class AddressTable {
     return { kind: 'set-address', request, held };
   }
 
+  /** Sets the addresses of a paused gate again. No agent waits for the answers. */
+  restore(): readonly HeartEffect[] {
+    return this.#held
+      .filter(({ keeps }) => !keeps)
+      .map((held) => {
+        const request = this.#note({ agentRequest: 0, connection: -1, held, action: 'set' });
+        return { kind: 'set-address', request, held };
+      });
+  }
+
+  /** Whether the host has yet to answer a request. */
+  get isBusy(): boolean {
+    return this.#requests.size > 0;
+  }
+
+  /** The addresses of a paused gate are gone, and only some return. */
+  keepOnly(returns: (held: HeldAddress) => boolean): void {
+    for (const held of this.#held) if (!held.keeps && !returns(held)) this.#drop(held);
+  }
+
   /** Works also for an address that is not in the table: it may have been set earlier. */
   remove(agentRequest: number, connection: number, held: HeldAddress): HeartEffect {
     this.#drop(held);
@@ -66,6 +86,7 @@ export class AddressTable {
   done(
     request: number,
     error: string | undefined,
+    isHeld: (held: HeldAddress) => boolean,
   ): { readonly answer: AddressAnswer | undefined; readonly undo: HeartEffect | undefined } {
     const noted = this.#requests.get(request);
     if (noted === undefined) return { answer: undefined, undo: undefined };
@@ -78,7 +99,7 @@ export class AddressTable {
       return { answer, undo: undefined };
     }
     // It stays if it was set again in the meantime: only an address that is no longer wanted is removed.
-    if (this.#held.some((held) => sameAddress(held, noted.held)))
+    if (this.#held.some((held) => sameAddress(held, noted.held) && isHeld(held)))
       return { answer, undo: undefined };
     const undo = {
       kind: 'remove-address',

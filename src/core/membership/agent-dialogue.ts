@@ -67,7 +67,7 @@ export class AgentDialogue {
         guard.disarm(message.on);
         break;
       case 'put-down':
-        guard.stopAll(now);
+        guard.stopAll(now, message.sparesPause);
         break;
       case 'bye':
         agent.leaves();

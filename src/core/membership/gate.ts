@@ -2,8 +2,11 @@ import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
 
-/** Time between two questions about the progress of a stop. */
+/** Time between two questions about the progress of a stop, and the same once nothing in the gate can act. */
 const askMs = 25;
+const watchMs = 100;
+/** A timer that is late by no more than this does not move the end of S. */
+const timerMs = 10;
 /** A reset that did not happen is requested again after this time. */
 const resetAgainMs = 1000;
 
@@ -14,19 +17,38 @@ export type GateAction =
       readonly kind: 'put-down';
       readonly incarnation: Incarnation;
       readonly signal: 'term' | 'kill';
+      /** Processes are frozen in place of the signal. `kills`: those that have not stopped running by now are killed. */
+      readonly pause?: { readonly kills: boolean };
     }
-  | { readonly kind: 'all-down'; readonly incarnation: Incarnation; readonly tookMs: number }
+  | {
+      readonly kind: 'all-down' | 'paused';
+      readonly incarnation: Incarnation;
+      readonly tookMs: number;
+    }
   | { readonly kind: 'reset'; readonly reason: string };
+
+/** The answer to one `put-down`. */
+export interface StopProgress {
+  /** What has neither ended nor, in a pause, been frozen. */
+  readonly left: readonly string[];
+  /** All of that was killed, and can write nothing that another node may see. */
+  readonly isHarmless?: boolean | undefined;
+  /** It answers a pause, so it says nothing about frozen processes. */
+  readonly isPause?: boolean | undefined;
+}
 
 interface Closing {
   readonly kind: 'closing';
   readonly incarnation: Incarnation;
   readonly since: Instant;
   readonly killAt: Instant;
-  /** S after the end of the lease. */
-  readonly resetAt: Instant;
+  /** Set by the first kill that leaves something harmful. */
+  readonly resetAt: Instant | undefined;
+  /** The reset was put off once, because the heart had stalled. */
+  readonly isPutOff: boolean;
   readonly askAt: Instant;
-  readonly left: readonly string[] | undefined;
+  readonly progress: StopProgress | undefined;
+  readonly isPause: boolean;
 }
 
 type State =
@@ -35,10 +57,12 @@ type State =
   | Closing;
 
 /**
- * R10, R11: the gate of one incarnation, inside which all exclusive resources run. It is shut immediately when the
- * lease ends. Everything inside it stops within S, or the host resets itself.
+ * R10, R11: the gate of one incarnation, inside which all exclusive resources run. It is paused or shut immediately when
+ * the lease ends. Nothing inside it can act S later, or the host resets itself.
  *
- *   shut --lease of e--> open(e) --lease ends, lost, asked--> closing(e) --nothing left--> shut
+ *   shut --lease of e--> open(e) --lost, asked, lease ends--> closing(e) --nothing left--> shut
+ *                        open(e) --lease ends--> pausing(e) --all frozen--> paused(e) --lease of e--> open(e)
+ *                                                pausing(e), paused(e) --lost, asked--> closing(e)
  */
 export class Gate {
   #state: State = { kind: 'shut' };
@@ -58,8 +82,25 @@ export class Gate {
     return this.#state.kind === 'open';
   }
 
+  /** A stop or a freeze is under way. */
   get isClosing(): boolean {
-    return this.#state.kind === 'closing';
+    return this.#state.kind === 'closing' && !this.isPaused;
+  }
+
+  /** Everything inside is frozen, or is being frozen. */
+  get isInPause(): boolean {
+    return this.#state.kind === 'closing' && this.#state.isPause;
+  }
+
+  /** The host has confirmed that everything inside is frozen. */
+  get isPaused(): boolean {
+    return this.#state.kind === 'closing' && this.#state.progress?.left.length === 0;
+  }
+
+  /** Nothing inside can act. */
+  get isQuiet(): boolean {
+    const state = this.#state;
+    return state.kind === 'closing' ? isQuiet(state.progress) : state.kind === 'shut';
   }
 
   /** The incarnation that may still have something running; undefined once everything has stopped. */
@@ -74,7 +115,8 @@ export class Gate {
 
   /** Whether the gate may open for an incarnation now. */
   mayOpen(incarnation: Incarnation): boolean {
-    return this.#state.kind === 'shut' && incarnation > this.#retired && !this.#failed;
+    const isFree = this.isPaused ? incarnation === this.incarnation : this.#state.kind === 'shut';
+    return isFree && incarnation > this.#retired && !this.#failed;
   }
 
   open(incarnation: Incarnation): GateAction {
@@ -90,12 +132,28 @@ export class Gate {
   /**
    * R10: shuts an open gate, whose lease ended at `endedAt`; everything must have stopped S
    * later. If that is noticed late, for instance after a stall, the processes are killed
-   * immediately, and half of S remains to see that it worked.
+   * immediately, and half of S remains to see that it worked. Frozen processes are killed without running again (P3).
    */
   shut(endedAt: Instant, selfStopMs: number, now: Instant): GateAction | undefined {
+    const state = this.#state;
+    if (state.kind === 'open')
+      return this.resumeClosing(state.incarnation, endedAt, selfStopMs, now);
+    if (state.kind === 'shut' || !state.isPause) return undefined;
+    const next = { ...state, since: now, killAt: now, isPause: false, progress: undefined };
+    return this.#ask(next, selfStopMs, now);
+  }
+
+  /** P1: the same for a gate whose processes may continue later. */
+  pause(endedAt: Instant, selfStopMs: number, now: Instant): GateAction | undefined {
     if (this.#state.kind !== 'open') return undefined;
-    const { incarnation } = this.#state;
-    return this.#begin(incarnation, endedAt, selfStopMs, now);
+    const state = closing(this.#state.incarnation, endedAt, selfStopMs, now);
+    return this.#ask({ ...state, isPause: true }, selfStopMs, now);
+  }
+
+  /** P7: a paused gate passes to the next incarnation. The pause must be confirmed again, because it spares less. */
+  passOn(incarnation: Incarnation, selfStopMs: number, now: Instant): GateAction {
+    const state = closing(incarnation, now, selfStopMs, now);
+    return this.#ask({ ...state, killAt: now, isPause: true }, selfStopMs, now);
   }
 
   /** An earlier run has left something of an incarnation whose lease has ended. */
@@ -105,71 +163,81 @@ export class Gate {
     selfStopMs: number,
     now: Instant,
   ): GateAction {
-    return this.#begin(incarnation, endedAt, selfStopMs, now);
+    return this.#ask(closing(incarnation, endedAt, selfStopMs, now), selfStopMs, now);
   }
 
-  progress(
-    incarnation: Incarnation,
-    left: readonly string[],
-    now: Instant,
-  ): GateAction | undefined {
+  progress(incarnation: Incarnation, progress: StopProgress, now: Instant): GateAction | undefined {
     const state = this.#state;
     if (state.kind !== 'closing' || state.incarnation !== incarnation) return undefined;
-    if (left.length > 0) {
-      this.#state = { ...state, left };
-      return undefined;
-    }
-    this.#state = { kind: 'shut' };
-    return { kind: 'all-down', incarnation, tookMs: msBetween(state.since, now) };
+    if (state.isPause !== (progress.isPause ?? false)) return undefined;
+    const isNews = progress.left.length === 0 && !this.isPaused;
+    this.#state = { ...state, progress, resetAt: isQuiet(progress) ? undefined : state.resetAt };
+    if (!isNews) return undefined;
+    if (!state.isPause) this.#state = { kind: 'shut' };
+    const tookMs = msBetween(state.since, now);
+    return { kind: state.isPause ? 'paused' : 'all-down', incarnation, tookMs };
   }
 
   /** `leaseUntil`: while a lease is valid a reset is not urgent. */
   check(now: Instant, leaseUntil: Instant, selfStopMs: number): readonly GateAction[] {
     const state = this.#state;
     if (state.kind !== 'closing' || now < this.due()) return [];
-    const kill = now >= state.killAt;
-    const actions: GateAction[] = [];
-    let { resetAt } = state;
-    if (now >= resetAt) {
-      resetAt = latest(addMs(now, resetAgainMs), addMs(latest(leaseUntil, now), selfStopMs));
-      if (now >= leaseUntil) {
-        this.#failed = true;
-        actions.push({ kind: 'reset', reason: notStoppedText(state.left) });
-      }
-    }
-    this.#state = { ...state, resetAt, askAt: askAgain(now, state.killAt) };
-    actions.push({
-      kind: 'put-down',
-      incarnation: state.incarnation,
-      signal: kill ? 'kill' : 'term',
-    });
-    return actions;
+    if (now < (state.resetAt ?? never)) return [this.#ask(state, selfStopMs, now)];
+    // After a stall the last answer is old: the processes have probably ended meanwhile.
+    if (!state.isPutOff && msBetween(state.askAt, now) > askMs)
+      return [this.#ask({ ...state, resetAt: undefined, isPutOff: true }, selfStopMs, now)];
+    const resetAt = latest(addMs(now, resetAgainMs), addMs(latest(leaseUntil, now), selfStopMs));
+    const ask = this.#ask({ ...state, resetAt }, selfStopMs, now);
+    if (now < leaseUntil) return [ask];
+    this.#failed = true;
+    return [{ kind: 'reset', reason: notStoppedText(state.progress?.left) }, ask];
   }
 
   due(): Instant {
     const state = this.#state;
-    return state.kind === 'closing' ? sooner(state.askAt, state.resetAt) : never;
+    return state.kind === 'closing' ? sooner(state.askAt, state.resetAt ?? never) : never;
   }
 
-  #begin(incarnation: Incarnation, endedAt: Instant, selfStopMs: number, now: Instant): GateAction {
-    const killAt = addMs(endedAt, selfStopMs / 2);
+  /** One pass over the gate. A kill gets half of S before the host is reset, however late it comes. */
+  #ask(state: Closing, selfStopMs: number, now: Instant): GateAction {
+    const { incarnation, killAt, isPause, progress } = state;
+    const isLate = now >= killAt;
+    // A freeze is tried once in any case.
+    const kills = isLate && (!isPause || now > state.since);
+    const nextAt = addMs(now, isQuiet(progress) ? watchMs : askMs);
+    const killedAt = msBetween(killAt, now) <= timerMs ? killAt : now;
+    const resetAt = kills && !isQuiet(progress) ? addMs(killedAt, selfStopMs / 2) : undefined;
     this.#state = {
-      kind: 'closing',
-      incarnation,
-      since: now,
-      killAt,
-      resetAt: latest(addMs(endedAt, selfStopMs), addMs(now, selfStopMs / 2)),
-      askAt: askAgain(now, killAt),
-      left: undefined,
+      ...state,
+      resetAt: state.resetAt ?? resetAt,
+      askAt: isLate ? nextAt : sooner(nextAt, killAt),
     };
-    return { kind: 'put-down', incarnation, signal: now >= killAt ? 'kill' : 'term' };
+    const signal = isLate ? 'kill' : 'term';
+    return { kind: 'put-down', incarnation, signal, ...(isPause && { pause: { kills } }) };
   }
 }
 
-/** The next question comes no later than the change from `term` to `kill`. */
-function askAgain(now: Instant, killAt: Instant): Instant {
-  const at = addMs(now, askMs);
-  return now < killAt ? sooner(at, killAt) : at;
+function closing(
+  incarnation: Incarnation,
+  endedAt: Instant,
+  selfStopMs: number,
+  now: Instant,
+): Closing {
+  return {
+    kind: 'closing',
+    incarnation,
+    since: now,
+    killAt: addMs(endedAt, selfStopMs / 2),
+    resetAt: undefined,
+    isPutOff: false,
+    askAt: now,
+    progress: undefined,
+    isPause: false,
+  };
+}
+
+function isQuiet(progress: StopProgress | undefined): boolean {
+  return progress !== undefined && (progress.left.length === 0 || progress.isHarmless === true);
 }
 
 /** The rest is only counted: a node may have hundreds of addresses. */

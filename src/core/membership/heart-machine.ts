@@ -1,7 +1,9 @@
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { GateNumber } from '../../model/gate-number.ts';
+import type { Hiccup } from '../../model/hiccup.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
+import type { StopProgress } from './gate.ts';
 import type {
   AgentToHeart,
   GuardEntry,
@@ -31,11 +33,7 @@ export type HeartInput =
   /** The agent is silent, and has loaded code or data. */
   | { readonly kind: 'agent-loading' }
   /** Progress of a requested stop: what is still left inside the gate. */
-  | {
-      readonly kind: 'put-down-progress';
-      readonly gate: GateNumber;
-      readonly left: readonly string[];
-    }
+  | ({ readonly kind: 'put-down-progress'; readonly gate: GateNumber } & StopProgress)
   | { readonly kind: 'address-done'; readonly request: number; readonly error: string | undefined }
   | { readonly kind: 'addresses-released'; readonly error: string | undefined }
   /**
@@ -53,6 +51,17 @@ export type HeartInput =
    * Answered by `may-end`, also if nothing runs.
    */
   | { readonly kind: 'stop' };
+
+/** One pass of freezing a gate. It is repeated as long as the pause lasts, because another program may thaw a unit. */
+export interface Pause {
+  /** Those outside the gate that are frozen with it. */
+  readonly controlGroups: readonly string[];
+  readonly except: readonly InstanceId[];
+  /** P7: all other instances are excepted too. */
+  readonly only?: readonly InstanceId[] | undefined;
+  /** Processes that may still act are killed. */
+  readonly kills: boolean;
+}
 
 /** What the heart process must do, in this order. */
 export type HeartEffect =
@@ -78,6 +87,14 @@ export type HeartEffect =
        */
       readonly spared: readonly string[];
       readonly addresses: readonly HeldAddress[];
+      /** The gate is paused: the signal is only for `controlGroups`, and for the instances that the pause excepts. */
+      readonly pause?: Pause;
+    }
+  /** Opens a paused gate, and lets its processes continue. It does nothing to a gate that is open. */
+  | {
+      readonly kind: 'thaw-gate';
+      readonly gate: GateNumber;
+      readonly controlGroups: readonly string[];
     }
   | { readonly kind: 'set-address'; readonly request: number; readonly held: HeldAddress }
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
@@ -126,7 +143,11 @@ export interface HeartMemory {
   /** End of the lease as last known. A later run may rely on it, because a lease once gained lasts to its end (R2). */
   readonly leaseUntil: Instant | undefined;
   readonly selfStopMs: number;
+  /** P7: the earlier incarnation after which its gates are named. */
+  readonly gate?: Incarnation | undefined;
   readonly gateOpen: boolean;
+  /** Everything in that gate is frozen, and may stay so until then. An older heart kills it. */
+  readonly pausedUntil?: Instant | undefined;
   /** The same for the gate of resources that continue without a lease. */
   readonly keptGateOpen: boolean;
   /** The same for a node that runs something without being a member: the next run of the heart stops that. */
@@ -162,7 +183,15 @@ export type HeartNote =
   | { readonly kind: 'peer-heard' | 'peer-silent'; readonly peer: NodeId }
   | { readonly kind: 'lease-gained'; readonly incarnation: Incarnation }
   /** `keeps`: nothing is stopped, because of `on-lease-lost: keep`. */
-  | { readonly kind: 'lease-ended'; readonly incarnation: Incarnation; readonly keeps?: true }
+  | {
+      readonly kind: 'lease-ended';
+      readonly incarnation: Incarnation;
+      readonly keeps?: true;
+      readonly pauses?: true;
+    }
+  | { readonly kind: 'paused'; readonly tookMs: number }
+  | { readonly kind: 'pause-too-long' }
+  | ({ readonly kind: 'hiccup' } & Hiccup)
   | {
       readonly kind: 'promised' | 'promise-released';
       readonly peer: NodeId;
@@ -195,4 +224,6 @@ export interface HeartStart {
   readonly prng: Prng;
   /** The agent runs in the same process, and nothing else: it is not watched, and there is no watchdog to feed. */
   readonly isEmbedded?: boolean;
+  /** The host has no freezer, so the end of the lease stops the resources. */
+  readonly cannotPause?: boolean;
 }

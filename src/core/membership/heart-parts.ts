@@ -65,6 +65,13 @@ export class HeartParts {
     return this.peers.configure(this.self, watched, now);
   }
 
+  /** Call it when a peer is heard again, and before a silence counts. */
+  countHeardVoters(now: Instant): void {
+    const { voters, isLearner } = this.guard.lease;
+    const others = isLearner ? 0 : Math.max(0, voters.length - 1);
+    this.voter.patience.hears(this.peers.heardOf(voters).length, others, now);
+  }
+
   /** R14: the newer set counts immediately. */
   adopt(configuration: number, voters: readonly NodeId[], now: Instant): void {
     if (!this.guard.lease.adopt(configuration, voters)) return;

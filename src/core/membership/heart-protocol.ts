@@ -1,5 +1,6 @@
 import type { Instant } from '../../base/instant.ts';
 import type { GateNumber } from '../../model/gate-number.ts';
+import type { Hiccup } from '../../model/hiccup.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
 import type { BehindCause, Progress } from '../../model/progress.ts';
 import type { ConfigurationIndex, Incarnation } from './packet.ts';
@@ -51,6 +52,8 @@ export interface MemberFact {
   readonly lost: boolean;
   /** R20: the incarnation gets no grant any more. An older heart ignores this. */
   readonly evicted?: true | undefined;
+  /** P7, only about this node: the incarnation continues that earlier gate, with these instances of it. */
+  readonly resumes?: { readonly gate: Incarnation; readonly instances: readonly InstanceId[] };
 }
 
 /** An address that the heart holds for an instance. It has a lifetime in the kernel, renewed while its gate is open. */
@@ -75,6 +78,8 @@ export interface GuardEntry {
    * plan. The heart kills it only if that is late.
    */
   readonly demotes?: true;
+  /** It is stopped also if the gate is only paused. */
+  readonly stops?: true;
   /** The resource continues without a lease, and ends when the incarnation is over. */
   readonly keeps?: true;
   /** This node cannot stop it (a virtual machine of libvirt, a mount), so it must not be reported as stopped. */
@@ -119,6 +124,10 @@ export type AgentToHeart =
       readonly timing: HeartTiming;
       /** Whether a confirmed fencing is required before takeover, so that the end of a lease need not stop anything. */
       readonly onLeaseLost: 'stop' | 'keep';
+      /** The end of the lease pauses the gate for up to this time; 0: it shuts it. Absent: the agent knows no hiccups. */
+      readonly pauseMaxMs?: number | undefined;
+      /** This node runs something costly, and asks the voters to wait this long for it. */
+      readonly patienceMs?: number | undefined;
       /** This node votes and runs no resources. */
       readonly witness?: true;
       /** A voter that this node cannot do without may restart unannounced: the heart always asks for Dmax. */
@@ -175,8 +184,8 @@ export type AgentToHeart =
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
   /** A2, A3: the heart releases its addresses and stop plan, or ends that. Answered by `disarmed`. Since feature level 16. */
   | { readonly kind: 'disarm'; readonly on: boolean }
-  /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. */
-  | { readonly kind: 'put-down' }
+  /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. `sparesPause`: P7. */
+  | { readonly kind: 'put-down'; readonly sparesPause?: true }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
   /**
@@ -193,6 +202,8 @@ export type AgentToHeart =
 export interface ShutGate {
   readonly incarnation: Incarnation;
   readonly at: Instant;
+  /** `begins`: its processes are only frozen. `ends`: they were frozen, and are killed now. */
+  readonly pause?: 'begins' | 'ends';
 }
 
 export type HeartToAgent =
@@ -227,7 +238,11 @@ export type HeartToAgent =
       readonly incarnation: Incarnation;
       readonly open: boolean;
       readonly at?: Instant;
+      readonly pause?: NonNullable<ShutGate['pause']>;
     }
+  /** The pause is complete: what could not be frozen has ended. */
+  | { readonly kind: 'paused' }
+  | ({ readonly kind: 'hiccup' } & Hiccup)
   /** Sent whenever a link or a peer changes its state, and regularly with new figures. */
   | { readonly kind: 'view'; readonly view: HeartView }
   /**
@@ -251,6 +266,8 @@ export type HeartToAgent =
       readonly retired: Incarnation;
       /** Since its boot the node has neither been a member nor continued alone. Older hearts do not say. */
       readonly isUnused?: true;
+      /** P7: the processes of the normal gate are frozen, and still exist. */
+      readonly isPaused?: true;
     }
   | { readonly kind: 'ping'; readonly ping: number };
 
@@ -296,6 +313,8 @@ export interface PeerView {
   readonly hears: readonly NodeId[];
   /** The D that this node grants it at present, in ms. */
   readonly grantMs: number;
+  /** The time for which it has last asked the voters to wait, if it runs something costly. */
+  readonly patienceMs?: number | undefined;
   readonly links: readonly LinkView[];
 }
 

@@ -5,6 +5,7 @@ import { AgentDialogue } from './agent-dialogue.ts';
 import { Departure } from './departure.ts';
 import type { HeartEffect, HeartInput, HeartStart } from './heart-machine.ts';
 import { HeartParts } from './heart-parts.ts';
+import { HiccupWatch } from './hiccup-watch.ts';
 import { never, sooner } from './never.ts';
 import { OwnRounds } from './own-rounds.ts';
 import type { Incarnation } from './packet.ts';
@@ -20,8 +21,8 @@ const routineWaitMs = 150;
  * The heart of a node, which keeps the node a member without the agent. Nothing in it waits for a disk. Its jobs:
  *
  * - Member: sends heartbeats (`OwnRounds`), and gains the lease from the acks of a majority of the voters (`Lease`).
- * - Guard: lets exclusive resources run only while the lease is valid, and stops them when it ends, or at the deadline of a
- *   ticket (`LeaseGuard`).
+ * - Guard: lets exclusive resources run only while the lease is valid, pauses or stops them when it ends, and stops them at the
+ *   deadline of a ticket (`LeaseGuard`).
  * - Voter: acks the heartbeats of others (`PacketIntake`), except of incarnations that it has promised not to ack any
  *   more (`Voter`).
  * - Supervisor: talks to the agent (`AgentDialogue`), and starts it again when it dies or hangs (`AgentWatch`). After
@@ -41,6 +42,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
   readonly #ownRounds: OwnRounds;
   readonly #packets: PacketIntake;
   readonly #dialogue: AgentDialogue;
+  readonly #hiccups = new HiccupWatch();
   #due: Instant;
   #steppedAt: Instant = longAgo;
 
@@ -73,6 +75,11 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     if (input.kind === 'wake') this.#judge(now);
     guard.checkLease(now);
     this.#work(now);
+    const hiccup = this.#hiccups.check(this.#parts, now);
+    if (hiccup !== undefined) {
+      out.note({ kind: 'hiccup', ...hiccup });
+      out.toAgent({ kind: 'hiccup', ...hiccup });
+    }
     this.#departure.checkEnd(now);
     if (input.kind === 'agent') this.#dialogue.saveNote();
     if (views.isDue(now)) this.#dialogue.sendView(now);
@@ -122,7 +129,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
         agent.loading(now);
         break;
       case 'put-down-progress':
-        guard.stopProgress(input.gate, input.left, now);
+        guard.stopProgress(input.gate, input, now);
         break;
       case 'address-done':
         guard.addressDone(input.request, input.error);
@@ -155,6 +162,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
     peers.stalled(now);
     agent.stalled(now);
     voter.stalled(now, 2 * intervalMs);
+    voter.patience.missed(lateMs, now);
   }
 
   /** Decides about others only on `wake`, when all packets that had arrived were read. */
@@ -167,6 +175,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       if (isChanged) views.changed();
     }
     this.#ownRounds.repeat(now);
+    this.#parts.countHeardVoters(now);
     for (const promise of voter.completed(now)) this.#dialogue.promised(promise);
     for (const configuration of voter.drained(now)) {
       out.toAgent({ kind: 'drained', configuration });

@@ -24,6 +24,7 @@ export interface Round {
   /** A restart or an outage is announced: every copy is sent, and is to be answered. */
   readonly isAnnounced: boolean;
   readonly asksForLongest: boolean;
+  readonly patienceMs: number | undefined;
   /** All nodes understand rounds that go on one link only. */
   readonly takesTurns: boolean;
   readonly timing: HeartTiming;
@@ -117,6 +118,7 @@ export class HeartbeatSender {
     if (round.isWitness) packet.witness = true;
     if (round.reportsLate) packet.reportsLate = true;
     if (round.progress !== undefined) packet.progress = round.progress;
+    if (round.patienceMs !== undefined) packet.patienceMs = round.patienceMs;
     if (this.#lease.isLearner) packet.learner = true;
     if (peer.isSpared) packet.pauseMs = peer.ownPauseMs;
     return packet;

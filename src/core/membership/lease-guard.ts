@@ -1,8 +1,9 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
 import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
+import type { InstanceId } from '../../model/ids.ts';
 import { AddressTable } from './address-table.ts';
-import { Gate, type GateAction } from './gate.ts';
+import { Gate, type GateAction, type StopProgress } from './gate.ts';
 import type { HeartMemory, HeartStart } from './heart-machine.ts';
 import type { HeartOutbox } from './heart-outbox.ts';
 import type {
@@ -16,10 +17,13 @@ import type {
 import { Lease } from './lease.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
+import { groupsOf, StopPlan, targetsOf } from './stop-plan.ts';
 import { TicketDeadlines } from './ticket-deadlines.ts';
 
 /** Watchdog devices count in seconds. */
 const feedMs = 250;
+/** P7: a node that knows of its loss keeps its frozen processes this long, in which it may join again. */
+const rejoinMs = 10_000;
 const defaultSelfStopMs = 500;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 
@@ -30,7 +34,8 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  * Guarantee (R10, R11): exclusive resources run only inside an open gate of the present incarnation. Once a gate is
  * shut, everything inside it stops within S, or the host resets itself.
  *
- * - The normal gate is shut when the lease ends (unless `onLeaseLost` is `keep`), and opens again with the lease.
+ * - The normal gate is paused or shut when the lease ends (unless `onLeaseLost` is `keep`), and opens again with the lease.
+ *   A pause (P1 to P7) ends in a kill at its limit, or when the incarnation is over and the next one does not resume it.
  * - The kept gate is for resources that continue without a lease. It is shut only when the incarnation is over.
  *
  *   shut --lease valid, stop plan known, nothing left from before--> open
@@ -66,15 +71,15 @@ export class LeaseGuard {
   /** Whether the lease was valid at the last check, which is also what was last reported to the agent. */
   #stood = false;
   #peerRuns: HeartMemory['peerRuns'] = [];
-  #guards: readonly GuardEntry[] = [];
-  /**
-   * Entries of earlier agent processes in this incarnation: a restarted agent whose log lags behind may not yet know
-   * everything that runs. Also those that are being stopped. They are dropped when the agent has caught up, or when
-   * everything has stopped.
-   */
-  #inherited: readonly GuardEntry[] = [];
-  /** The connection that sent the present plan. */
-  #guardedBy = 0;
+  readonly #stopPlan: StopPlan;
+  readonly #canPause: boolean;
+  /** The gate is open again after a pause, and its processes wait for their addresses. */
+  #isThawing = false;
+  #pauseUntil: Instant = never;
+  /** P7: the instances that the join has given back; undefined: the pause began in the present incarnation. */
+  #resumed: readonly InstanceId[] | undefined;
+  /** P7: the incarnations whose gates have the number of an earlier one. */
+  readonly #gateNames = new Map<Incarnation, Incarnation>();
   /** The stop plan has arrived; no gate opens before that. */
   #guarded = false;
   /** Counts the connections of the agent: an answer goes only to the connection that asked. */
@@ -97,6 +102,8 @@ export class LeaseGuard {
     this.#gate = new Gate(memory?.retired ?? 0);
     this.#keptGate = new Gate(memory?.retired ?? 0);
     this.#addresses = new AddressTable(memory?.addresses ?? [], now);
+    this.#stopPlan = new StopPlan(memory?.guards ?? []);
+    this.#canPause = start.cannotPause !== true;
     this.#deadlines = new TicketDeadlines(memory?.deadlines);
     this.#selfStopMs = memory?.selfStopMs ?? defaultSelfStopMs;
     this.#isUnused = memory === undefined || memory.isUnused === true;
@@ -135,12 +142,31 @@ export class LeaseGuard {
   /** The last shutting of the normal gate. */
   get shutGate(): { readonly shut?: ShutGate; readonly wasShut?: ShutGate } {
     if (this.#shutGate === undefined) return {};
-    return this.#gate.isOpen ? { wasShut: this.#shutGate } : { shut: this.#shutGate };
+    return this.isRunning ? { wasShut: this.#shutGate } : { shut: this.#shutGate };
+  }
+
+  /** Whether the loss of this node could still end a process. */
+  get hasProcesses(): boolean {
+    return this.#gate.isOpen || this.#gate.isInPause;
+  }
+
+  get isRunning(): boolean {
+    return this.#gate.isOpen && !this.#isThawing;
+  }
+
+  /** P4: when the frozen processes are killed. */
+  get #pauseEnd(): Instant {
+    return this.#gate.isInPause ? this.#pauseUntil : never;
   }
 
   /** Whether the end of the lease stops nothing at all. */
   get #keeps(): boolean {
     return this.#configure?.onLeaseLost === 'keep';
+  }
+
+  get #pauses(): boolean {
+    const isWanted = (this.#configure?.pauseMaxMs ?? 0) > 0;
+    return isWanted && this.#canPause && !this.#keeps && !this.isDisarmed;
   }
 
   assertInvariants(now: Instant): void {
@@ -169,7 +195,8 @@ export class LeaseGuard {
   greet(): void {
     const { incarnation } = this.lease;
     if (this.#stood) this.#out.toAgent({ kind: 'lease', incarnation, standing: true });
-    if (this.#gate.isOpen) this.#out.toAgent({ kind: 'gate', incarnation, open: true });
+    if (this.#gate.isPaused) this.#out.toAgent({ kind: 'paused' });
+    if (this.isRunning) this.#out.toAgent({ kind: 'gate', incarnation, open: true });
   }
 
   configure(message: AgentToHeart & { readonly kind: 'configure' }, now: Instant): void {
@@ -196,12 +223,14 @@ export class LeaseGuard {
   takeOwnFact(fact: MemberFact, firstSequence: number, now: Instant): boolean {
     const { incarnation } = this.lease;
     if (fact.incarnation < incarnation) return false;
+    if (fact.resumes !== undefined) this.#gateNames.set(fact.incarnation, fact.resumes.gate);
     if (fact.incarnation === incarnation) {
-      if (fact.lost && !this.#lost) this.#isOver(incarnation, now); // R9: it has learned that it is lost.
+      if (fact.lost && !this.#lost) this.#isOver(incarnation, now, true); // R9: it has learned that it is lost.
       return false;
     }
     // R12: the join has ended the previous incarnation. One that is over already never runs beside a time alone.
-    if (!fact.lost || this.#alone === undefined) this.#shutAll(now);
+    const isResumed = this.#passOn(fact, now);
+    if (!isResumed && (!fact.lost || this.#alone === undefined)) this.#shutAll(now);
     if (this.#stood) this.#leaseEnded();
     this.lease.begin(fact.incarnation, firstSequence);
     this.#selfStopMs = this.#configure?.timing.selfStopMs ?? defaultSelfStopMs;
@@ -212,18 +241,43 @@ export class LeaseGuard {
     return true;
   }
 
+  /** P7: kills the paused instances that the join has not given back. False: none may continue. */
+  #passOn({ incarnation, lost, resumes }: MemberFact, now: Instant): boolean {
+    const paused = this.#gate.isPaused ? this.#gate.incarnation : undefined;
+    if (lost || paused === undefined || resumes?.gate !== this.#numberOf(paused, false))
+      return false;
+    this.#shut(true, now, now);
+    this.#resumed = resumes.instances;
+    this.#addresses.keepOnly(({ instance }) => resumes.instances.includes(instance));
+    this.#perform(this.#gate.passOn(incarnation, this.#selfStopMs, now), false, now);
+    return true;
+  }
+
+  #numberOf(incarnation: Incarnation, keeps: boolean): GateNumber {
+    return gateNumber(this.#gateNames.get(incarnation) ?? incarnation, keeps);
+  }
+
+  /** The incarnation that uses a gate at present. */
+  #userOf(gate: GateNumber): Incarnation | undefined {
+    const { incarnation } = this.#gateOf(gate < 0);
+    const isMeant = incarnation !== undefined && this.#numberOf(incarnation, gate < 0) === gate;
+    return isMeant ? incarnation : undefined;
+  }
+
   /** R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. Returns whether that is new. */
-  refused(incarnation: Incarnation, now: Instant): boolean {
+  refused(incarnation: Incarnation, now: Instant, mayRejoin = false): boolean {
     if (incarnation === 0 || incarnation !== this.lease.incarnation || this.#lost) return false;
-    this.#isOver(incarnation, now);
+    this.#isOver(incarnation, now, mayRejoin);
     return true;
   }
 
   /** Permanently: neither a later run of the heart nor an agent whose log lags behind may continue this incarnation. */
-  #isOver(incarnation: Incarnation, now: Instant): void {
+  #isOver(incarnation: Incarnation, now: Instant, mayRejoin = false): void {
     this.#lost = true;
     this.#retire(incarnation);
-    if (this.#alone === undefined) this.#shutAll(now);
+    // The clock of a paused virtual machine has not shown the end of the lease.
+    if (mayRejoin && this.#pauses) this.#pause(now);
+    if (this.#alone === undefined) this.#shutAll(now, mayRejoin);
     this.remember();
   }
 
@@ -232,32 +286,13 @@ export class LeaseGuard {
     this.#keptGate.retire(incarnation);
   }
 
-  setStopPlan(
-    { version, entries, index }: AgentToHeart & { readonly kind: 'guard' },
-    now: Instant,
-  ): void {
-    // A stop that has begun is finished, also if the log has forgotten the instance. Only a demotion may end it.
-    const isEnding = ({ keeps, demotes }: GuardEntry): boolean =>
-      this.#gateOf(keeps === true).isClosing && demotes !== true;
-    const taken = this.#guards.filter(
-      (guard) => this.#guardedBy !== this.#connection || isEnding(guard),
-    );
-    const names = new Set(taken.map(({ instance }) => instance));
-    const others = this.#inherited.filter(({ instance }) => !names.has(instance));
-    const isNeeded = (guard: GuardEntry): boolean =>
-      isEnding(guard) || (index ?? -1) < (guard.knownFrom ?? Number.POSITIVE_INFINITY);
-    this.#inherited = this.isDisarmed ? [] : [...taken, ...others].filter(isNeeded);
-    this.#guardedBy = this.#connection;
-    // An agent that lags behind may name an earlier run of the same instance.
-    const newer = new Map(this.#inherited.map((guard) => [guard.instance, guard.knownFrom]));
-    this.#guards = entries.map((entry) => {
-      const before = newer.has(entry.instance) ? newer.get(entry.instance) : index;
-      if (index === undefined || before === undefined) return entry;
-      return { ...entry, knownFrom: Math.max(index, before) };
-    });
+  setStopPlan(message: AgentToHeart & { readonly kind: 'guard' }, now: Instant): void {
+    const isHeld = ({ keeps }: GuardEntry): boolean =>
+      keeps ? this.#keptGate.isClosing : this.#gate.incarnation !== undefined && !this.isRunning;
+    this.#stopPlan.replace(message, this.#connection, this.isDisarmed ? undefined : isHeld);
     this.#guarded = true;
     this.remember(); // Before the agent may begin an operation.
-    this.#out.toAgent({ kind: 'guarded', version });
+    this.#out.toAgent({ kind: 'guarded', version: message.version });
     this.#tryOpen(now);
   }
 
@@ -265,10 +300,11 @@ export class LeaseGuard {
     this.#wantsDisarmed = on;
   }
 
-  /** A stop that has begun is finished first, and so is a release. */
+  /** A stop, a pause or a release that has begun is finished first. */
   #followArming(): void {
     const on = this.#wantsDisarmed;
-    if (on === undefined || this.#arming === 'releasing' || (on && this.isClosing)) return;
+    if (on === undefined || this.#arming === 'releasing') return;
+    if (on && (this.isClosing || this.#gate.isInPause || this.#isThawing)) return;
     if (on && this.#arming === 'armed') return this.#release();
     this.#wantsDisarmed = undefined;
     if (!on && this.isDisarmed) {
@@ -282,7 +318,7 @@ export class LeaseGuard {
 
   #release(): void {
     this.#arming = 'releasing';
-    this.#inherited = [];
+    for (const keeps of [false, true]) this.#stopPlan.emptied(keeps);
     this.remember(); // Before an address is permanent: a later run must not renew it.
     this.#out.push({ kind: 'release-addresses', held: this.#addresses.held });
     this.#out.push({ kind: 'use-watchdog', on: false });
@@ -313,17 +349,18 @@ export class LeaseGuard {
   }
 
   /** R12: this node asks to join again only when this incarnation is over and everything in it has stopped. */
-  stopAll(now: Instant): void {
+  stopAll(now: Instant, sparesPause = false): void {
     const { incarnation } = this.lease;
     this.#retire(incarnation);
     this.remember();
-    if (this.isAllDown) this.#reportAllDown(incarnation);
-    else this.#shutAll(now);
+    if (sparesPause && this.#pauses) this.#pause(now);
+    this.#shutAll(now, sparesPause);
+    if (this.#isAllQuiet) this.#reportAllDown(incarnation);
   }
 
-  stopProgress(gate: GateNumber, left: readonly string[], now: Instant): void {
+  stopProgress(gate: GateNumber, progress: StopProgress, now: Instant): void {
     const keeps = gate < 0;
-    const action = this.#gateOf(keeps).progress(Math.abs(gate), left, now);
+    const action = this.#gateOf(keeps).progress(this.#userOf(gate) ?? 0, progress, now);
     if (action !== undefined) this.#perform(action, keeps, now);
   }
 
@@ -349,12 +386,15 @@ export class LeaseGuard {
     return this.#gate.incarnation === undefined && this.#keptGate.incarnation === undefined;
   }
 
+  get #isAllQuiet(): boolean {
+    return this.isAllDown || (this.#gate.isPaused && this.#keptGate.incarnation === undefined);
+  }
+
   /** R11: an address is set inside the open gate for which it was requested, or not at all. */
   setAddress(message: AgentToHeart & { readonly kind: 'set-address' }, now: Instant): void {
     const { request, gate } = message;
     const keeps = gate < 0;
-    const { isOpen, incarnation } = this.#gateOf(keeps);
-    if (!isOpen || incarnation !== Math.abs(gate) || this.isDisarmed) {
+    if (!this.#gateOf(keeps).isOpen || this.#userOf(gate) === undefined || this.isDisarmed) {
       const error = this.isDisarmed ? 'the cluster is disarmed' : 'the gate is shut';
       this.#out.toAgent({ kind: 'address-done', request, error });
       return;
@@ -371,7 +411,7 @@ export class LeaseGuard {
   }
 
   addressDone(request: number, error: string | undefined): void {
-    const { answer, undo } = this.#addresses.done(request, error);
+    const { answer, undo } = this.#addresses.done(request, error, this.#isHeld);
     if (undo !== undefined) this.#out.push(undo);
     if (answer?.connection !== this.#connection) return;
     const problem = undo === undefined ? error : 'the gate was shut';
@@ -381,11 +421,16 @@ export class LeaseGuard {
   /** Compares the clock with the lease and the deadlines: first in every step, and again after its input. */
   checkLease(now: Instant): void {
     this.#checkDeadlines(now);
+    if (now >= this.#pauseEnd) {
+      this.#out.note({ kind: 'pause-too-long' });
+      this.#shut(false, now, now);
+    }
     const standing = this.lease.standing(now);
     if (standing === this.#stood) return;
     if (!standing) {
       this.#leaseEnded();
-      if (!this.#keeps) this.#shut(false, this.lease.until, now); // R10.
+      if (this.#pauses) this.#pause(now);
+      else if (!this.#keeps) this.#shut(false, this.lease.until, now); // R10.
       return;
     }
     this.#stood = true;
@@ -413,11 +458,16 @@ export class LeaseGuard {
     this.#remembered = this.lease.until;
     const kept = this.#alone === undefined ? this.#keptGate.incarnation : undefined;
     const voters = this.#voters?.voters ?? [];
+    const incarnation = this.#gate.incarnation ?? kept ?? this.lease.incarnation;
+    for (const former of this.#gateNames.keys())
+      if (former < Math.min(incarnation, kept ?? incarnation)) this.#gateNames.delete(former);
     const memory: HeartMemory = {
-      incarnation: this.#gate.incarnation ?? kept ?? this.lease.incarnation,
+      incarnation,
+      ...(this.#gateNames.has(incarnation) && { gate: this.#gateNames.get(incarnation) }),
       leaseUntil: this.lease.until === longAgo ? undefined : this.lease.until,
       selfStopMs: this.#selfStopMs,
       gateOpen: this.#gate.incarnation !== undefined,
+      ...(this.#gate.isPaused && { pausedUntil: this.#pauseEnd }),
       keptGateOpen: kept !== undefined,
       ...(this.#alone === undefined ? {} : { alone: this.#alone }),
       addresses: this.#addresses.held,
@@ -436,6 +486,7 @@ export class LeaseGuard {
 
   /** Work that is due by time: the next stage of a stop, renewals, saving the lease, the watchdog. */
   work(now: Instant): void {
+    if (this.#isThawing && !this.#addresses.isBusy) this.#thaw();
     this.#followArming();
     for (const keeps of [false, true]) {
       const gate = this.#gateOf(keeps);
@@ -458,7 +509,7 @@ export class LeaseGuard {
   due(): Instant {
     const gatesDue = sooner(this.#gate.due(), this.#keptGate.due());
     const due = sooner(gatesDue, this.#deadlines.due(this.lease.incarnation));
-    return this.#stood ? sooner(due, this.lease.until) : due;
+    return sooner(due, this.#stood ? this.lease.until : this.#pauseEnd);
   }
 
   /** When the watchdog and the addresses are due. That may wait for the next round of heartbeats. */
@@ -485,19 +536,31 @@ export class LeaseGuard {
   /** Whether the watchdog may be fed. Only with `keep` is a gate open without a lease. */
   #healthy(): boolean {
     if (this.#gate.failed || this.#keptGate.failed) return false;
-    return this.#stood || this.#gate.isOpen || this.#gate.incarnation === undefined;
+    return this.#stood || this.#gate.isOpen || this.#gate.isQuiet;
   }
 
   #reportAllDown(incarnation: Incarnation): void {
     const unused = this.#isUnused ? { isUnused: true as const } : {};
-    this.#out.toAgent({ kind: 'all-down', incarnation, retired: this.#gate.retired, ...unused });
+    this.#out.toAgent({
+      kind: 'all-down',
+      incarnation,
+      retired: this.#gate.retired,
+      ...unused,
+      ...(this.#gate.isPaused && { isPaused: true }),
+    });
   }
 
   #leaseEnded(): void {
     this.#stood = false;
     const { incarnation } = this.lease;
     const keeps = this.#keeps && this.#gate.isOpen;
-    this.#out.note({ kind: 'lease-ended', incarnation, ...(keeps && { keeps }) });
+    const pauses = this.#pauses && this.#gate.isOpen;
+    this.#out.note({
+      kind: 'lease-ended',
+      incarnation,
+      ...(keeps && { keeps }),
+      ...(pauses && { pauses }),
+    });
     this.#out.toAgent({ kind: 'lease', incarnation, standing: false });
   }
 
@@ -510,23 +573,56 @@ export class LeaseGuard {
     if (!this.#gate.mayOpen(incarnation) || !(isKept || this.#keptGate.mayOpen(incarnation)))
       return;
     if (!isKept) this.#perform(this.#keptGate.open(incarnation), true, now);
-    this.#perform(this.#gate.open(incarnation), false, now);
+    this.#isThawing = this.#gate.isPaused;
+    const action = this.#gate.open(incarnation);
+    if (!this.#isThawing) return this.#perform(action, false, now);
+    this.remember(); // P5: from here on the next heart must not rely on the pause.
+    for (const effect of this.#addresses.restore()) this.#out.push(effect);
   }
 
-  #shutAll(now: Instant): void {
-    this.#shut(false, now, now);
+  /** P2: under a lease of the incarnation that was paused. */
+  #thaw(): void {
+    const { incarnation } = this.lease;
+    const gate = this.#numberOf(incarnation, false);
+    this.#isThawing = false;
+    this.#resumed = undefined;
+    this.#out.push({ kind: 'thaw-gate', gate, controlGroups: groupsOf(this.#plan(false)) });
+    this.#out.toAgent({ kind: 'gate', incarnation, open: true });
+  }
+
+  #pause(now: Instant): void {
+    const action = this.#gate.pause(sooner(this.lease.until, now), this.#selfStopMs, now);
+    if (action === undefined) return;
+    this.#pauseUntil = addMs(now, this.#configure?.pauseMaxMs ?? 0);
+    this.#resumed = undefined;
+    // The agent must know the cause before it misses an address.
+    if (!this.#isThawing) this.#reportShut({ pause: 'begins' }, now);
+    this.#isThawing = false;
+    this.#perform(action, false, now);
+  }
+
+  #reportShut(how: Pick<ShutGate, 'pause'>, now: Instant): void {
+    this.#shutGate = { incarnation: this.#gate.incarnation ?? 0, at: now, ...how };
+    this.#out.toAgent({ kind: 'gate', open: false, ...this.#shutGate });
+  }
+
+  #shutAll(now: Instant, sparesPause = false): void {
+    this.#pauseUntil = sooner(this.#pauseUntil, addMs(now, rejoinMs));
+    if (!sparesPause || !this.#gate.isInPause) this.#shut(false, now, now);
     this.#shut(true, now, now);
   }
 
   #shut(keeps: boolean, endedAt: Instant, now: Instant): void {
     const gate = this.#gateOf(keeps);
+    const wasPaused = gate.isInPause || this.#isThawing;
     const action = gate.shut(endedAt, this.#selfStopMs, now);
     if (action === undefined) return;
+    // P5: a heart that is killed from here on must not leave half of the processes to a thaw.
+    if (wasPaused) this.remember();
     this.#perform(action, keeps, now);
-    const incarnation = gate.incarnation ?? 0;
     if (!keeps) {
-      this.#shutGate = { incarnation, at: now };
-      this.#out.toAgent({ kind: 'gate', incarnation, open: false, at: now });
+      this.#isThawing = false;
+      this.#reportShut(wasPaused ? { pause: 'ends' } : {}, now);
     }
     this.remember();
   }
@@ -535,37 +631,45 @@ export class LeaseGuard {
     switch (action.kind) {
       case 'open':
         this.remember(); // Before anything can run in it: a later run must find it.
-        this.#out.push({ kind: 'open-gate', gate: gateNumber(action.incarnation, keeps) });
+        this.#out.push({ kind: 'open-gate', gate: this.#numberOf(action.incarnation, keeps) });
         if (keeps) break;
         this.#out.toAgent({ kind: 'gate', incarnation: action.incarnation, open: true });
         break;
       case 'put-down': {
-        const isSpared = ({ demotes }: GuardEntry): boolean =>
-          demotes === true && action.signal === 'term';
-        const plan = this.#plan().filter((guard) => (guard.keeps ?? false) === keeps);
-        const groupsOf = (guards: readonly GuardEntry[]): readonly string[] =>
-          guards.flatMap((guard) => guard.controlGroups);
-        const controlGroups = groupsOf(plan.filter((guard) => !isSpared(guard)));
-        const spared = groupsOf(plan.filter(isSpared));
         const { kind, signal } = action;
-        const gate = gateNumber(action.incarnation, keeps);
+        const gate = this.#numberOf(action.incarnation, keeps);
         const all = this.isDisarmed ? [] : this.#addresses.held;
         const addresses = all.filter((held) => (held.keeps ?? false) === keeps);
-        this.#out.push({ kind, gate, signal, controlGroups, spared, addresses });
+        this.#out.push({
+          kind,
+          gate,
+          signal,
+          ...targetsOf(this.#plan(keeps), action, this.#resumed),
+          addresses,
+        });
+        break;
+      }
+      case 'paused': {
+        const stopped = this.#plan(false).flatMap((it) => (it.stops ? it.instance : []));
+        this.#addresses.keepOnly(({ instance }) => !stopped.includes(instance));
+        this.remember();
+        this.#out.note({ kind: 'paused', tookMs: action.tookMs });
+        this.#out.toAgent({ kind: 'paused' });
+        if (action.incarnation <= this.#gate.retired && this.#isAllQuiet)
+          this.#reportAllDown(action.incarnation);
+        this.#tryOpen(now); // P2: the lease may be back.
         break;
       }
       case 'all-down': {
         const { incarnation, tookMs } = action;
         this.#addresses.clear(keeps);
         if (keeps) this.#alone = undefined;
-        const except = this.#plan()
-          .filter((guard) => guard.outlives === true && (guard.keeps ?? false) === keeps)
-          .map(({ instance }) => instance);
-        this.#inherited = this.#inherited.filter((guard) => (guard.keeps ?? false) !== keeps);
+        const except = this.#plan(keeps).flatMap((it) => (it.outlives ? it.instance : []));
+        this.#stopPlan.emptied(keeps);
         this.remember();
         // R12: an incarnation that is over is down with both of its gates.
-        if (incarnation <= this.#gate.retired && !this.isAllDown) break;
-        this.#out.note({ kind: 'put-down', incarnation, tookMs, except });
+        if (incarnation <= this.#gate.retired && !this.#isAllQuiet) break;
+        if (!this.#gate.isPaused) this.#out.note({ kind: 'put-down', incarnation, tookMs, except });
         this.#reportAllDown(incarnation);
         this.#tryOpen(now); // R10: the lease may be back.
         break;
@@ -588,33 +692,43 @@ export class LeaseGuard {
     this.#peerRuns = memory.peerRuns;
     this.lease.begin(memory.incarnation, 1);
     if (memory.leaseUntil !== undefined) this.lease.resume(memory.leaseUntil);
-    this.#guards = memory.guards;
     if (memory.isDisarmed) this.#arming = 'releasing';
     if (memory.isDisarmed) this.#out.push({ kind: 'release-addresses', held: memory.addresses });
     this.#guarded = memory.gateOpen || memory.keptGateOpen;
     this.#stood = this.lease.standing(now);
     const { incarnation } = memory;
+    if (memory.gate !== undefined) this.#gateNames.set(incarnation, memory.gate);
     if (memory.keptGateOpen) this.#perform(this.#keptGate.open(incarnation), true, now);
     if (memory.alone !== undefined) {
       this.#alone = memory.alone;
       this.#perform(this.#keptGate.open(memory.alone), true, now);
       this.#shut(true, now, now);
     }
-    if (memory.gateOpen) this.#perform(this.#gate.open(incarnation), false, now);
     const retired = incarnation <= memory.retired;
     const endedAt = sooner(memory.leaseUntil ?? now, now);
+    if (!retired && now < (memory.pausedUntil ?? now)) {
+      this.#gate.open(incarnation);
+      this.#pause(now); // P5: it is confirmed again.
+      this.#pauseUntil = memory.pausedUntil ?? now;
+      this.remember();
+      return;
+    }
+    if (memory.gateOpen) this.#perform(this.#gate.open(incarnation), false, now);
     if (retired) this.#shut(true, endedAt, now);
-    if (!memory.gateOpen || (!retired && (this.#stood || this.#keeps))) return;
+    if (!memory.gateOpen) return;
+    if (!retired && (this.#stood || this.#keeps)) {
+      this.#isThawing = this.#pauses; // The former heart may have ended within a thaw.
+      return;
+    }
     // The lease ended while no heart was running.
     if (!retired) this.#out.note({ kind: 'lease-ended', incarnation });
     this.#shut(false, endedAt, now);
   }
 
-  /** Everything that must be stopped in addition to the gate's own control group. */
-  #plan(): readonly GuardEntry[] {
+  /** The entries of one gate, or of both. */
+  #plan(keeps?: boolean): readonly GuardEntry[] {
     if (this.isDisarmed) return [];
-    if (this.#inherited.length === 0) return this.#guards;
-    const known = new Set(this.#guards.map((guard) => guard.instance));
-    return [...this.#guards, ...this.#inherited.filter((guard) => !known.has(guard.instance))];
+    const { all } = this.#stopPlan;
+    return keeps === undefined ? all : all.filter((entry) => (entry.keeps ?? false) === keeps);
   }
 }

@@ -21,6 +21,9 @@ export class Lease {
   /** The same for the present voters, in their order. */
   #ends: Instant[] = [];
   #until: Instant = unset;
+  /** When the newest heartbeat was sent that each node has answered with a grant. */
+  readonly #answered = new Map<NodeId, Instant>();
+  #confirmedAt: Instant = unset;
 
   constructor(self: NodeId) {
     this.#self = self;
@@ -48,6 +51,11 @@ export class Lease {
     return this.#until;
   }
 
+  /** When the newest heartbeat was sent for which a majority has given grants. */
+  get confirmedAt(): Instant | undefined {
+    return this.#confirmedAt === unset ? undefined : this.#confirmedAt;
+  }
+
   /** When the lease would end if these voters had granted nothing. */
   untilWithout(isLeftOut: (voter: NodeId) => boolean): Instant {
     return majorityEnd(
@@ -64,6 +72,8 @@ export class Lease {
     this.#incarnation = incarnation;
     this.#firstSequence = firstSequence;
     this.#grants.clear();
+    this.#answered.clear();
+    this.#confirmedAt = unset;
     this.#ends.fill(unset);
     this.#until = unset;
   }
@@ -85,7 +95,7 @@ export class Lease {
 
   /** A round was sent at `now`: a voter counts its own send time. */
   sent(now: Instant, ownMs: number): void {
-    if (this.#incarnation > 0) this.#grant(this.#self, addMs(now, ownMs));
+    if (this.#incarnation > 0) this.#grant(this.#self, now, ownMs);
   }
 
   /** R1: an ack counts only for a heartbeat that this run sent as this incarnation. */
@@ -98,10 +108,16 @@ export class Lease {
   ): void {
     if (incarnation !== this.#incarnation || incarnation === 0) return;
     if (sequence < this.#firstSequence || from === this.#self) return;
-    this.#grant(from, addMs(sentAt, grantMs));
+    this.#grant(from, sentAt, grantMs);
   }
 
-  #grant(node: NodeId, end: Instant): void {
+  #grant(node: NodeId, sentAt: Instant, forMs: number): void {
+    if (sentAt > this.#confirmedAt) {
+      this.#answered.set(node, sentAt);
+      const times = this.#voters.map((voter) => this.#answered.get(voter) ?? unset);
+      this.#confirmedAt = latest(this.#confirmedAt, majorityEnd(times));
+    }
+    const end = addMs(sentAt, forMs);
     const before = this.#grants.get(node);
     if (before !== undefined && before >= end) return;
     this.#grants.set(node, end);

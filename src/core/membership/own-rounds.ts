@@ -83,6 +83,7 @@ export class OwnRounds {
       isWitness: pace.isWitness,
       isAnnounced,
       asksForLongest: isAnnounced || configure.wantsLongLease === true,
+      patienceMs: incarnation > 0 && guard.hasProcesses ? configure.patienceMs : undefined,
       takesTurns: configure.takesTurns === true,
       timing,
     };
@@ -183,6 +184,9 @@ export class OwnRounds {
   #ownGrantMs(timing: HeartTiming): number {
     return this.#parts.guard.lease.voters.length > 1 || this.#departure.isAnnounced
       ? timing.detectMaxMs
-      : Math.min(timing.detectMaxMs, 4 * timing.detectMinMs);
+      : Math.min(
+          timing.detectMaxMs,
+          Math.max(4 * timing.detectMinMs, this.#parts.configure?.patienceMs ?? 0),
+        );
   }
 }

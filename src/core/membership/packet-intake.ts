@@ -1,5 +1,6 @@
 import { addMs, type Instant } from '../../base/instant.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { isOwnFault } from '../../model/progress.ts';
 import type { Departure } from './departure.ts';
 import type { HeartInput } from './heart-machine.ts';
 import type { HeartParts } from './heart-parts.ts';
@@ -87,6 +88,8 @@ export class PacketIntake {
       : ({ kind: 'starting' } as const);
     const usualMs = isLeaving ? timing.detectMaxMs : grantFor(peer, packet, timing);
     const grantMs = refusal === undefined ? usualMs : 0;
+    if (refusal === undefined || (fresh && packet.patienceMs === undefined))
+      voter.patience.asked(peer.node, packet.patienceMs, now);
     if (grantMs > 0) this.#granted(peer.node, packet.incarnation, addMs(now, grantMs));
     this.#answer(peer.node, link, packet, refusal, grantMs);
     if (fresh && isLeaving) this.#departure.answered(peer.node);
@@ -175,7 +178,12 @@ export class PacketIntake {
     if (ack.grantMs > 0) {
       guard.lease.acked(peer.node, ack.incarnation, ack.sequence, sentAt, ack.grantMs);
     } else if (ack.refusal?.kind === 'lost') {
-      if (guard.refused(ack.incarnation, now)) views.changed();
+      // A node that cannot work, or was evicted with its lease, is not waited for.
+      const { behind } = this.#parts.progress.present(now) ?? {};
+      const isUnable = guard.lease.standing(now)
+        ? behind !== undefined
+        : !this.#parts.agent.working;
+      if (guard.refused(ack.incarnation, now, !isUnable)) views.changed();
     } else if (ack.refusal?.kind === 'newer-configuration') {
       this.#parts.adopt(ack.refusal.configuration, ack.refusal.voters, now);
     }
@@ -191,6 +199,7 @@ export class PacketIntake {
   #heard(peer: PeerWatch, timing: HeartTiming, now: Instant): void {
     const { peers, views, out } = this.#parts;
     this.#parts.hurry(now);
+    this.#parts.countHeardVoters(now);
     out.note({ kind: 'peer-heard', peer: peer.node });
     peers.changed(peer, timing);
     views.changed();
@@ -209,6 +218,9 @@ export class PacketIntake {
  * runs nothing that waits for the end of its lease, so it can keep the lease until its next slow heartbeat.
  */
 function grantFor(peer: PeerWatch, packet: HeartbeatPacket, timing: HeartTiming): number {
-  if (packet.pauseMs === undefined) return peer.grant.grantMs(timing);
-  return packet.witness === true ? timing.detectMaxMs : 0;
+  if (packet.pauseMs !== undefined) return packet.witness === true ? timing.detectMaxMs : 0;
+  // A node that cannot work may be evicted soon, and a long grant would delay that.
+  const isAble = packet.agent && !isOwnFault(packet.progress?.behind);
+  const askedMs = Math.min(timing.detectMaxMs, (isAble && packet.patienceMs) || 0);
+  return Math.max(peer.grant.grantMs(timing), askedMs);
 }

@@ -52,6 +52,8 @@ export interface HeartbeatPacket {
    * from a witness. Without this field the next one comes after an interval.
    */
   readonly pauseMs?: number;
+  /** The sender runs something costly: it asks for grants of this length, and to be lost no sooner. In ms. */
+  readonly patienceMs?: number;
 }
 
 /** `Progress` with ages in whole ms, because the receiver has another clock. */

@@ -68,6 +68,7 @@ export class PeerWatch {
   /** Since when all its heartbeats have reported a working agent. */
   #agentSince: Instant | undefined;
   #reportsLate = false;
+  #patienceMs: number | undefined;
   #incarnation: Incarnation = 0;
   /** The peer's newest incarnation. Unlike the one above, it is kept while the peer is no member. */
   #admission: Incarnation = 0;
@@ -260,6 +261,7 @@ export class PeerWatch {
     this.#reportsLate = packet.reportsLate === true;
     this.#incarnation = packet.incarnation;
     this.#hears = packet.hears;
+    this.#patienceMs = packet.patienceMs;
     return this.#hear(now) ? 'heard' : same ? 'nothing' : 'figures';
   }
 
@@ -344,6 +346,7 @@ export class PeerWatch {
       incarnation: this.#incarnation,
       hears: this.#hears,
       grantMs: this.grant.grantMs(bounds),
+      ...(this.#patienceMs !== undefined && { patienceMs: this.#patienceMs }),
       links: this.#links.map((watch) => watch.view(now)),
     };
   }

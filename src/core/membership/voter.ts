@@ -3,6 +3,7 @@ import type { NodeId } from '../../model/ids.ts';
 import type { HeldPromise, MemberFact } from './heart-protocol.ts';
 import { never, sooner } from './never.ts';
 import type { AckRefusal, ConfigurationIndex, HeartbeatPacket, Incarnation } from './packet.ts';
+import { VoterPatience } from './voter-patience.ts';
 
 const starting: AckRefusal = { kind: 'starting' };
 const notVoter: AckRefusal = { kind: 'not-voter' };
@@ -28,6 +29,7 @@ export type PromiseAnswer = 'promised' | 'heard' | 'waits';
  * start (R8), and when an older voter set has no grants left (R15).
  */
 export class Voter {
+  readonly patience: VoterPatience = new VoterPatience();
   readonly #self: NodeId;
   readonly #startedAt: Instant;
   /** R3: end of the longest grant to each node, on this clock, over all its incarnations. */
@@ -248,7 +250,8 @@ export class Voter {
     if (dmaxMs === undefined) return never;
     const afterStart = addMs(this.#startedAt, dmaxMs + this.#marginMs);
     const quiet = this.#quietUntil.get(node) ?? longAgo;
-    return latest(latest(afterStart, this.#trustFrom), quiet);
+    const patient = this.#facts.get(node)?.evicted ? longAgo : this.patience.until(node);
+    return latest(latest(afterStart, this.#trustFrom), latest(quiet, patient));
   }
 
   /** Whether the applied log says that an incarnation is lost or has a successor. */

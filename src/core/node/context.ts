@@ -1,6 +1,7 @@
 import { addMs, type Instant } from '../../base/instant.ts';
 import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { Command } from '../../model/command.ts';
+import { gateNameOf } from '../../model/gate-number.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Progress } from '../../model/progress.ts';
 import type { AgentToHeart, HeartView, PeerView } from '../membership/heart-protocol.ts';
@@ -35,6 +36,8 @@ export interface NodeContext {
   readonly peerAbstains: (peer: NodeId) => boolean;
   /** Incarnation of this node; 0 while it is no member. */
   readonly incarnation: number;
+  /** The lease has ended, and the heart has frozen the exclusive resources and removed their addresses. */
+  readonly isPaused: boolean;
   /** This node leads and has applied all entries of earlier leaders, so its facts are complete. */
   readonly isLeading: boolean;
   /** The heart's last report; undefined before the first one. */
@@ -119,4 +122,13 @@ export function roundTripMs(context: NodeContext, node: NodeId | undefined): num
 
 export function later(context: NodeContext, ms: number): Instant {
   return addMs(context.now, ms);
+}
+
+/** An operation or a run as its host needs it, which finds the gate by the incarnation. */
+export function forHost<T extends { readonly incarnation: number }>(
+  work: T,
+  { state, self }: NodeContext,
+): T {
+  const incarnation = gateNameOf(state.member(self), work.incarnation);
+  return incarnation === work.incarnation ? work : { ...work, incarnation };
 }

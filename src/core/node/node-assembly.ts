@@ -11,6 +11,7 @@ import { Distances } from './leader/distances.ts';
 import { Evictions } from './leader/evictions.ts';
 import { Leadership } from './leader/leadership.ts';
 import { SectionController } from './leader/section-controller.ts';
+import { SilentMarks } from './leader/silent-marks.ts';
 import { Troubles } from './leader/troubles.ts';
 import { AppliedLog } from './log/applied-log.ts';
 import { CommitWatch } from './log/commit-watch.ts';
@@ -234,7 +235,9 @@ export class NodeAssembly {
       troubles,
       new BehindLeader(troubles),
       // A shared witness may not write marks, and leads only until a node can.
-      ...(start.isSharedWitness ? [] : [new BehindMarks(troubles), new Evictions(troubles)]),
+      ...(start.isSharedWitness
+        ? []
+        : [new BehindMarks(troubles), new Evictions(troubles), new SilentMarks()]),
       this.batch,
       this.relay,
       this.source,

@@ -9,7 +9,7 @@ import type { Entry } from '../raft/entry.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { ClientRequests } from './client-requests.ts';
-import { abstains, type NodeContext, type Unstamped } from './context.ts';
+import { abstains, forHost, type NodeContext, type Unstamped } from './context.ts';
 import { DiskQueue } from './log/disk-queue.ts';
 import { needsWholeLog } from './log/log-health.ts';
 import { openRaft } from './log/open-raft.ts';
@@ -441,12 +441,15 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       get view() {
         return machine.#parts.heard.view;
       },
+      get isPaused() {
+        return machine.#parts.gates.pausedAt !== undefined;
+      },
       get stalledMs() {
         return machine.#parts.commits.stalledMs(machine.#now);
       },
       emit: (effect) => {
-        this.#out.push(effect);
-        if (effect.kind !== 'operate') return;
+        if (effect.kind !== 'operate') return void this.#out.push(effect);
+        this.#out.push({ ...effect, operation: forHost(effect.operation, this.#context) });
         for (const part of this.#parts.all) part.operationBegan?.(effect.operation, this.#context);
       },
       send: (to, message) => this.#send(to, message),

@@ -42,7 +42,7 @@ export function readNodes(
     const node = member.node;
     const config = snapshot.config.nodes[node] ?? defaultNode;
     const joined = member.presence === 'joined';
-    const cause = joined ? member.behind?.cause : undefined;
+    const cause = joined ? (member.isSilent ? 'silent' : member.behind?.cause) : undefined;
     const maintenance: Reason | undefined = config.maintenance
       ? { rule: 'node-maintenance', node }
       : undefined;

@@ -77,6 +77,7 @@ import { keepsRuns, runsOf } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { SectionStates } from './section-states.ts';
 import { sharedWitness } from './shared-witness.ts';
+import { markSilent, withoutGivenUp } from './silent.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
@@ -378,7 +379,13 @@ export class ClusterState {
     const leaving = this.leaving.filter((node) => !isUnarmed(this.#state, node));
     const instances = { ...this.changes(), ...unconfirmedOf(this.#state) };
     const added = this.newcomers.size > 0 && { newcomers: sortedTexts(this.newcomers) };
-    return { config, status: this.facts(), wallMs, wishes, leaving, ...instances, ...added };
+    const input = { config, status: this.facts(), wallMs, wishes, leaving, ...instances, ...added };
+    return withoutGivenUp(input, this.silentMembers);
+  }
+
+  /** The members that have instances with `isGivenUp`. */
+  get silentMembers(): readonly NodeId[] {
+    return this.members().flatMap(({ node, isSilent }) => (isSilent ? node : []));
   }
 
   /** Plain data from which `fromImage` restores this state for the scheduler, without secrets and history. */
@@ -475,6 +482,8 @@ export class ClusterState {
         return program(state, command);
       case 'self-stop':
         return shortenSelfStop(state, command);
+      case 'silent':
+        return markSilent(state, command);
       case 'behind':
         return markBehind(state, command);
       case 'shared-witness':

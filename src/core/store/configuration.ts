@@ -17,6 +17,7 @@ import { pruneInterrupted } from './interrupted.ts';
 import { pruneData } from './local-data.ts';
 import { noteKeepers } from './members.ts';
 import { forgetOutdatedFailures } from './outdated-failures.ts';
+import { followResources } from './resumable.ts';
 import { keepRevision, noteKept } from './revisions.ts';
 import { followChange } from './runs/former-runs.ts';
 import { keepsRuns } from './runs/run-notes.ts';
@@ -76,6 +77,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   if (before !== undefined && keepsRuns(state)) followChange(state, before, config);
   forgetOutdatedFailures(state, former);
   forgetChangedChecks(state, before);
+  followResources(state, before);
   pruneInterrupted(state);
   pruneData(state);
   forgetChecks(state, before);

@@ -47,6 +47,11 @@ export function localEvents(
   for (const { report, agoMs, follows, what } of news) {
     record(state, atMs - agoMs, { ...what, report }, follows);
     const member = state.members.get(what.node);
+    if (what.kind === 'hiccup' && member !== undefined) {
+      const { count = 0, forMs = 0, pausedMs = 0 } = member.hiccups ?? {};
+      const sums = { forMs: forMs + what.forMs, pausedMs: pausedMs + what.pausedMs };
+      state.members.set(what.node, { ...member, hiccups: { count: count + 1, ...sums } });
+    }
     if (what.kind !== 'node-reset' || what.cause !== 'fault' || member === undefined) continue;
     state.members.set(what.node, { ...member, reset: { atMs: atMs - agoMs, reason: what.reason } });
   }

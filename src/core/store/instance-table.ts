@@ -5,6 +5,7 @@ import type { InstanceStatus } from '../../model/status.ts';
 /** The instances by `instance@node`. A node asks for its own ones after each change, so these are kept apart. */
 export class InstanceTable extends Map<string, InstanceStatus> {
   #own: { readonly node: NodeId; readonly instances: Map<string, InstanceStatus> } | undefined;
+  readonly #resumable = new Map<string, InstanceStatus>();
 
   static from(entries: readonly (readonly [string, InstanceStatus])[]): InstanceTable {
     const table = new InstanceTable();
@@ -20,13 +21,21 @@ export class InstanceTable extends Map<string, InstanceStatus> {
     return sortedEntries(this.#own.instances).map(([, status]) => status);
   }
 
+  /** Those with `isResumable`, which each start has to look at. */
+  get resumable(): readonly InstanceStatus[] {
+    return [...this.#resumable.values()];
+  }
+
   override set(key: string, status: InstanceStatus): this {
+    if (status.isResumable) this.#resumable.set(key, status);
+    else this.#resumable.delete(key);
     if (status.node === this.#own?.node) this.#own.instances.set(key, status);
     return super.set(key, status);
   }
 
   override delete(key: string): boolean {
     this.#own?.instances.delete(key);
+    this.#resumable.delete(key);
     return super.delete(key);
   }
 }

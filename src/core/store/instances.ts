@@ -2,6 +2,7 @@ import { cloneShapeOf } from '../../model/clone-shape.ts';
 import type { Command } from '../../model/command.ts';
 import { defaultSettings, type PrimitiveConfig } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/failure-fencing.ts';
+import { ENDED_WITH_LEASE, PAUSE_LEVEL } from '../../model/hiccup.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
@@ -41,6 +42,7 @@ import {
 } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
 import { endLocks } from './shutdown-locks.ts';
+import { isGivenUpElsewhere } from './silent.ts';
 import type { State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 import { noteUpdateFailure } from './updates/update-turns.ts';
@@ -73,6 +75,8 @@ export function order(state: State, command: Of<'order'>): Outcome {
       ...(after === undefined ? {} : { after }),
       ...(untold === undefined ? {} : { untold }),
       ...noteStart(state, wanted, id),
+      ...(wanted.action === 'start' &&
+        isGivenUpElsewhere(state, wanted.instance) && { takeover: true }),
       id,
       decision: command.decision,
       atMs: command.atMs,
@@ -253,6 +257,8 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   amend(state, { ...status, failed: found });
   recordFailure(state, found, command);
   if (command.byLease !== true) noteUpdateFailure(state, found, status.assignment);
+  // The cluster's own kill does not count against the service.
+  if (reason === ENDED_WITH_LEASE && state.level >= PAUSE_LEVEL) return applied;
   addFailure(state, found, state.runs.definitions.get(instanceKey(instance, node)));
   return applied;
 }

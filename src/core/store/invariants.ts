@@ -97,9 +97,16 @@ function assertSingleOwners({ config, level, members, instances, orders }: State
     if (presence !== 'lost' || config === undefined) return presence === 'joined';
     return !mayOverlap(settingsOf(config, primitiveOf(instance)), level);
   };
-  for (const { instance, node, assignment, migratedTo, arrivingFrom } of instances.values()) {
+  for (const {
+    instance,
+    node,
+    assignment,
+    migratedTo,
+    arrivingFrom,
+    isGivenUp,
+  } of instances.values()) {
     const isMoving = migratedTo !== undefined || arrivingFrom !== undefined;
-    if (assignment === undefined || isMoving || !isExclusive(instance)) continue;
+    if (assignment === undefined || isMoving || isGivenUp || !isExclusive(instance)) continue;
     if (mayRun(node, instance)) claim(instance, node);
   }
   for (const { instance, node, action } of orders.values()) {

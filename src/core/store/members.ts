@@ -26,7 +26,8 @@ import { noteNodeRemoved } from './local-data.ts';
 import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
 import { whyStillPresent } from './objections.ts';
-import { keepsRuns } from './runs/run-notes.ts';
+import { markResumable, resumedOn } from './resumable.ts';
+import { keepsRuns, noteStatus } from './runs/run-notes.ts';
 import { followPresence, forgetRuns, noteJoin, noteOff, outlastingOn } from './runs/run-proofs.ts';
 import { sharedWitness } from './shared-witness.ts';
 import { endLocks, lockWhatRuns } from './shutdown-locks.ts';
@@ -119,17 +120,23 @@ function forgetFindings(state: State, node: NodeId): void {
   state.fencing = { ...fencing, checks: fencing.checks.filter(({ runner }) => runner !== node) };
 }
 
-/** R12: gives the node its next incarnation, and ends the previous one together with its statuses and orders. */
+/**
+ * R12: gives the node its next incarnation, and ends the previous one together with its orders, and with the statuses
+ * that do not continue (P7).
+ */
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
-  const { outlasting: _, evicted: __, watchdogResetMs: ___, ...member } = known;
+  const { outlasting: _, evicted: _e, watchdogResetMs: _w, isSilent: _s, gate, ...member } = known;
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
   }
   if (member.presence === 'joined') noteMemberEnds(state, command.node, command.atMs);
   takeStartsForDone(state, command.node);
-  if (command.putDown === member.incarnation) noteAllInterrupted(state, command.node);
+  const isPutDown = command.putDown === member.incarnation;
+  const resumed = isPutDown && command.isPaused ? resumedOn(state, known) : [];
+  for (const status of resumed) state.instances.delete(keyOf(status));
+  if (isPutDown) noteAllInterrupted(state, command.node);
   noteJoin(state, known, command.isAfterBoot === true);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
   doubtPeer(state, command.node);
@@ -140,6 +147,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
     attributes: {},
     addresses: command.addresses,
     incarnation: state.index,
+    ...(resumed.length > 0 && { gate: gate ?? member.incarnation }),
     presence: 'joined',
     selfStopMs: command.selfStopMs,
     watchdogMs: command.watchdogMs,
@@ -152,6 +160,10 @@ export function join(state: State, command: Of<'join'>): Outcome {
     version: command.version,
     level: command.level,
   });
+  for (const status of resumed) {
+    state.instances.set(keyOf(status), status);
+    noteStatus(state, status);
+  }
   const isUnnoticed =
     state.level >= HISTORY_LEVEL && member.presence === 'joined' && command.putDown === undefined;
   record(state, command.atMs, {
@@ -159,6 +171,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
     node: command.node,
     incarnation: state.index,
     ...(isUnnoticed ? { unnoticed: member.incarnation } : {}),
+    ...(resumed.length > 0 && { resumed: resumed.map(({ instance }) => instance).sort() }),
   });
   noteArrival(state, command.node);
   joinedWhileHalted(state, command.node, command.atMs);
@@ -299,6 +312,7 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
   const counted = state.disarmed?.phase === 'on' ? member : { ...member, lossesMs };
   noteMemberEnds(state, command.node, command.atMs);
   setPresence(state, counted, 'lost', command.atMs);
+  markResumable(state, member);
   dropListener(state, command.node, command.atMs);
   record(state, command.atMs, {
     kind: 'node-lost',
@@ -404,7 +418,8 @@ function setPresence(
   presence: MemberStatus['presence'],
   atMs: number,
 ): void {
-  state.members.set(member.node, { ...member, presence, sinceMs: atMs });
+  const { isSilent: _, ...rest } = member;
+  state.members.set(member.node, { ...rest, presence, sinceMs: atMs });
 }
 
 /** A start in progress may have taken effect: its instance is also to be taken over, or stopped. */

@@ -86,6 +86,7 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'went-alone':
     case 'contact-lost':
     case 'lease-ended':
+    case 'pause-ended':
     case 'coordination-serves':
     case 'coordination-fails':
       return 'node';

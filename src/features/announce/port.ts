@@ -60,10 +60,10 @@ class AnnouncePort implements Port {
     if (members.some(hasJoinedAgain)) this.#announce(true);
   }
 
-  /** A node of a pair that has continued alone gives its copy up without a join, and after the rest of the group has stopped. */
+  /** A node that was silent, or has continued alone, gives its copy up without a join, and after the rest of the group has stopped. */
   finished({ agent, action, mayOverlap }: Operation): void {
-    if (!kindOf(agent).setsAddresses || action !== 'stop' || !mayOverlap || !this.#isPair) return;
-    for (const node of this.#others()) this.#ask(node, true);
+    if (!kindOf(agent).setsAddresses || action !== 'stop' || !mayOverlap) return;
+    for (const node of this.#isPair ? this.#others() : this.#otherOwners()) this.#ask(node, true);
   }
 
   receive(_from: NodeId, message: PortMessage): void {
@@ -81,10 +81,10 @@ class AnnouncePort implements Port {
     return this.#around.state().memberCount === 2;
   }
 
-  /** Addresses are taken over only from a node that is lost, except in a pair, which may have no quorum to say so. */
+  /** Addresses are taken over only from a node that is lost or silent, except in a pair, which may have no quorum to say so. */
   #mayBeRival(node: NodeId): boolean {
-    const presence = this.#around.state().member(node)?.presence;
-    return this.#isPair || presence === 'lost' || presence === 'down';
+    const { presence, isSilent } = this.#around.state().member(node) ?? {};
+    return this.#isPair || isSilent || presence === 'lost' || presence === 'down';
   }
 
   /** A node that is heard removes its addresses at its first refused heartbeat, and at the latest when its lease has ended. */

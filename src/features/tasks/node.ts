@@ -1,5 +1,5 @@
 import type { Instant } from '../../base/instant.ts';
-import type { NodeContext } from '../../core/node/context.ts';
+import { forHost, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
@@ -139,7 +139,7 @@ class TaskWork implements NodePart, LoggedRuns {
       if (known === undefined) {
         this.#begun.set(run.number, begun);
         const config = isUnwanted ? undefined : tasksById(context.state.config).get(run.task);
-        wish({ kind: 'start', config, run }, context);
+        wish({ kind: 'start', config, run: forHost(run, context) }, context);
       }
       if (!isUnwanted || begun.isStopping) continue;
       begun.isStopping = true;

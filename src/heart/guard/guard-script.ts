@@ -68,7 +68,16 @@ add_escaped() {
   done
 }
 
-# Sets "left" if anything was still there. A process gets TERM only once.
+# As isHarmless in harmless.ts, for a process that an earlier pass has killed.
+is_harmless() {
+  case $IFS$killed in *"$IFS$1$IFS"*) ;; *) return 1 ;; esac
+  for file in $(grep -l '^State:.[DI]' "/proc/$1/task/"*/status); do
+    place=$(cat "\${file%/*}/wchan" "\${file%/*}/stack")
+    echo "$place" | grep -Eq "$local_waits" && ! echo "$place" | grep -Eq "$shared_waits" || return 1
+  done
+}
+
+# Sets "left" if anything was still there that can do harm. A process gets TERM only once.
 put_down() {
   if [ "$1" = KILL ]; then
     for group in $unit_groups; do echo 1 >"$group/cgroup.freeze"; done
@@ -84,10 +93,12 @@ put_down() {
       *) kill -s "$1" "$pid" ;;
     esac
     case $name in *[!A-Za-z0-9_.:-]*) name=process ;; esac
-    left="$name (pid $pid)"
+    is_harmless "$pid" || left="$name (pid $pid)"
   done
+  [ "$1" != KILL ] || killed=$pids
   find \${gate_groups:?} -depth -type d -delete
-  for group in $gate_groups; do [ ! -d "$group" ] || left=\${left:-a control group}; done
+  # A group without listed processes stays while one frees its memory, or if a launcher has just entered.
+  [ "$kills" -gt 0 ] || for group in $gate_groups; do [ ! -d "$group" ] || left=\${left:-a control group}; done
   [ -z "$remover" ] || ! kill -0 "$remover" || left=\${left:-a floating address}
 }
 
@@ -131,7 +142,7 @@ stop_gate() {
   true >"$acted"
   echo 0 >"\${open%/*}/cgroup.max.descendants"
   rmdir "$open"
-  remover= kills=0
+  remover= killed= kills=0
   [ -z "$addresses" ] || { remove_addresses & remover=$!; }
   kill_at=$(($1 - late_ms + self_stop_ms / 2))
   [ "$now" -ge "$kill_at" ] || put_down TERM

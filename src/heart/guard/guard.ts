@@ -20,6 +20,7 @@ import { quoted } from '../../model/shell-words.ts';
 import { findUnifiedMount } from '../../runtime/gate/control-group.ts';
 import type { ControlGroupGate } from '../../runtime/gate/control-group-gate.ts';
 import { recordGuard, runningGuards } from '../../runtime/gate/guard-record.ts';
+import { localWaits, sharedWaits } from '../../runtime/gate/harmless.ts';
 import { readText } from '../../runtime/gate/proc.ts';
 import { saferKilled } from '../../runtime/gate/put-down-process.ts';
 import { journal } from '../../runtime/journal.ts';
@@ -166,6 +167,8 @@ export class Guard {
       ...['plan', 'times', 'acted'].map((name) => [name, this.#path(name)]),
       ['mount', findUnifiedMount()],
       ['safer_killed', [...saferKilled].join('\n')],
+      ['local_waits', localWaits],
+      ['shared_waits', sharedWaits],
       ['note', join(resetNoteDirectory(state), bootName())],
       ['kernel_log', process.env[kernelLogVariable]],
       reset.startsWith('[') ? ['reset_command', commandLine(reset)] : ['reset_file', reset],

@@ -53,7 +53,7 @@ function isBinding(run: RunRecord, resource: ResourceId, facts: RunFacts): boole
   const member = facts.member(run.node);
   if (member === undefined) return false;
   const isJoined = member.presence === 'joined';
-  if (isJoined && !run.isUnprobed) return true;
+  if (isJoined && !run.isUnprobed && !run.isGivenUp) return true;
   const settings = settingsOf(facts.config, resource);
   if (mayOverlap(settings, RUNS_LEVEL)) return false;
   if ((isJoined || isOutside(run)) && settings.acceptSplitBrain !== true) return true;

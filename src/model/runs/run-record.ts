@@ -32,6 +32,8 @@ export interface RunRecord {
   readonly isPromoted?: true | undefined;
   /** It has no status, as after a join of its node, and waits for a probe. */
   readonly isUnprobed?: true | undefined;
+  /** As in its status. */
+  readonly isGivenUp?: true | undefined;
   /** Resources of a later configuration that may be the same service, such as its new name. */
   readonly successors?: readonly ResourceId[] | undefined;
   /** Set while the configuration has no such instance. */

@@ -27,7 +27,7 @@ export const clusterSettings = {
     duration: ['100ms', '1min'],
     default: '500ms',
     means:
-      'after a lost lease, a node stops all exclusive resources within this time (100ms to 60s). A longer time counts for a node from its next join, such as after a reboot',
+      'after a lost lease, a node pauses or stops all exclusive resources within this time (100ms to 60s). A longer time counts for a node from its next join, such as after a reboot',
   },
   agentGraceMs: {
     key: 'agent-grace',
@@ -45,11 +45,21 @@ export const clusterSettings = {
   },
   onLeaseLost: {
     key: 'on-lease-lost',
-    choice: ['stop', 'demote', 'keep'],
+    choice: ['pause', 'stop', 'demote', 'keep'],
+    newer: ['pause'],
+    wordsSince: 18,
     default: 'stop',
-    otherwise: '`keep` with `two-node`, else `stop`',
+    otherwise: '`keep` with `two-node`, else `pause`',
     means:
-      'effect of a lost lease on resources: `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease on resources: [`pause`](hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](fencing.md#what-a-lost-lease-does))',
+  },
+  pauseMaxMs: {
+    key: 'pause-max',
+    duration: ['1s', '1d'],
+    otherwise: '`2min`',
+    since: 18,
+    means:
+      'a node without a lease kills its [paused](hiccups.md#the-pause) resources after this time',
   },
   twoNode: {
     key: 'two-node',

@@ -95,10 +95,12 @@ export const resourceSettings = {
   },
   onLeaseLost: {
     key: 'on-lease-lost',
-    choice: ['stop', 'demote', 'keep'],
+    choice: ['pause', 'stop', 'demote', 'keep'],
+    newer: ['pause'],
+    wordsSince: 18,
     otherwise: 'that of the cluster',
     means:
-      'effect of a lost lease: `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease: [`pause`](hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](fencing.md#what-a-lost-lease-does))',
   },
   acceptSplitBrain: {
     key: 'accept-split-brain',

@@ -24,6 +24,7 @@ import {
   ordinaryLimits,
   type PutDownSignal,
 } from './gate.ts';
+import { isDying } from './harmless.ts';
 import { describeProcess, readText } from './proc.ts';
 import { putDownProcess } from './put-down-process.ts';
 import { markedBySlack } from './timer-slack.ts';
@@ -106,7 +107,7 @@ export class ControlGroupGate implements Gate {
     }
     const left = this.#leftInGroups(gate, controlGroups);
     if (left.length > 0 && !this.#isLookDue(gate, signal)) return left;
-    const escaped = this.#escaped(gate, controlGroups);
+    const escaped = this.escapedFrom(gate, controlGroups);
     for (const pid of escaped) putDownProcess(pid, signal);
     // Processes that were found count as remaining even if they have ended by now: one may have forked, so the next
     // search must find none.
@@ -128,7 +129,7 @@ export class ControlGroupGate implements Gate {
 
   left(gate: GateNumber, controlGroups: readonly string[]): readonly string[] {
     const left = this.#leftInGroups(gate, controlGroups);
-    return left.length > 0 ? left : this.#escaped(gate, controlGroups).map(describeProcess);
+    return left.length > 0 ? left : this.escapedFrom(gate, controlGroups).map(describeProcess);
   }
 
   #leftInGroups(gate: GateNumber, controlGroups: readonly string[]): readonly string[] {
@@ -143,11 +144,25 @@ export class ControlGroupGate implements Gate {
     return [...inside, ...outside];
   }
 
+  areHarmless(gate: GateNumber, controlGroups: readonly string[]): boolean {
+    const inside = [...this.#directories(gate), ...controlGroups].flatMap(processesBelow);
+    return inside.every(isDying) && this.escapedFrom(gate, controlGroups).every(isDying);
+  }
+
+  /** Linux has a freezer for these groups since 5.2. */
+  get canFreeze(): boolean {
+    return existsSync(join(this.#root, 'cgroup.freeze'));
+  }
+
   /** Escaped descendants of processes in the gate, in its units, and in the given control groups of holdfast. */
-  #escaped(gate: GateNumber, controlGroups: readonly string[]): readonly number[] {
+  escapedFrom(
+    gate: GateNumber,
+    controlGroups: readonly string[],
+    isMeant: (instance: string) => boolean = () => true,
+  ): readonly number[] {
     const descendants = this.#descendants.of(
       ({ place, instance }) =>
-        place === gateName(gate) ||
+        (place === gateName(gate) && isMeant(instance)) ||
         (place === sharedName && controlGroups.includes(this.sharedGroup(instanceId(instance)))),
     );
     const hasUnits = controlGroups.some((group) => !this.#isOwn(group));

@@ -53,10 +53,15 @@ export function childGroups(directory: string): string[] {
   }
 }
 
+/** The processes of a control group, without those below it. */
+export function processesIn(directory: string): number[] {
+  const lines = (readText(join(directory, 'cgroup.procs')) ?? '').split('\n');
+  return lines.map(Number).filter((pid) => pid > 0);
+}
+
 /** The processes of a control group and all below it. */
 export function processesBelow(directory: string): number[] {
-  const own = (readText(join(directory, 'cgroup.procs')) ?? '').split('\n').map(Number);
-  return [...own.filter((pid) => pid > 0), ...childGroups(directory).flatMap(processesBelow)];
+  return [...processesIn(directory), ...childGroups(directory).flatMap(processesBelow)];
 }
 
 /** Whether any process lives in it or below it, by the kernel's own count. */

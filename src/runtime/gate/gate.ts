@@ -30,6 +30,8 @@ export interface Gate {
   ): readonly string[];
   /** The remaining parts of a gate. None, after it was stopped, means that it can never act again. */
   left(gate: GateNumber, controlGroups: readonly string[]): readonly string[];
+  /** After a pass that has killed them: whether the remaining processes can write nothing that another node may see. */
+  areHarmless(gate: GateNumber, controlGroups: readonly string[]): boolean;
   /** All that are there, open or not: what an earlier run of the heart left behind. */
   gates(): readonly number[];
   /**

@@ -24,6 +24,7 @@ import {
   ordinaryLimits,
   type PutDownSignal,
 } from './gate.ts';
+import { isDying } from './harmless.ts';
 import {
   allProcesses,
   describeProcess,
@@ -92,6 +93,11 @@ export class MarkerGate implements Gate {
   left(gate: GateNumber, controlGroups: readonly string[]): readonly string[] {
     const outside = controlGroups.filter(isPopulated).flatMap(processesBelow);
     return [...this.#processes(gate), ...outside].map(describeProcess);
+  }
+
+  areHarmless(gate: GateNumber, controlGroups: readonly string[]): boolean {
+    const left = [...this.#processes(gate), ...controlGroups.flatMap(processesBelow)];
+    return left.every(isDying);
   }
 
   #processes(gate: GateNumber): readonly number[] {

@@ -27,6 +27,7 @@ import { FIRST_WORD, isWord, progressWords, readProgress, WORDS_MAX } from './pr
  *   0xfeff: its reports are late, which a witness never says
  *
  * Numbers from 0xe000 to 0xefff carry the progress of the sender in the same way (`progress-words.ts`).
+ * 0xf000 + n: it asks for a patience of n × 100 ms.
  *
  * The voters of a newer set are sent by name: the receiver may not know their numbers yet.
  */
@@ -49,7 +50,9 @@ const witnessMark = 0xffff;
 const learnerMark = marksFrom;
 const lateMark = marksFrom - 1;
 const pauseUnitMs = 100;
-const marksMax = 3;
+const patienceFrom = 0xf000;
+const patienceUnitsMax = 0x7ff;
+const marksMax = 4;
 const uint32Max = 0xffff_ffff;
 const refusalKinds = [
   'not-voter',
@@ -134,11 +137,19 @@ function encodeHeartbeat(
   return at;
 }
 
-function marksOf({ witness, learner, reportsLate, pauseMs }: HeartbeatPacket): readonly number[] {
+function marksOf({
+  witness,
+  learner,
+  reportsLate,
+  pauseMs,
+  patienceMs = 0,
+}: HeartbeatPacket): readonly number[] {
+  const patience = Math.min(patienceUnitsMax, Math.ceil(patienceMs / pauseUnitMs));
   const marks = [
     ...(witness === true ? [witnessMark] : []),
     ...(reportsLate === true && witness !== true ? [lateMark] : []),
     ...(learner === true ? [learnerMark] : []),
+    ...(patience > 0 ? [patienceFrom + patience] : []),
   ];
   if (pauseMs === undefined) return marks;
   // Rounded up: an early heartbeat does no harm.
@@ -230,6 +241,8 @@ function decodeHeartbeat(plain: Buffer, numbers: NodeNumbers): HeartbeatPacket |
     else if (number === learnerMark) packet.learner = true;
     else if (number === lateMark) packet.reportsLate = true;
     else if (number > marksFrom) packet.pauseMs = (number - marksFrom) * pauseUnitMs;
+    else if (number > patienceFrom && number <= patienceFrom + patienceUnitsMax)
+      packet.patienceMs = (number - patienceFrom) * pauseUnitMs;
   }
   const progress = readProgress(words);
   if (progress !== undefined) packet.progress = progress;

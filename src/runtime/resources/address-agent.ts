@@ -101,7 +101,7 @@ export class AddressAgent {
         doubt(instance, `${address}: ${what}`);
       },
       // The next ARP request should find this host.
-      onConflict: (held) => this.#announcements.announceOnce([held]),
+      onConflict: (held) => this.#announceIfPresent([held]),
       prefixCommand,
       ...(intervalMs === undefined ? {} : { intervalMs }),
     });
@@ -157,6 +157,23 @@ export class AddressAgent {
   /** Announces the addresses of this host for a time, in which a former owner may answer for them. */
   announceFor(forMs: number): void {
     if (this.#watch.present.length > 0) this.#rounds.ask(forMs);
+  }
+
+  followGate(...change: Parameters<AddressWatch['followGate']>): void {
+    this.#watch.followGate(...change);
+    const present = new Set(this.#watch.present);
+    for (const held of this.#watch.held)
+      if (!present.has(held)) this.#announcements.cancel(held.instance);
+  }
+
+  narrowGate(continues: (instance: InstanceId) => boolean): void {
+    for (const { instance } of this.#watch.held) if (!continues(instance)) this.#forget(instance);
+  }
+
+  /** An announcement of an address that this host does not have would take the clients from its owner. */
+  #announceIfPresent(held: readonly HeldAddress[]): void {
+    const present = new Set(this.#watch.present.map(({ address }) => address));
+    this.#announcements.announceOnce(held.filter(({ address }) => present.has(address)));
   }
 
   devices(): Promise<readonly Device[]> {
@@ -314,7 +331,7 @@ export class AddressAgent {
   ): void {
     clearInterval(this.#periodic.get(instance));
     if (announceMs === undefined) return;
-    const timer = setInterval(() => this.#announcements.announceOnce(held), announceMs);
+    const timer = setInterval(() => this.#announceIfPresent(held), announceMs);
     this.#periodic.set(instance, timer.unref());
   }
 

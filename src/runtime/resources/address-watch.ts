@@ -60,6 +60,7 @@ export class AddressWatch {
   readonly #events: KernelEvents;
   readonly #reports: RestoreReports;
   readonly #watched = new Map<string, Watched>();
+  #pausedGate: GateNumber | undefined;
 
   constructor(options: AddressWatchOptions) {
     this.#options = options;
@@ -76,9 +77,23 @@ export class AddressWatch {
     return [...this.#watched.values()].map(({ held }) => held);
   }
 
-  /** Without those that wait for the host's own address. */
+  /** Without those that wait for the host's own address, or for the end of a pause. */
   get present(): readonly HeldAddress[] {
-    return [...this.#watched.values()].flatMap(({ held, waiting }) => (waiting ? [] : [held]));
+    return [...this.#watched.values()].filter(this.#isPresent).map(({ held }) => held);
+  }
+
+  readonly #isPresent = ({ waiting, gate }: Watched): boolean =>
+    waiting === undefined && gate !== this.#pausedGate;
+
+  /** The heart removes the addresses of a gate that it pauses, and sets them again before it opens that. */
+  followGate(gate: GateNumber, state: 'open' | 'paused' | 'shut'): void {
+    const wasPaused = this.#pausedGate === gate;
+    this.#pausedGate = state === 'paused' ? gate : undefined;
+    if (!wasPaused || state === 'paused') return;
+    const own = [...this.#watched.values()].filter((item) => item.gate === gate);
+    const back = state === 'open' ? own.filter(this.#isPresent) : [];
+    this.#options.announcements.announce(back.map(({ held }) => held));
+    void this.#restoreMissing(own);
   }
 
   isFollowing(instance: InstanceId): boolean {
@@ -190,7 +205,7 @@ export class AddressWatch {
     onCarrier();
     const held = here.map((watched) => watched.held);
     if (isThere) {
-      const present = here.filter(({ waiting }) => waiting === undefined);
+      const present = here.filter(this.#isPresent);
       announcements.announce(present.map((watched) => watched.held));
       for (const { waiting } of here) waiting?.refresh();
       onNetwork();
@@ -225,7 +240,8 @@ export class AddressWatch {
    */
   async #setAgain(watched: Watched): Promise<void> {
     const { held, gate } = watched;
-    const isFollowed = (): boolean => this.#watched.get(keyOf(held)) === watched;
+    const isFollowed = (): boolean =>
+      this.#watched.get(keyOf(held)) === watched && gate !== this.#pausedGate;
     if (isFollowed() && (await this.#lacksOwn(watched))) return await this.#wait(watched);
     if (!isFollowed()) return;
     const hasWaited = watched.waiting !== undefined;
@@ -238,7 +254,7 @@ export class AddressWatch {
       recent.length < restoresMax
         ? await this.#options.heart.setAddress(held, gate)
         : `removed ${restoresMax} times within a minute`;
-    if (!isFollowed()) return; // It was stopped meanwhile.
+    if (!isFollowed()) return; // It was stopped or paused meanwhile.
     if (error === undefined) {
       this.#options.announcements.announce([held]);
       this.#reports.add(held);

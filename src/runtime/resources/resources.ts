@@ -255,6 +255,16 @@ export class Resources {
     this.#addresses.followConnections(needs);
   }
 
+  followGate(...change: Parameters<AddressAgent['followGate']>): void {
+    this.#addresses.followGate(...change);
+  }
+
+  /** Only some instances of a paused gate continue. `units`: those of the others. */
+  narrowGate(continues: (instance: InstanceId) => boolean, units: readonly GatedUnit[]): void {
+    this.#addresses.narrowGate(continues);
+    for (const item of units) if (item.gate !== undefined) this.#systemd.revoke(item.unit);
+  }
+
   announceAddresses(forMs: number): void {
     this.#addresses.announceFor(forMs);
   }

@@ -142,6 +142,11 @@ export class SystemdUnits {
     return units.flatMap((one) => this.#groups.of(one) ?? []);
   }
 
+  /** The unit may no longer start on this node. */
+  revoke(unit: string): void {
+    this.#ties.revoke(unitName(unit));
+  }
+
   close(): void {
     this.#protection.close();
     this.#bus.close();

@@ -21,8 +21,8 @@ describe('the floating addresses of a heart', () => {
     const table = new AddressTable([], now);
     const first = requestOf(table.set(1, 1, address(), now));
     const second = requestOf(table.set(2, 1, address(), now));
-    expect(table.done(first, undefined).undo).toBeUndefined();
-    expect(table.done(second, undefined).undo).toBeUndefined();
+    expect(table.done(first, undefined, () => true).undo).toBeUndefined();
+    expect(table.done(second, undefined, () => true).undo).toBeUndefined();
     expect(table.held).toEqual([address()]);
   });
 
@@ -31,7 +31,7 @@ describe('the floating addresses of a heart', () => {
     const first = requestOf(table.set(1, 1, address(), now));
     table.remove(2, 1, address());
     table.set(3, 1, address(), now);
-    expect(table.done(first, undefined).undo).toBeUndefined();
+    expect(table.done(first, undefined, () => true).undo).toBeUndefined();
     expect(table.held).toEqual([address()]);
   });
 
@@ -39,8 +39,8 @@ describe('the floating addresses of a heart', () => {
     const table = new AddressTable([], now);
     const first = requestOf(table.set(1, 1, address(), now));
     const second = requestOf(table.set(2, 1, address(), now));
-    table.done(first, 'no such device');
-    expect(table.done(second, undefined).undo).toBeUndefined();
+    table.done(first, 'no such device', () => true);
+    expect(table.done(second, undefined, () => true).undo).toBeUndefined();
     expect(table.held).toEqual([address()]);
   });
 
@@ -54,7 +54,7 @@ describe('the floating addresses of a heart', () => {
     const table = new AddressTable([], now);
     const first = requestOf(table.set(1, 1, address(), now));
     table.clear(false);
-    expect(table.done(first, undefined).undo).toMatchObject({
+    expect(table.done(first, undefined, () => true).undo).toMatchObject({
       kind: 'remove-address',
       held: address(),
     });

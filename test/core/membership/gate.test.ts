@@ -45,10 +45,10 @@ describe('Gate', () => {
   it('all is down when the report for this incarnation names nothing any more', () => {
     const gate = open();
     gate.shut(instant(1000), 500, instant(1000));
-    expect(gate.progress(7, ['12 nginx'], instant(1010))).toBeUndefined();
-    expect(gate.progress(6, [], instant(1020))).toBeUndefined();
+    expect(gate.progress(7, { left: ['12 nginx'] }, instant(1010))).toBeUndefined();
+    expect(gate.progress(6, { left: [] }, instant(1020))).toBeUndefined();
     expect(gate.incarnation).toBe(7);
-    expect(gate.progress(7, [], instant(1030))).toEqual({
+    expect(gate.progress(7, { left: [] }, instant(1030))).toEqual({
       kind: 'all-down',
       incarnation: 7,
       tookMs: 30,
@@ -61,7 +61,7 @@ describe('Gate', () => {
     gate.retire(7);
     gate.shut(instant(1000), 500, instant(1000));
     expect(gate.mayOpen(8)).toBe(false);
-    gate.progress(7, [], instant(1010));
+    gate.progress(7, { left: [] }, instant(1010));
     expect(gate.mayOpen(7)).toBe(false);
     expect(gate.mayOpen(8)).toBe(true);
   });
@@ -80,11 +80,69 @@ describe('Gate', () => {
   it('names in the reason of a reset what is left', () => {
     const gate = open();
     gate.shut(instant(0), 500, instant(0));
-    gate.progress(7, ['12 nginx'], instant(10));
+    gate.progress(7, { left: ['12 nginx'] }, instant(10));
     const actions = gate.check(instant(500), longAgo, 500);
     expect(actions[0]).toMatchObject({
       kind: 'reset',
       reason: expect.stringContaining('12 nginx'),
     });
+  });
+});
+
+describe('the reset of a host', () => {
+  const at = instant;
+  const resets = (gate, untilMs) =>
+    play(gate, untilMs).flatMap(([ms, what]) => (what === 'reset' ? ms : []));
+
+  it('comes half of S after the first kill, also if the heart stalls before that', () => {
+    const gate = open();
+    gate.shut(at(0), 500, at(0));
+    expect(gate.check(at(500), longAgo, 500).map(label)).toEqual(['kill']);
+    expect(resets(gate, 1000)).toEqual([750]);
+  });
+
+  it('needs a look after a stall, and is put off only once', () => {
+    const gate = open();
+    gate.shut(at(0), 500, at(250));
+    expect(gate.check(at(900), longAgo, 500).map(label)).toEqual(['kill']);
+    expect(gate.check(at(2000), longAgo, 500).map(label)).toEqual(['reset', 'kill']);
+  });
+
+  it('does not come while all that is left is harmless', () => {
+    const gate = open();
+    gate.shut(at(0), 500, at(250));
+    gate.progress(7, { left: ['process 9'], isHarmless: true }, at(260));
+    expect([resets(gate, 5000), gate.isQuiet, gate.mayOpen(7)]).toEqual([[], true, false]);
+    gate.progress(7, { left: ['process 9'] }, at(5000));
+    expect(resets(gate, 5500)).toHaveLength(1);
+  });
+
+  it('comes after S for what can be neither frozen nor killed', () => {
+    const gate = open();
+    gate.pause(at(0), 500, at(0));
+    expect(resets(gate, 1000)).toEqual([500]);
+  });
+});
+
+describe('a paused gate', () => {
+  const frozen = { left: [], isPause: true };
+
+  it('opens only when the freeze is confirmed, and only for its incarnation', () => {
+    const gate = open();
+    expect(gate.pause(instant(0), 500, instant(3000))).toMatchObject({ pause: { kills: false } });
+    expect(gate.mayOpen(7)).toBe(false);
+    expect(gate.progress(7, frozen, instant(3005))).toMatchObject({ kind: 'paused' });
+    expect([gate.mayOpen(7), gate.mayOpen(8)]).toEqual([true, false]);
+  });
+
+  it('is killed without SIGTERM, and a late answer about the freeze does not end that', () => {
+    const gate = open();
+    gate.pause(instant(0), 500, instant(0));
+    expect(gate.shut(instant(1), 500, instant(1))).toEqual({
+      kind: 'put-down',
+      incarnation: 7,
+      signal: 'kill',
+    });
+    expect([gate.progress(7, frozen, instant(2)), gate.isClosing]).toEqual([undefined, true]);
   });
 });

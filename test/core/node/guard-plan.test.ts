@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { GuardPlan } from '../../../src/core/node/members/heart-link.ts';
+import { GuardPlan } from '../../../src/core/node/members/guard-plan.ts';
 import { type ClusterConfig, defaultMeta } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, primitive } from '../store/store-world.ts';

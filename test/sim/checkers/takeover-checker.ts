@@ -24,7 +24,7 @@ type Down = Extract<Command, { readonly kind: 'down' }>;
 /**
  * Checks R6, R7 and R11 to R13 against the simulated world. When the log declares an incarnation lost, its gate is
  * shut. When the log declares it down, nothing of it runs. A node gets no instance that is active on another one,
- * except resources that may overlap, from a lost node.
+ * except resources that may overlap, from a lost or silent node.
  */
 export class TakeoverChecker extends Observer {
   #simulation: Simulation | undefined;
@@ -37,6 +37,8 @@ export class TakeoverChecker extends Observer {
   readonly #overlapping = new Set<ResourceId>();
   /** Nodes whose incarnation is lost in the log. */
   readonly #lostNodes = new Set<NodeId>();
+  /** `instance node`, from the silence of a node until the instance is given to it again. */
+  readonly #givenUp = new Set<string>();
   readonly #offAt = new Map<number, number>();
   readonly #joinedAt = new Map<NodeId, number>();
   readonly #incarnation = new Map<NodeId, number>();
@@ -66,7 +68,10 @@ export class TakeoverChecker extends Observer {
       // Of two nodes, one may continue alone before the other one has declared it lost.
       const isPair = (newestState(simulation)?.memberCount ?? simulation.names.length) === 2;
       const isLost = node !== undefined && this.#lostNodes.has(node);
-      return (isLost || isPair) && this.#overlapping.has(primitiveOf(instance));
+      return (
+        (isLost || isPair || this.#givenUp.has(`${instance} ${node}`)) &&
+        this.#overlapping.has(primitiveOf(instance))
+      );
     };
   }
 
@@ -86,6 +91,8 @@ export class TakeoverChecker extends Observer {
       this.#joinedAt.set(command.node, this.#lastPower(simulation, command.node));
       this.#endedBy.delete(command.node);
     }
+    if (command.kind === 'silent')
+      for (const instance of command.givenUp) this.#givenUp.add(`${instance} ${command.node}`);
     if (command.kind === 'down') this.#down(simulation, command);
     if (command.kind === 'alone') {
       this.#lost(simulation, command.peer, command.incarnation);
@@ -104,9 +111,11 @@ export class TakeoverChecker extends Observer {
   /** R12: a node that requests to join has stopped all of its former incarnation, also what continued without a lease. */
   #joined(simulation: Simulation, node: NodeId, previous: number): void {
     const { names, world, now } = simulation;
-    if (previous === 0) return;
+    if (gateName(simulation, node, previous) === 0) return;
     const kernel = world.kernel(names.indexOf(node));
-    const gates = [false, true].map((keeps) => gateNumber(previous, keeps));
+    const gates = [false, true].map((keeps) =>
+      gateNumber(gateName(simulation, node, previous), keeps),
+    );
     // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
     const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > previous);
     // A1: a disarmed heart stops no unit, also before its release, and the log does not rely on that stop.
@@ -116,7 +125,7 @@ export class TakeoverChecker extends Observer {
     const left = gates
       .flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)))
       .filter((name) => !isSpared(name));
-    if (left.length === 0 && !gates.some((gate) => kernel.gates.get(gate) === true)) return;
+    if (left.length === 0 && !gates.some((gate) => kernel.isOpen(gate))) return;
     this.#simulation?.found(
       'safety',
       'joined-too-early',
@@ -133,7 +142,8 @@ export class TakeoverChecker extends Observer {
     const { world } = simulation;
     const kernel = world.kernel(host);
     simulation.queue.after(TOLERANCE_MS, () => {
-      const isOpen = world.kernel(host) === kernel && kernel.gates.get(incarnation) === true;
+      const isOpen =
+        world.kernel(host) === kernel && kernel.isOpen(gateName(simulation, node, incarnation));
       if (!isOpen || world.wasImpaired(host)) return;
       simulation.fail(
         'safety',
@@ -173,8 +183,9 @@ export class TakeoverChecker extends Observer {
     const isLie = devices.wasLiedAbout(host) && (isFrozen || !mayStop);
     if (proof === 'lease' ? isFrozen : isLie) return;
     const kernel = world.kernel(host);
-    const left = kernel.left(incarnation, simulation.now);
-    if (left.length === 0 && kernel.gates.get(incarnation) !== true) return;
+    const gate = gateName(simulation, node, incarnation);
+    const left = gate === 0 ? [] : kernel.left(gate, simulation.now);
+    if (left.length === 0 && !kernel.isOpen(gate)) return;
     this.#simulation?.found(
       'safety',
       'down-too-early',
@@ -201,6 +212,7 @@ export class TakeoverChecker extends Observer {
   #started(simulation: Simulation, instance: Parameters<typeof isExclusive>[0], to: NodeId): void {
     const { world } = simulation;
     this.#checkProof(instance, to);
+    this.#givenUp.delete(`${instance} ${to}`);
     for (const host of world.activeOn(instance)) {
       const name = simulation.names[host];
       if (name === to || world.isExcused(host, instance)) continue;
@@ -212,4 +224,11 @@ export class TakeoverChecker extends Observer {
       );
     }
   }
+}
+
+/** The number of the gate of an incarnation; 0: a later one has taken it over (P7), which `OwnershipJudge` checks. */
+function gateName(simulation: Simulation, node: NodeId, incarnation: number): number {
+  const { memory } = simulation.host(simulation.names.indexOf(node));
+  if (memory?.gate === undefined || memory.incarnation < incarnation) return incarnation;
+  return memory.incarnation === incarnation ? memory.gate : 0;
 }

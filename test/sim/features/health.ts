@@ -162,7 +162,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     const firstMs = this.#firstAskedMs.get(server) ?? now;
     this.#firstAskedMs.set(server, firstMs);
     if (now < firstMs + startMs) return 'refused';
-    if (server === this.#hanging) return 'no-answer';
+    if (server === this.#hanging || server.isPaused) return 'no-answer';
     return hasErrors || flawOf(server.version) === 'mute' ? 'status' : undefined;
   }
 

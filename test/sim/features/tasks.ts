@@ -116,20 +116,24 @@ export class TaskHost implements SimulatedPort<TaskCall> {
       this.#finish(name, { outcome: 'stopped', reason: 'had not begun', durationMs: 0 });
       return;
     }
-    this.#later(between(this.#prng, 3, 60), () => {
+    const gate = incarnation === 0 ? undefined : gateNumber(incarnation, false);
+    const killed = (): void =>
+      this.#finish(name, { outcome: 'interrupted', reason: 'it was killed', durationMs: 0 });
+    const inGate = (ms: number, run: () => void): void =>
+      this.#world.inGate(this.#host, gate, ms, { instance, run, killed });
+    inGate(between(this.#prng, 3, 60), () => {
       // It was stopped before it began.
       if (this.#runs.get(name)?.end !== undefined) return;
       if (this.#world.kernel(this.#host).things.has(instance) || this.local.isRunning(task)) {
         throw new Violation('safety', 'two-runs', `a run of ${task} began beside another one`);
       }
-      const gate = incarnation === 0 ? undefined : gateNumber(incarnation, false);
       if (!this.#world.start(this.#host, instance, gate, undefined)) {
         this.#finish(name, { outcome: 'interrupted', reason: 'the gate is shut', durationMs: 0 });
         return;
       }
       const outcome = this.#prng.chance(0.8) ? 'done' : 'failed';
       const meanMs = part === undefined ? RUN_MEAN_MS : PART_MEAN_MS;
-      this.#later(exponential(this.#prng, meanMs), () => this.#end(name, outcome));
+      inGate(exponential(this.#prng, meanMs), () => this.#end(name, outcome));
       this.#watch(name);
     });
   }

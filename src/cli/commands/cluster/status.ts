@@ -4,6 +4,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import type { StatusProblem } from '../../../api/status-problem.ts';
 import { detectMinMsOf } from '../../../model/cluster-size.ts';
 import { durationText } from '../../../model/duration.ts';
+import { leaseLostOption } from '../../../model/lease-lost.ts';
 import { type NodeView, nodeViews } from '../../../screen/node-view.ts';
 import { safeText, wrap } from '../../../screen/safe-text.ts';
 import { nodeLines, type Screen } from '../../../screen/status-screen.ts';
@@ -56,7 +57,7 @@ function clusterLines(status: StatusReport, screen: Screen): readonly string[] {
     `lost       after ${seconds(failover.detectMs)} of silence now ` +
       `(between ${durationText(detectMinMs)} and ${durationText(options.detectMaxMs)})`,
     `take-over  ${options.takeover}, after ${seconds(failover.takeoverMs)}; ` +
-      `self-stop ${durationText(options.selfStopMs)}; lease lost: ${options.onLeaseLost}`,
+      `self-stop ${durationText(options.selfStopMs)}; lease lost: ${leaseLostOption(status, status.facts.level)}`,
     '',
     ...nodeLines(status, screen),
     ...(missing.length === 0 ? [] : ['']),

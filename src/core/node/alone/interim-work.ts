@@ -25,6 +25,7 @@ import type { OwnMembership } from '../members/own-membership.ts';
 import type { NodePart } from '../node-part.ts';
 import { dutiesOf } from '../work/duties.ts';
 import type { FoundFailure } from '../work/failure-times.ts';
+import { nodePatience } from '../work/own-patience.ts';
 import { Reports } from '../work/reports.ts';
 import { InterimEvents } from './interim-events.ts';
 import { InterimPlan } from './interim-plan.ts';
@@ -281,7 +282,10 @@ export class InterimWork implements NodePart {
     const since = context.incarnation === 0 ? this.#outsideSince(context) : this.#silentSince;
     if (since === undefined || this.#lookAt !== undefined) return since && this.#lookAt;
     if (context.incarnation === 0 && !this.#wasHeard) return addMs(this.#silentSince, BOOT_MS);
-    return this.#hasLease && !this.#hasWay ? undefined : latest(since, this.#silentSince);
+    if (!this.#hasLease || this.#hasWay) return latest(since, this.#silentSince);
+    // What may overlap does not wait for the longer lease of a costly resource.
+    const voter = context.view?.peers.find(({ node }) => node === onlyVoterOf(context));
+    return voter && nodePatience(context.state, context.self) && addMs(since, voter.grantMs);
   }
 
   /** Since when a node that is no member could begin; undefined: it never was one, or the whole cluster was stopped. */

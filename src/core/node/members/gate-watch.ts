@@ -1,12 +1,13 @@
+import type { Instant } from '../../../base/instant.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
 import type { OwnMembership } from './own-membership.ts';
 
 /**
- * What has ended on this node without an order. gate: what needs a lease. incarnation: also what is kept without one.
- * everything: also copies of clones, because the node has been no member since its boot.
+ * What has ended on this node without an order. unpaused: what a pause does not spare. gate: what needs a lease.
+ * incarnation: also what is kept without one. everything: also copies of clones, because the node has been no member since its boot.
  */
-export type Stopped = 'nothing' | 'gate' | 'incarnation' | 'everything';
+export type Stopped = 'nothing' | 'unpaused' | 'gate' | 'incarnation' | 'everything';
 
 /** What the heart has reported about the gates of this node's incarnations. */
 export class GateWatch {
@@ -20,9 +21,13 @@ export class GateWatch {
   #opened = 0;
   /** The gate is shut, and its processes have not all ended yet. */
   #isClosing = false;
+  #pausedAt: Instant | undefined;
 
   fromHeart(message: HeartToAgent): void {
     if (message.kind === 'hello') this.#heartHello();
+    if (message.kind === 'hello' && message.shut?.pause === 'begins')
+      this.#changed({ kind: 'gate', open: false, ...message.shut });
+    if (message.kind === 'paused') this.#isClosing = false;
     if (message.kind === 'gate') this.#changed(message);
     if (message.kind === 'all-down') this.#allDown(message);
   }
@@ -32,10 +37,12 @@ export class GateWatch {
     this.#open = 0;
     this.#shut = 0;
     this.#retired = undefined;
+    this.#pausedAt = undefined;
     this.#isClosing = false;
   }
 
-  #changed({ incarnation, open }: HeartToAgent & { readonly kind: 'gate' }): void {
+  #changed({ incarnation, open, pause, at }: HeartToAgent & { readonly kind: 'gate' }): void {
+    this.#pausedAt = pause === 'begins' ? at : undefined;
     this.#open = open ? incarnation : 0;
     this.#shut = open ? 0 : incarnation;
     this.#isClosing = !open;
@@ -54,6 +61,7 @@ export class GateWatch {
     isPuttingDown,
   }: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>): Stopped {
     if (this.#isClosing) return 'nothing';
+    if (this.#pausedAt !== undefined) return 'unpaused';
     // A voter's answer may have ended the incarnation long before the log says so.
     if (incarnation !== 0 && incarnation === this.#retired) return 'incarnation';
     const isOver = incarnation === 0 && !isPuttingDown && this.#retired !== undefined;
@@ -66,12 +74,22 @@ export class GateWatch {
     return this.#retired === 0;
   }
 
+  /** Since when the processes in the gate are frozen. */
+  get pausedAt(): Instant | undefined {
+    return this.#pausedAt;
+  }
+
   get isClosing(): boolean {
     return this.#isClosing;
   }
 
   isOpen(incarnation: number): boolean {
     return incarnation !== 0 && this.#open === incarnation;
+  }
+
+  /** P7: processes from before the join of this incarnation may still exist, and a probe must not find them. */
+  hasFormer(incarnation: number): boolean {
+    return this.#shut !== incarnation && (this.#pausedAt !== undefined || this.#isClosing);
   }
 
   wasOpen(incarnation: number): boolean {

@@ -1,32 +1,26 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant } from '../../../base/instant.ts';
-import { sortedTexts } from '../../../base/order.ts';
 import { isSameData } from '../../../base/same-data.ts';
-import { beyondLease } from '../../../model/beyond-lease.ts';
 import { detectMinMsOf, isLargeCluster } from '../../../model/cluster-size.ts';
 import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
-import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
-import { unitOf } from '../../../model/kinds/kinds.ts';
-import type {
-  GuardEntry,
-  HeartPeer,
-  HeartTiming,
-  HeartToAgent,
-} from '../../membership/heart-protocol.ts';
+import { PAUSE_LEVEL } from '../../../model/hiccup.ts';
+import type { InstanceId, NodeId } from '../../../model/ids.ts';
+import { pauseMaxMsOf } from '../../../model/lease-lost.ts';
+import type { Configure } from '../../membership/heart-parts.ts';
+import type { HeartPeer, HeartTiming, HeartToAgent } from '../../membership/heart-protocol.ts';
 import { marginMs } from '../../membership/margin.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import type { PeerAddress } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
-import { workOf } from '../work/duties.ts';
+import { nodePatience } from '../work/own-patience.ts';
+import { GuardPlan, pausesAny } from './guard-plan.ts';
 import type { OwnMembership } from './own-membership.ts';
 
 /** Rounds of heartbeats within the shortest lease time: the lease survives the loss of some in a row. */
 export const ROUNDS_PER_LEASE = 4;
-
-type Here = Pick<NodeContext, 'state' | 'self'>;
 
 /** Reports to the heart what it must know of the applied state, each thing when it changes. */
 export class HeartLink implements NodePart {
@@ -176,6 +170,7 @@ export class HeartLink implements NodePart {
       ...(level >= TURNS_LEVEL ? { takesTurns: true as const } : {}),
       ...(isLargeCluster(level, nodes) ? { isLarge: true as const } : {}),
       ...(this.#mayMakeWay ? { mayMakeWay: true as const } : {}),
+      ...hiccupTimes(context),
     };
     this.#sayOnce('configure', { others, timing, onLeaseLost, ...role }, () =>
       context.toHeart({ kind: 'configure', peers: others, timing, onLeaseLost, ...role }),
@@ -205,6 +200,13 @@ export class HeartLink implements NodePart {
     this.#sent.set(what, value);
     if (!isSame) say();
   }
+}
+
+function hiccupTimes({ state, self }: NodeContext): Pick<Configure, 'pauseMaxMs' | 'patienceMs'> {
+  const { config, level } = state;
+  if (config === undefined || level < PAUSE_LEVEL) return {};
+  const pauseMaxMs = pausesAny(state) ? pauseMaxMsOf(config) : 0;
+  return { pauseMaxMs, patienceMs: nodePatience(state, self)?.ms };
 }
 
 /** From this feature level on, the links of heartbeats take turns. */
@@ -274,67 +276,4 @@ export class DetectionMemory {
       context.changed();
     });
   }
-}
-
-/** Everything outside the gate's own control group that must be stopped together with it. */
-export class GuardPlan {
-  /** Copies that this node has demoted without a lease, each with its assignment. */
-  readonly #demoted = new Map<InstanceId, number>();
-
-  demoted(instance: InstanceId, assignment: number): void {
-    this.#demoted.set(instance, assignment);
-  }
-
-  /** `interim`: runs some instances without a quorum, by a state of its own. */
-  entries(context: Here, interim?: Pick<InterimWork, 'state' | 'takes'>): readonly GuardEntry[] {
-    const usual = [...unitEntries(context), ...this.#promotedEntries(context)];
-    if (interim?.state === undefined) return usual;
-    const isInterim = ({ instance }: GuardEntry): boolean => interim.takes(instance, context);
-    const assumed = unitEntries({ state: interim.state, self: context.self });
-    return [...usual.filter((entry) => !isInterim(entry)), ...assumed.filter(isInterim)];
-  }
-
-  /**
-   * Copies that are promoted, or may be soon, and run outside the gate: without a lease they must not stay promoted.
-   */
-  #promotedEntries({ state, self }: Here): readonly GuardEntry[] {
-    const changing = new Set<InstanceId>();
-    for (const { instance, node, action } of state.orders()) {
-      if (node !== self || (action !== 'promote' && action !== 'demote')) continue;
-      changing.add(instance);
-      if (action === 'promote') this.#demoted.delete(instance); // From here on it may be promoted again.
-    }
-    const promoted = state.instancesOn(self).filter(({ instance, role, assignment }) => {
-      const isDemoted = assignment !== undefined && this.#demoted.get(instance) === assignment;
-      return role === 'promoted' && !isDemoted;
-    });
-    const names = new Set([...promoted.map(({ instance }) => instance), ...changing]);
-    return sortedTexts(names).flatMap((instance): readonly GuardEntry[] => {
-      if (isExclusive(instance)) return [];
-      const entry = { instance, controlGroups: [`cells:${instance}`] };
-      // During a change its role is unknown, so it is stopped with the gate.
-      const demotes = !changing.has(instance) && workOf(state, instance, self)?.isOnlyDemoted;
-      return [demotes ? { ...entry, demotes } : entry];
-    });
-  }
-}
-
-/** Systemd units, and everything that cannot be stopped at all. */
-function unitEntries({ state, self }: Here): readonly GuardEntry[] {
-  const owned = state.instancesOn(self).filter(({ assignment }) => assignment !== undefined);
-  const starting = [...state.orders()].filter(
-    ({ node, action }) => node === self && action === 'start',
-  );
-  const names = new Set([...owned, ...starting].map(({ instance }) => instance));
-  return [...names].filter(isExclusive).flatMap((instance) => {
-    const definition = state.definition(instance, self);
-    const outlives = definition !== undefined && beyondLease(definition) !== undefined;
-    const unit = definition && unitOf(definition.agent);
-    if (unit === undefined && !outlives) return [];
-    const entry: GuardEntry =
-      unit !== undefined
-        ? { instance, controlGroups: [`unit:${unit}`] }
-        : { instance, controlGroups: [], outlives: true };
-    return [workOf(state, instance, self)?.isKept ? { ...entry, keeps: true } : entry];
-  });
 }

@@ -6,7 +6,7 @@ import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
-import type { MemberStatus } from '../../../model/status.ts';
+import { type MemberStatus, works } from '../../../model/status.ts';
 import { TRIAL_LEVEL } from '../../../model/watchdog-trial.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
 import { isLost } from '../alone/interim-state.ts';
@@ -66,6 +66,8 @@ export class OwnMembership {
   #sawHalt: boolean;
   /** The last incarnation that the heart has stopped on this boot; 0: none. */
   #putDownLast = 0;
+  /** P7: the heart was asked to keep its frozen processes, and has not reported their end. */
+  #sparesPause = false;
   /** No incarnation has ended on this boot. */
   #isAfterBoot = false;
   #joinedAt: Instant | undefined;
@@ -119,7 +121,9 @@ export class OwnMembership {
   fromHeart(message: HeartToAgent, context: NodeContext): void {
     if (message.kind === 'hello') this.heartHello(message.incarnation, context);
     if (message.kind === 'deadline-passed') this.rejoin(message.incarnation, context);
-    if (message.kind === 'all-down') this.allDown(message.retired, context);
+    if (message.kind !== 'all-down' || (message.isPaused && !this.#sparesPause)) return;
+    this.#sparesPause &&= message.isPaused === true;
+    this.allDown(message.retired, context);
   }
 
   /** A heart is connected: the same as before, one that continues from its memory, or a new one. */
@@ -201,6 +205,9 @@ export class OwnMembership {
       case 'heart-known':
         return this.#compare(this.#phase.incarnation, member, context);
       case 'down':
+        // Frozen processes keep their locks, for which a successor may wait.
+        if (this.#sparesPause && !mayResume(member, context))
+          return this.#putDown('join', this.#putDownLast, context);
         if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) return;
         if (this.#waitsForStart(context) || !this.#wouldStay(member, context)) return;
         if (!this.#formerJoins.areApplied(context, () => this.advance(context))) return;
@@ -251,6 +258,7 @@ export class OwnMembership {
         incarnation: member.incarnation,
         lost: member.presence !== 'joined',
         ...(member.evicted === undefined ? {} : { evicted: true }),
+        ...(member.node === context.self && resumesOf(member, context)),
       }));
     return this.#facts;
   }
@@ -296,7 +304,7 @@ export class OwnMembership {
     const { kind } = this.#phase;
     if (member.incarnation !== this.incarnation || isOver(member, context)) {
       this.#backOff(context.now);
-      this.#putDown('join', this.incarnation, context);
+      this.#putDown('join', this.incarnation, context, mayResume(member, context));
     } else if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) {
       context.emit({ kind: 'note', note: { kind: 'being-fenced' } });
       this.#putDown('join', this.incarnation, context);
@@ -402,10 +410,16 @@ export class OwnMembership {
     context.append({ kind: 'program', node, version, level });
   }
 
-  #putDown(then: 'join' | 'leave', former: number, context: NodeContext): void {
+  #putDown(
+    then: 'join' | 'leave',
+    former: number,
+    context: NodeContext,
+    sparesPause = false,
+  ): void {
+    this.#sparesPause = sparesPause;
     this.#phase = { kind: 'putting-down', then, former };
     if (former !== 0) this.#putDownLast = former;
-    context.toHeart({ kind: 'put-down' });
+    context.toHeart({ kind: 'put-down', ...(sparesPause && { sparesPause }) });
   }
 
   #askJoin(member: MemberStatus, context: NodeContext): void {
@@ -421,6 +435,7 @@ export class OwnMembership {
         previous,
         ...(this.#putDownLast === 0 ? {} : { putDown: this.#putDownLast }),
         ...(this.#isAfterBoot && context.state.level >= RUNS_LEVEL && { isAfterBoot: true }),
+        ...(this.#sparesPause && { isPaused: true }),
         addresses: this.#links.addresses,
         selfStopMs: context.state.config?.options.selfStopMs ?? defaultOptions.selfStopMs,
         watchdogMs: this.#watchdogMs,
@@ -462,6 +477,21 @@ function isOver(member: MemberStatus, context: NodeContext): boolean {
   const { voters } = context.raft.configurationStatus().configuration;
   const isOnlyVoter = voters.length === 1 && voters[0] === context.self;
   return isLost(context) && (isOnlyVoter || context.isLeading);
+}
+
+function mayResume({ node, incarnation }: MemberStatus, { state }: NodeContext): boolean {
+  if (isBeingFenced(state.fencing, node, incarnation)) return false;
+  return state.instancesOn(node).some(({ isResumable }) => isResumable);
+}
+
+/** This node carries out no order until its heart has read this, so all that it owns by then comes from the join. */
+function resumesOf(
+  { node, gate }: MemberStatus,
+  { state }: NodeContext,
+): Pick<MemberFact, 'resumes'> {
+  if (gate === undefined) return {};
+  const owned = state.instancesOn(node).filter((status) => status.assignment && works(status));
+  return { resumes: { gate, instances: owned.map(({ instance }) => instance) } };
 }
 
 /** What this node reports to the cluster about its disk. */

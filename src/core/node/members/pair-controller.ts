@@ -14,6 +14,7 @@ import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../../m
 import { abstains, isHeard, type NodeContext } from '../context.ts';
 import { errorResponse } from '../next-command.ts';
 import type { NodePart } from '../node-part.ts';
+import { nodePatience } from '../work/own-patience.ts';
 import { type Stuck, StuckPeer } from './stuck-peer.ts';
 
 /** Time between two questions whether the other node has continued alone. */
@@ -243,8 +244,9 @@ export class PairController implements NodePart {
     if (context.peerAbstains(peer)) return true;
     const { now, view, state } = context;
     const options = state.config?.options ?? defaultOptions;
-    const grantMs = view?.peers.find(({ node }) => node === peer)?.grantMs ?? 0;
-    const quietMs = Math.max(options.detectMinMs, grantMs);
+    const { grantMs = 0, patienceMs = 0 } = view?.peers.find(({ node }) => node === peer) ?? {};
+    const ownMs = this.#silentSince === undefined ? 0 : ownWaitMs(peer, context);
+    const quietMs = Math.max(options.detectMinMs, grantMs, patienceMs, ownMs);
     if (this.#silentSince !== undefined && now >= addMs(this.#silentSince, quietMs)) return true;
     if (this.#stuckPeer.isUnsteady(now)) return false;
     const goneMs = options.agentGraceMs + options.detectMaxMs;
@@ -367,4 +369,16 @@ function importance(
     if (status.role === 'promoted') count += 1;
   }
   return { priority, count };
+}
+
+/**
+ * The peer waits for the patience of this node. This one waits as long if the peer would otherwise lose its head start, or if
+ * there is nothing to take over.
+ */
+function ownWaitMs(peer: NodeId, context: NodeContext): number {
+  const { state, self } = context;
+  const ms = nodePatience(state, self)?.ms;
+  if (ms === undefined) return 0;
+  const hasWork = state.instancesOn(peer).some(({ assignment }) => assignment !== undefined);
+  return hasWork && fencesFirst(peer, context) ? 0 : ms;
 }

@@ -4,6 +4,7 @@ import { HISTORY_LEVEL } from '../../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../../model/event.ts';
 import { isAloneBy } from '../../../model/event-order.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { pauseMaxMsOf } from '../../../model/lease-lost.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import type { Order } from '../../../model/status.ts';
 import { knownEvents } from '../../../timeline/timeline.ts';
@@ -16,6 +17,7 @@ import type { HeardPeers } from '../members/heard-peers.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
+import { isPausedNow } from '../work/duties.ts';
 import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
 import { OwnResets } from './own-resets.ts';
 import { Survivors } from './survivors.ts';
@@ -111,9 +113,12 @@ export class LocalHistory implements NodePart {
       this.#lookAtPeers(context);
     } else if (message.kind === 'gate') {
       this.#survivors.gate(message.open);
+      if (message.pause === 'begins') this.#survivors.paused();
       if (message.open) return;
       // Also of an incarnation that this node has just given up, because it is being fenced.
-      this.#shut({ incarnation: message.incarnation, at: message.at ?? context.now }, context);
+      this.#shut({ at: context.now, ...message }, context);
+    } else if (message.kind === 'hiccup' && endedWithLease(context.incarnation, context)) {
+      this.add({ ...message, node: context.self }, context);
     }
   }
 
@@ -244,7 +249,8 @@ export class LocalHistory implements NodePart {
     else this.#shut(shut, context, true);
   }
 
-  #shut({ incarnation, at }: ShutGate, context: NodeContext, withoutAgent = false): void {
+  #shut({ incarnation, at, pause }: ShutGate, context: NodeContext, withoutAgent = false): void {
+    if (pause === 'ends' && this.#pauseEnded(incarnation, at, context)) return;
     this.#starts.gateShut(at);
     const { state, self: node } = context;
     if (state.member(node)?.incarnation !== incarnation) return;
@@ -252,7 +258,25 @@ export class LocalHistory implements NodePart {
     const ended = endedWithLease(incarnation, context);
     if (ended === undefined) return;
     const cause = withoutAgent ? { withoutAgent } : {};
-    this.add({ kind: 'lease-ended', node, incarnation, ...ended, ...cause }, context, at);
+    const paused = ended.stopped.filter((instance) => isPausedNow(instance, context));
+    const spared = paused.length > 0 && { paused };
+    this.add(
+      { kind: 'lease-ended', node, incarnation, ...ended, ...spared, ...cause },
+      context,
+      at,
+    );
+  }
+
+  /** Returns whether the history has the beginning of that pause. */
+  #pauseEnded(incarnation: number, at: Instant, context: NodeContext): boolean {
+    const { state, self: node } = context;
+    const last = this.#events.all.findLast(({ what }) => 'killed' in what || 'paused' in what);
+    if (last?.what.kind === 'pause-ended') return msBetween(at, last.at) > -SAME_TIME_MS;
+    if (last?.what.kind !== 'lease-ended' || last.what.incarnation !== incarnation) return false;
+    const limitMs = state.config === undefined ? 0 : pauseMaxMsOf(state.config);
+    const isTooLong = msBetween(last.at, at) > limitMs - SAME_TIME_MS;
+    this.add({ kind: 'pause-ended', node, killed: last.what.paused ?? [], isTooLong }, context, at);
+    return true;
   }
 
   #propose(context: NodeContext): void {

@@ -10,7 +10,7 @@ import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { GateWatch } from '../members/gate-watch.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { Requests } from '../requests/requests.ts';
-import { roleAfter, workOf } from '../work/duties.ts';
+import { isPausedNow, roleAfter, workOf } from '../work/duties.ts';
 import type { OwnRun, OwnRuns } from '../work/own-runs.ts';
 import type { OwnWork } from '../work/own-work.ts';
 import { LATE_MS } from './waiting-starts.ts';
@@ -21,7 +21,7 @@ const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', '
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
   readonly runs: Pick<OwnRuns, 'all' | 'unlisted'>;
-  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing'>;
+  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing' | 'pausedAt'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
@@ -82,7 +82,21 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   if (isUsual && !isLate && !instances.some(isUnreported)) return undefined;
   // The log forgets the orders of a former incarnation.
   const stops = work.stops.filter(({ instance }) => !logged.includes(instance));
-  return { instances, orders: [...orders, ...stops] };
+  const report = { instances, orders: [...orders, ...stops] };
+  return gates.pausedAt === undefined ? report : withPause(report, gates.pausedAt, context);
+}
+
+/** A paused instance serves no client, so every reader of the role must find it stopped. */
+function withPause({ instances, orders }: OwnReport, at: Instant, context: NodeContext): OwnReport {
+  const sinceMs = Math.round(context.wallMs - msBetween(at, context.now));
+  const isPaused = (item: InstanceStatus): boolean =>
+    works(item) && isPausedNow(item.instance, context);
+  return {
+    instances: instances.map((item) =>
+      isPaused(item) ? { ...item, role: 'stopped', isPaused: true, sinceMs } : item,
+    ),
+    orders: orders.filter(({ instance }) => !isPausedNow(instance, context)),
+  };
 }
 
 /** The entry of the log, corrected by the table. */

@@ -1,5 +1,6 @@
 import type { ClusterEvent, LocalHappening } from '../../../model/event.ts';
 import { inOrderOfTime } from '../../../model/event-order.ts';
+import { gateNameOf } from '../../../model/gate-number.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { works } from '../../../model/status.ts';
@@ -7,8 +8,8 @@ import { isActive, isHealthy } from '../../executor/role-check.ts';
 import type { NodeContext } from '../context.ts';
 
 /**
- * Instances that run although `lease-ended` names them. A heart that dies before it has killed them leaves them running, and
- * the next one opens the gate if the lease is back. No start follows, so the first monitor after that corrects the history.
+ * Instances that run although `lease-ended` names them: they were only paused, or a heart died before it had killed
+ * them. No start follows, so the first monitor after that corrects the history.
  */
 export class Survivors {
   #isGateOpen = false;
@@ -20,6 +21,10 @@ export class Survivors {
   heartHello(): void {
     this.#known.clear();
     this.gate(false);
+  }
+
+  paused(): void {
+    this.#known.clear();
   }
 
   gate(isOpen: boolean): void {
@@ -62,12 +67,12 @@ export class Survivors {
 function lastEnd(
   instance: InstanceId,
   history: readonly ClusterEvent[],
-  { self, incarnation }: NodeContext,
+  { self, incarnation, state }: NodeContext,
 ): { readonly atMs: number; readonly isStopped: boolean } | undefined {
   const isEnd = ({ what }: ClusterEvent): boolean =>
     what.kind === 'lease-ended' &&
     what.node === self &&
-    what.incarnation === incarnation &&
+    what.incarnation >= gateNameOf(state.member(self), incarnation) &&
     [...what.stopped, ...what.demoted].includes(instance);
   const isChange = ({ what }: ClusterEvent): boolean =>
     (what.kind === 'resumed' || (what.kind === 'done' && what.action !== 'probe')) &&

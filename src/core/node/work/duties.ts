@@ -2,7 +2,8 @@ import { beyondLease } from '../../../model/beyond-lease.ts';
 import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { isKept, isOnlyDemoted } from '../../../model/lease-lost.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease-lost.ts';
 import { nodesThatMayRun } from '../../../model/may-run.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
@@ -35,7 +36,7 @@ export function dutiesOf(
   state: ClusterState,
   self: NodeId,
   incarnation: number,
-  gate: Pick<Duties, 'gateOpen' | 'awaitsGuard' | 'gateShut'>,
+  gate: Pick<Duties, 'gateOpen' | 'awaitsGuard' | 'gateShut' | 'gatePaused'>,
   processors = 1,
 ): Duties {
   const operationsMax =
@@ -109,9 +110,12 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
   const { former } = state.lastRun(instance, self) ?? {};
   const shape = former ? former.shape : cloneShapeOf(state.config, id, membersOf(state));
   const mayContinue = isKept(state.config, id) || isKeptInPair(state, id, self);
+  // The heart holds the addresses of all copies of a clone.
+  const isInGate = isBound(instance, shape) || kindOf(primitive.agent).setsAddresses === true;
   return {
     ...{ primitive, shape },
     isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
+    isOnlyPaused: isInGate && !mayContinue && isOnlyPaused(state.config, id, state.level),
     isKept: mayContinue,
     unitLimited: state.level < WRITTEN_LEVEL ? [] : unitLimitedActions(state.config, primitive),
     stopWithinMs: state.instance(instance, self)?.failed?.stopWithinMs,
@@ -234,7 +238,9 @@ export function roleAfter(
   if (stopped === 'everything') return 'stopped';
   const work = workOf(state, instance, self);
   if (work === undefined || !isBound(instance, work.shape)) return role;
-  if (beyondLease(work.primitive) !== undefined || (stopped === 'gate' && work.isKept)) return role;
+  if (stopped === 'unpaused' && work.isOnlyPaused) return role;
+  if (beyondLease(work.primitive) !== undefined || (stopped !== 'incarnation' && work.isKept))
+    return role;
   return work.isOnlyDemoted ? 'started' : 'stopped';
 }
 
@@ -252,4 +258,10 @@ export function needsLease(
 ): boolean {
   const role = isPromoted ? 'promoted' : 'started';
   return roleAfter('gate', instance, role, context) !== role;
+}
+
+/** Whether the heart has frozen the instance at present, if it runs here. */
+export function isPausedNow(instance: InstanceId, context: NodeContext): boolean {
+  if (!context.isPaused || !needsLease(instance, true, context)) return false;
+  return workOf(context.state, instance, context.self)?.isOnlyPaused === true;
 }

@@ -9,7 +9,7 @@ import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { Stopped } from '../members/gate-watch.ts';
 import type { NodePart } from '../node-part.ts';
-import { roleAfter } from './duties.ts';
+import { isPausedNow, roleAfter } from './duties.ts';
 
 /** One instance on this node, as this agent has last seen it. */
 export interface OwnRun {
@@ -58,14 +58,28 @@ export class OwnRuns implements NodePart {
   }
 
   fromHeart(message: HeartToAgent, context: NodeContext): void {
-    if (message.kind === 'hello' && message.shut !== undefined) this.#unlisted = 'gate';
-    if (message.kind === 'gate' && !message.open) this.#shutAt = message.at ?? context.now;
+    if (message.kind === 'hello' && message.shut !== undefined) {
+      if (message.shut.pause === 'begins') this.#shutAt = message.shut.at;
+      else this.#unlisted = 'gate';
+    }
+    if (message.kind === 'gate' && !message.open && message.pause !== 'ends')
+      this.#shutAt = message.at ?? context.now;
+    if (message.kind === 'gate' && message.open) this.#shutAt = undefined;
+    if (message.kind === 'paused') this.#paused(this.#shutAt ?? context.now, context);
     if (message.kind !== 'all-down') return;
+    if (message.isPaused)
+      return this.#sweep('incarnation', context.now, context, (id) => !isPausedNow(id, context));
     const isOver = message.incarnation <= message.retired || message.incarnation >= FIRST_OUTSIDE;
     this.#sweep(isOver ? 'incarnation' : 'gate', this.#shutAt ?? context.now, context);
     this.#shutAt = undefined;
     if (message.isUnused) this.#unlisted = 'everything';
     else if (this.#unlisted === 'nothing') this.#unlisted = 'gate';
+  }
+
+  /** P7: after a join, the heart has also killed what the log has not given back. */
+  #paused(at: Instant, context: NodeContext): void {
+    this.#sweep('unpaused', at, context);
+    this.#sweep('gate', at, context, (id) => !context.state.instance(id, context.self));
   }
 
   operationBegan({ id, instance, action }: Operation, { now }: NodeContext): void {
@@ -80,6 +94,8 @@ export class OwnRuns implements NodePart {
     const { instance, action } = operation;
     const { status, exitCode, reason } = result;
     const { now } = context;
+    // An address that is missing in a pause has not ended, and an operation that fails is repeated.
+    if (exitCode !== 0 && isPausedNow(instance, context)) return;
     if (action === 'monitor') return this.#monitored(instance, result, now);
     if (!(action in rolesAfter)) return;
     const change = action as keyof typeof rolesAfter;
@@ -127,16 +143,22 @@ export class OwnRuns implements NodePart {
   }
 
   /** An operation that began before may still succeed, although nothing remains of it. */
-  #sweep(stopped: Stopped, at: Instant, context: NodeContext): void {
+  #sweep(
+    stopped: Stopped,
+    at: Instant,
+    context: NodeContext,
+    isMeant: (instance: InstanceId) => boolean = () => true,
+  ): void {
     for (const [id, { instance, action }] of this.#underWay) {
-      if (roleAfter(stopped, instance, 'promoted', context) === 'promoted') continue;
+      if (!isMeant(instance) || roleAfter(stopped, instance, 'promoted', context) === 'promoted')
+        continue;
       if (action !== 'stop' && action !== 'demote') this.#underWay.delete(id);
     }
     for (const [instance, run] of this.#runs) {
       // It may have been found dead while the gate was closing.
       const former = run.failure !== undefined && run.role === 'stopped' ? 'started' : run.role;
       const role = roleAfter(stopped, instance, former, context);
-      if (role !== former)
+      if (role !== former && isMeant(instance))
         this.#runs.set(instance, { role, since: at, confirmedAt: at, isSwept: true });
     }
   }

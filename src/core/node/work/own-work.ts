@@ -87,7 +87,9 @@ export class OwnWork implements NodePart {
     const gateShut = this.#gates.isShut(incarnation);
     const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
     const { stillStopping } = this.#interim;
+    const hasFormer = this.#gates.hasFormer(incarnation);
     const basis = [
+      hasFormer,
       stillStopping.join(),
       vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
       state,
@@ -98,16 +100,17 @@ export class OwnWork implements NodePart {
       gateOpen,
       awaitsGuard,
       gateShut,
+      context.isPaused,
       this.#interim.state,
     ];
     if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
     this.#reportedFrom = basis;
     this.#fencing.gate(this.#gates.isOpen(incarnation));
-    const gate = { gateOpen, awaitsGuard, gateShut };
+    const gate = { gateOpen, awaitsGuard, gateShut, gatePaused: context.isPaused };
     const duties = dutiesOf(state, self, incarnation, gate, this.#processors);
     const byOrder = new Map(vetoes);
     const orders = duties.orders
-      .filter(({ order }) => !stillStopping.includes(order.instance))
+      .filter(({ order }) => !hasFormer && !stillStopping.includes(order.instance))
       .map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
     const own = this.#withoutInterim({ ...duties, orders }, context);
     this.take({ kind: 'duties', duties: own }, context);

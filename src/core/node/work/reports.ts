@@ -2,6 +2,7 @@ import { msBetween } from '../../../base/instant.ts';
 import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { type FitNews, isSameFitness } from '../../../model/fitness.ts';
+import { ENDED_WITH_LEASE } from '../../../model/hiccup.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
@@ -13,7 +14,7 @@ import { EVENTS_KEPT } from '../../store/event-log.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import { workOf } from './duties.ts';
+import { needsLease, workOf } from './duties.ts';
 
 type Fences = { readonly fences?: true };
 
@@ -88,7 +89,9 @@ export class Reports {
     context: NodeContext,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
-    const { instance, assignment, action, exitCode, reason, byLease, workedAt, fences } = failure;
+    const { instance, assignment, action, exitCode, byLease, workedAt, fences } = failure;
+    const isOwnKill = byLease && needsLease(instance, false, context);
+    const reason = isOwnKill ? ENDED_WITH_LEASE : failure.reason;
     const isOver = context.view?.over === incarnation;
     if (isOver && workOf(context.state, instance, node)?.isKept === true) return;
     const what = { instance, assignment, action, exitCode, reason, ...checkOf(failure, context) };

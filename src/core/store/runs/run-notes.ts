@@ -9,6 +9,7 @@ import { type Custody, RUNS_LEVEL, type RunRecord } from '../../../model/runs/ru
 import type { InstanceStatus, Order } from '../../../model/status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
 import { keyOf } from '../instance-key.ts';
+import { supersede } from '../resumable.ts';
 import type { State } from '../state.ts';
 import { RunTable } from './run-table.ts';
 
@@ -23,6 +24,8 @@ export function noteOrder(state: State, { id, action, instance, node }: Order): 
   if (!keepsRuns(state)) return;
   const place = { instance, node };
   const run = state.runs.get(keyOf(place));
+  if (['start', 'promote', 'migrate-from'].includes(action))
+    supersede(state, primitiveOf(instance));
   if (action === 'start' || action === 'migrate-from') {
     state.runs.set({ ...place, began: id, assignment: id, custody: ownCustody(state, place) });
   }
@@ -43,6 +46,7 @@ export function noteStatus(state: State, status: InstanceStatus, began?: number)
   if (role === 'stopped') return noteStopped(state, status);
   if (!keepsRuns(state)) return;
   const known = state.runs.get(key);
+  if (known === undefined) supersede(state, primitiveOf(instance));
   const custody = outside ? outsideCustody(state, status) : known?.custody;
   if (custody !== 'foreign' && !state.runs.definitions.has(key)) {
     state.runs.define(key, definitionOn(state, instance, node));
@@ -57,6 +61,7 @@ export function noteStatus(state: State, status: InstanceStatus, began?: number)
     custody: custody ?? ownCustody(state, status),
     isPromoted: role === 'promoted' || (known?.isPromoted && isPromoting(state, key)) || undefined,
     isUnprobed: undefined,
+    ...(last?.isGivenUp && { isGivenUp: status.isGivenUp }),
   });
 }
 

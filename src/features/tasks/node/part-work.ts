@@ -1,5 +1,5 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import type { NodeContext } from '../../../core/node/context.ts';
+import { forHost, type NodeContext } from '../../../core/node/context.ts';
 import type { PendingProposals } from '../../../core/node/log/pending-proposals.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { hasPart, noParts, partCount, partNumbers, partSet } from '../model/part-set.ts';
@@ -177,7 +177,7 @@ export class PartWork {
     for (const part of queued.slice(0, free)) {
       part.phase = 'running';
       part.since = now;
-      const single = singleRun(run, part.id, context);
+      const single = forHost(singleRun(run, part.id, context), context);
       context.emit(taskProtocol.call({ kind: 'start', config, run: single, part: part.id }));
     }
     const hasOthers = run.spread.nodes.some(({ node, isOpen }) => isOpen && node !== self);

@@ -155,6 +155,7 @@ export class ClusterVoter {
       now,
       prng: new Prng(this.#run),
       isEmbedded: true,
+      cannotPause: true,
     });
     this.#heart = new Driver<HeartInput, HeartEffect>(
       heart,
@@ -417,6 +418,7 @@ export class ClusterVoter {
         return this.#report(heartNoteText(effect.note, false));
       case 'kill-agent':
       case 'open-gate':
+      case 'thaw-gate':
       case 'renew-addresses':
       case 'feed-watchdog':
       case 'use-watchdog':

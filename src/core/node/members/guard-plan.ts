@@ -1,0 +1,120 @@
+import { Basis } from '../../../base/basis.ts';
+import { sortedTexts } from '../../../base/order.ts';
+import { beyondLease } from '../../../model/beyond-lease.ts';
+import { isBound } from '../../../model/clone-shape.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { PAUSE_LEVEL } from '../../../model/hiccup.ts';
+import { type InstanceId, isExclusive } from '../../../model/ids.ts';
+import { unitOf } from '../../../model/kinds/kinds.ts';
+import { isOnlyPaused, leaseLostOption } from '../../../model/lease-lost.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import type { GuardEntry } from '../../membership/heart-protocol.ts';
+import type { InterimWork } from '../alone/interim-work.ts';
+import type { NodeContext } from '../context.ts';
+import { workOf } from '../work/duties.ts';
+
+type Here = Pick<NodeContext, 'state' | 'self'>;
+
+/** Everything outside the gate's own control group that must be stopped together with it. */
+export class GuardPlan {
+  /** Copies that this node has demoted without a lease, each with its assignment. */
+  readonly #demoted = new Map<InstanceId, number>();
+  readonly #stopsBasis = new Basis();
+  #stops: readonly InstanceId[] = [];
+
+  demoted(instance: InstanceId, assignment: number): void {
+    this.#demoted.set(instance, assignment);
+  }
+
+  /** `interim`: runs some instances without a quorum, by a state of its own. */
+  entries(context: Here, interim?: Pick<InterimWork, 'state' | 'takes'>): readonly GuardEntry[] {
+    const usual = this.#withStops(
+      [...unitEntries(context), ...this.#promotedEntries(context)],
+      context,
+    );
+    if (interim?.state === undefined) return usual;
+    const isInterim = ({ instance }: GuardEntry): boolean => interim.takes(instance, context);
+    const assumed = unitEntries({ state: interim.state, self: context.self });
+    return [...usual.filter((entry) => !isInterim(entry)), ...assumed.filter(isInterim)];
+  }
+
+  /** Marks the instances that a pause does not spare. */
+  #withStops(entries: readonly GuardEntry[], here: Here): readonly GuardEntry[] {
+    const { state, self } = here;
+    if (!pausesAny(state)) return entries;
+    if (this.#stopsBasis.isNew(state, state.changed, state.config)) {
+      this.#stops = heldInstances(here).filter((instance) => {
+        const work = workOf(state, instance, self);
+        return work && isBound(instance, work.shape) && !work.isKept && !work.isOnlyPaused;
+      });
+    }
+    const all = new Map(entries.map((entry) => [entry.instance, entry]));
+    for (const instance of this.#stops)
+      all.set(instance, { instance, controlGroups: [], ...all.get(instance), stops: true });
+    return [...all.values()];
+  }
+
+  /**
+   * Copies that are promoted, or may be soon, and run outside the gate: without a lease they must not stay promoted.
+   */
+  #promotedEntries({ state, self }: Here): readonly GuardEntry[] {
+    const changing = new Set<InstanceId>();
+    for (const { instance, node, action } of state.orders()) {
+      if (node !== self || (action !== 'promote' && action !== 'demote')) continue;
+      changing.add(instance);
+      if (action === 'promote') this.#demoted.delete(instance); // From here on it may be promoted again.
+    }
+    const promoted = state.instancesOn(self).filter(({ instance, role, assignment }) => {
+      const isDemoted = assignment !== undefined && this.#demoted.get(instance) === assignment;
+      return role === 'promoted' && !isDemoted;
+    });
+    const names = new Set([...promoted.map(({ instance }) => instance), ...changing]);
+    return sortedTexts(names).flatMap((instance): readonly GuardEntry[] => {
+      if (isExclusive(instance)) return [];
+      const entry = { instance, controlGroups: [`cells:${instance}`] };
+      // During a change its role is unknown, so it is stopped with the gate.
+      const demotes = !changing.has(instance) && workOf(state, instance, self)?.isOnlyDemoted;
+      return [demotes ? { ...entry, demotes } : entry];
+    });
+  }
+}
+
+const pausing = new WeakMap<ClusterConfig, boolean>();
+
+/** Whether the end of the lease only freezes some resource. */
+export function pausesAny({ config, level }: Here['state']): boolean {
+  if (config === undefined || level < PAUSE_LEVEL) return false;
+  const found =
+    pausing.get(config) ??
+    (leaseLostOption(config, level) === 'pause' ||
+      allPrimitives(config).some(({ id }) => isOnlyPaused(config, id, level)));
+  pausing.set(config, found);
+  return found;
+}
+
+/** The instances that this node owns or starts. */
+function heldInstances({ state, self }: Here): readonly InstanceId[] {
+  const owned = state.instancesOn(self).filter(({ assignment }) => assignment !== undefined);
+  const starting = [...state.orders()].filter(
+    ({ node, action }) => node === self && action === 'start',
+  );
+  return [...new Set([...owned, ...starting].map(({ instance }) => instance))];
+}
+
+/** Systemd units, and everything that cannot be stopped at all. */
+function unitEntries(here: Here): readonly GuardEntry[] {
+  const { state, self } = here;
+  return heldInstances(here)
+    .filter(isExclusive)
+    .flatMap((instance) => {
+      const definition = state.definition(instance, self);
+      const outlives = definition !== undefined && beyondLease(definition) !== undefined;
+      const unit = definition && unitOf(definition.agent);
+      if (unit === undefined && !outlives) return [];
+      const entry: GuardEntry =
+        unit !== undefined
+          ? { instance, controlGroups: [`unit:${unit}`] }
+          : { instance, controlGroups: [], outlives: true };
+      return [workOf(state, instance, self)?.isKept ? { ...entry, keeps: true } : entry];
+    });
+}

@@ -1,0 +1,71 @@
+/**
+ * P7: a lost node may have only paused its resources. Those that no other node has been given continue when it joins again
+ * (docs/dev/model/pause.md). The mark `isResumable` is set at the loss, and nothing sets it again once it has been dropped.
+ */
+
+import { isSameData } from '../../base/same-data.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { isOnlyPaused } from '../../model/lease-lost.ts';
+import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
+import { usersOf } from '../../model/runs/ticket-users.ts';
+import { type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
+import { keyOf } from './instance-key.ts';
+import type { State } from './state.ts';
+
+/** Call it when a member is lost. */
+export function markResumable(state: State, { node, keeps, evicted }: MemberStatus): void {
+  const { config, level, instances, runs } = state;
+  if (config === undefined || evicted !== undefined || state.disarmed !== undefined) return;
+  const busy = new Set([...state.orders.values()].map(keyOf));
+  // The log of this site does not show what another one has run.
+  const ofTickets = config.rules.flatMap((rule) =>
+    rule.kind === 'ticket' ? [...usersOf(config, rule.ticket).keys()] : [],
+  );
+  const excluded = reachedFrom([...ofTickets, ...(keeps ?? [])], influencesOf(config).dependents);
+  for (const status of instances.on(node)) {
+    const [key, id] = [keyOf(status), primitiveOf(status.instance)];
+    const run = runs.get(key);
+    const isPlain = run?.custody === 'gate' && !run.former && !run.successors && !busy.has(key);
+    const isMoving = (status.migratedTo ?? status.arrivingFrom ?? status.isGivenUp) !== undefined;
+    const isOwned = works(status) && status.assignment !== undefined && !status.outside;
+    if (!isPlain || isMoving || !isOwned || !isExclusive(status.instance)) continue;
+    if (excluded.has(id) || runs.concerning(id).length > 1 || !isOnlyPaused(config, id, level))
+      continue;
+    instances.set(key, { ...status, isResumable: true });
+  }
+}
+
+/** A resource may run on a member from now on. That ends the marks of it, of its group, and of what depends on it. */
+export function supersede(state: State, resource: ResourceId): void {
+  const marked = state.instances.resumable;
+  if (marked.length === 0 || state.config === undefined) return;
+  const touched = reachedFrom([resource], influencesOf(state.config).dependents);
+  unmark(
+    state,
+    marked.filter(({ instance }) => touched.has(primitiveOf(instance))),
+  );
+}
+
+/** After a change of resources or rules, the same service may have another name, or a ticket. */
+export function followResources(state: State, before: ClusterConfig | undefined): void {
+  const marked = state.instances.resumable;
+  const parts = (config: ClusterConfig | undefined): unknown => [config?.resources, config?.rules];
+  if (marked.length > 0 && !isSameData(parts(before), parts(state.config))) unmark(state, marked);
+}
+
+/** The statuses that a node keeps if it joins with a paused gate. A node that was confirmed off may have been replaced by hand. */
+export function resumedOn(
+  state: State,
+  { node, proof = 'lease' }: MemberStatus,
+): readonly InstanceStatus[] {
+  if (proof !== 'lease' || state.disarmed !== undefined) return [];
+  return state.instances
+    .on(node)
+    .filter((status) => status.isResumable && works(status) && state.runs.last(keyOf(status)))
+    .map(({ isResumable: _, ...status }) => status);
+}
+
+function unmark({ instances }: State, marked: readonly InstanceStatus[]): void {
+  for (const { isResumable: _, ...status } of marked) instances.set(keyOf(status), status);
+}

@@ -1,0 +1,94 @@
+import { basename, dirname, join } from 'node:path';
+import {
+  childGroups,
+  findUnifiedMount,
+  makeGroup,
+  processesBelow,
+  processesIn,
+  removeGroup,
+  writeControl,
+} from './control-group.ts';
+import { isHarmless } from './harmless.ts';
+import { readText } from './proc.ts';
+
+/**
+ * Processes in a group of another program wait in a frozen child group with this name. Its parent keeps counting and limiting
+ * them, and cannot wake them: systemd thaws a unit before it stops or reloads it.
+ */
+const holdName = 'holdfast-paused';
+
+/** Freezes a group. Returns its processes that may still act. */
+export function freezeGroup(group: string): readonly number[] {
+  if (!writeControl(group, 'cgroup.freeze', '1')) return processesBelow(group);
+  if (readText(join(group, 'cgroup.events'))?.includes('frozen 1')) return [];
+  return processesBelow(group).filter((pid) => !isHarmless(pid));
+}
+
+/** Whether a freeze of this very group was asked for. */
+export function isToFreeze(group: string): boolean {
+  return readText(join(group, 'cgroup.freeze'))?.trim() === '1';
+}
+
+export function thawGroup(group: string): void {
+  writeControl(group, 'cgroup.freeze', '0');
+}
+
+/** The same as `freezeGroup` for the group of a unit. */
+export function freezeUnit(group: string): readonly number[] {
+  const acting = freezeGroup(group);
+  const loose = groupsBelow(group).flatMap((inner) => hold(inner, processesIn(inner)));
+  return [...new Set([...acting, ...loose])];
+}
+
+export function thawUnit(group: string): void {
+  for (const inner of groupsBelow(group)) release(inner);
+  thawGroup(group);
+}
+
+/** Freezes processes that share their groups with others. Returns those that may still act. */
+export function freezeProcesses(pids: readonly number[]): readonly number[] {
+  return [...byGroup(pids)].flatMap(([group, some]) => {
+    if (group === undefined) return some;
+    const held = new Set(processesIn(join(group, holdName)));
+    const loose = some.filter((pid) => !held.has(pid));
+    hold(group, loose);
+    // One that was moved only now may have forked before, so another search must follow.
+    return [...new Set([...loose, ...freezeGroup(join(group, holdName))])];
+  });
+}
+
+export function thawProcesses(pids: readonly number[]): void {
+  for (const group of byGroup(pids).keys()) if (group !== undefined) release(group);
+}
+
+/** Returns the processes that could not be moved. */
+function hold(group: string, pids: readonly number[]): readonly number[] {
+  const held = join(group, holdName);
+  try {
+    if (pids.length > 0) makeGroup(held);
+  } catch {
+    return pids;
+  }
+  if (!writeControl(held, 'cgroup.freeze', '1')) return pids;
+  return pids.filter((pid) => !writeControl(held, 'cgroup.procs', `${pid}`));
+}
+
+function release(group: string): void {
+  const held = join(group, holdName);
+  for (const pid of processesIn(held)) writeControl(group, 'cgroup.procs', `${pid}`);
+  if (!removeGroup(held)) thawGroup(held);
+}
+
+function groupsBelow(group: string): readonly string[] {
+  return basename(group) === holdName ? [] : [group, ...childGroups(group).flatMap(groupsBelow)];
+}
+
+/** By the group in which each runs, or ran before it was frozen. Undefined: that lies outside the view of this host. */
+function byGroup(pids: readonly number[]): ReadonlyMap<string | undefined, readonly number[]> {
+  const mount = pids.length === 0 ? undefined : findUnifiedMount();
+  return Map.groupBy(pids, (pid) => {
+    const path = /^0::(\/(?!\.\.).*)$/m.exec(readText(`/proc/${pid}/cgroup`) ?? '')?.[1];
+    if (mount === undefined || path === undefined) return undefined;
+    return join(mount, basename(path) === holdName ? dirname(path) : path);
+  });
+}

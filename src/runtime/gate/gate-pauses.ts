@@ -1,0 +1,112 @@
+import { basename } from 'node:path';
+import type { StopProgress } from '../../core/membership/gate.ts';
+import type { HeartEffect, Pause } from '../../core/membership/heart-machine.ts';
+import type { GateNumber } from '../../model/gate-number.ts';
+import {
+  childGroups,
+  killGroup,
+  processesBelow,
+  removeEmptyBelow,
+  removeGroup,
+} from './control-group.ts';
+import type { ControlGroupGate } from './control-group-gate.ts';
+import {
+  freezeGroup,
+  freezeProcesses,
+  freezeUnit,
+  isToFreeze,
+  thawGroup,
+  thawProcesses,
+  thawUnit,
+} from './freezer.ts';
+import { isDying } from './harmless.ts';
+import { describeProcess, signalProcess } from './proc.ts';
+import { putDownProcess } from './put-down-process.ts';
+
+type Pass = Pick<HeartEffect & { kind: 'put-down' }, 'gate' | 'signal' | 'controlGroups'>;
+
+/**
+ * Freezes and thaws gates (P1, P2). A paused gate still takes new cells, whose launchers stand still as soon as they enter. Only
+ * what others would start is refused, by `pathWhileOpen`.
+ */
+export class GatePauses {
+  readonly #gates: ControlGroupGate;
+  /** What the last pass was asked for, if it has found nothing that could act. No process can escape then, so none is searched. */
+  #still: string | undefined;
+
+  constructor(gates: ControlGroupGate) {
+    this.#gates = gates;
+  }
+
+  /** One pass. Call it again until nothing is left, and from time to time after that. */
+  freeze(pass: Pass, pause: Pause): StopProgress {
+    const { gate } = pass;
+    removeGroup(this.#gates.pathWhileOpen(gate));
+    const acting = this.#freezeGroups(pass, pause);
+    const asked = JSON.stringify([gate, pause.except, pause.only]);
+    const searches = asked !== this.#still;
+    const ending = this.#end(pass, pause, searches);
+    const escaped = searches ? this.#escaped(pass, pause) : [];
+    const loose = freezeProcesses(escaped.filter((pid) => !ending.includes(pid)));
+    if (pause.kills) for (const pid of [...acting, ...loose]) signalProcess(pid, 'SIGKILL');
+    const left = [...new Set([...acting, ...loose, ...ending])];
+    this.#still = left.length === 0 ? asked : undefined;
+    return { left: left.map(describeProcess), isHarmless: pause.kills && left.every(isDying) };
+  }
+
+  thaw(gate: GateNumber, controlGroups: readonly string[]): void {
+    const { gateGroups, unitGroups } = this.#gates.places(gate, controlGroups);
+    // The own group of the gate is thawed last, so that the next heart completes a thaw that was interrupted.
+    if (!gateGroups.some(isToFreeze)) return this.#gates.open(gate);
+    this.#gates.open(gate);
+    thawProcesses(this.#gates.escapedFrom(gate, controlGroups));
+    for (const group of unitGroups) thawUnit(group);
+    for (const group of [...gateGroups.flatMap(childGroups), ...gateGroups.toReversed()])
+      thawGroup(group);
+    this.forget();
+  }
+
+  /** The pause is over. */
+  forget(): void {
+    this.#still = undefined;
+  }
+
+  /** The whole gate is frozen only when the instances that stop have had their time. */
+  #freezeGroups({ gate, signal }: Pass, pause: Pause): readonly number[] {
+    const { gateGroups, unitGroups } = this.#gates.places(gate, pause.controlGroups);
+    const ending = signal === 'term' ? exceptedGroups(gateGroups, pause) : [];
+    const waiting = ending.flatMap(processesBelow);
+    const own =
+      waiting.length === 0
+        ? gateGroups
+        : gateGroups.flatMap(childGroups).filter((it) => !ending.includes(it));
+    return [...waiting, ...own.flatMap(freezeGroup), ...unitGroups.flatMap(freezeUnit)];
+  }
+
+  /** Signals what the pause does not spare, and returns its processes. */
+  #end({ gate, signal, controlGroups }: Pass, pause: Pause, searches: boolean): readonly number[] {
+    const { gateGroups, ownGroups } = this.#gates.places(gate, pause.controlGroups);
+    const cells = exceptedGroups(gateGroups, pause);
+    // As when a gate is shut: a launcher that has not entered its cell yet fails.
+    for (const group of cells) removeEmptyBelow(group);
+    const groups = [...cells, ...ownGroups, ...controlGroups];
+    const isMeant = (instance: string): boolean => isExcepted(instance, pause);
+    const escaped = searches ? this.#gates.escapedFrom(gate, controlGroups, isMeant) : [];
+    const found = [...groups.flatMap(processesBelow), ...escaped];
+    if (signal === 'kill') for (const group of groups) killGroup(group);
+    for (const pid of found) putDownProcess(pid, signal);
+    return found;
+  }
+
+  #escaped({ gate, controlGroups }: Pass, pause: Pause): readonly number[] {
+    return this.#gates.escapedFrom(gate, [...controlGroups, ...pause.controlGroups]);
+  }
+}
+
+function isExcepted(name: string, { except, only }: Pause): boolean {
+  return except.some((id) => id === name) || only?.every((id) => id !== name) === true;
+}
+
+function exceptedGroups(gateGroups: readonly string[], pause: Pause): readonly string[] {
+  return gateGroups.flatMap(childGroups).filter((group) => isExcepted(basename(group), pause));
+}
