@@ -60,8 +60,8 @@ const others: Readonly<Record<string, string>> = {
   lease:
     'the right of a node to run resources that must run only once. A majority of the voters renews it with each heartbeat.',
   heart:
-    'the main process of a node: it sends heartbeats, holds the lease, and stops resources when the lease ends.',
-  gate: 'the control group in which a node runs exclusive resources. When the lease ends, its processes are killed.',
+    'the main process of a node: it sends heartbeats, holds the lease, and pauses resources when the lease ends.',
+  gate: 'the control group in which a node runs exclusive resources. When the lease ends, its processes are frozen.',
   incarnation: 'the number of one membership of a node. It gets a new one each time it joins.',
   settled: 'no action is in progress or pending.',
   away: 'in a timeline: it ran on no node.',
@@ -81,7 +81,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'peer-back': 'this node has continued alone, and the other one has just returned.',
   'own-trouble': 'this node itself has a problem, such as a full disk.',
   'lease-awaited': 'this node has just joined and holds no lease yet.',
-  'lease-lost': 'this node holds no lease and has stopped its exclusive resources.',
+  'lease-lost': 'this node holds no lease and has paused or stopped its exclusive resources.',
   'node-lost': 'a node is lost or down, or has restarted and not joined again.',
   'disk-trouble': 'a node cannot write to its disk, so it does not vote.',
   'log-damaged':
