@@ -9,6 +9,10 @@ import type { State } from './state.ts';
 /** Actions of which the copies of a clone are notified. */
 const notifiedActions: readonly OrderAction[] = ['start', 'stop', 'promote', 'demote'];
 
+/** From this feature level on, a copy that is known to be dead is not notified: its agent may wait for its server. */
+const DEAD_COPIES_LEVEL = 18;
+const NOT_RUNNING = 7;
+
 /** The nodes whose copies are notified before or after an order; undefined if the clone wants no notifications. */
 export function listenersTo(
   state: State,
@@ -20,8 +24,9 @@ export function listenersTo(
   const isWanted = former?.shape?.notify ?? wantsNotices(state.config, resource);
   if (!notifiedActions.includes(order.action) || !isWanted) return undefined;
   const active = new Map<string, NodeId>();
-  for (const [key, { instance, node, role, assignment, blocked }] of state.instances) {
+  for (const [key, { instance, node, role, assignment, blocked, failed }] of state.instances) {
     if (primitiveOf(instance) !== resource || assignment === undefined) continue;
+    if (failed?.exitCode === NOT_RUNNING && state.level >= DEAD_COPIES_LEVEL) continue;
     if (role !== 'stopped' && blocked === undefined) active.set(key, node);
   }
   const own = instanceKey(order.instance, order.node);

@@ -70,6 +70,22 @@ describe('an order for a copy whose clone wants notices', () => {
     expect(untold(made)).toEqual([[beta]]);
   });
 
+  it.each([
+    [18, 7, [alpha]],
+    [18, 1, [alpha, beta]],
+    [17, 7, [alpha, beta]],
+  ])('at level %i, after exit code %i of a monitor, waits for %j', (level, exitCode, nodes) => {
+    const made = world();
+    for (const node of [alpha, beta, gamma])
+      made.apply({ kind: 'program', node, version: '', level });
+    made.apply({ kind: 'raise-level', level, by: 'test' });
+    const { assignment = 0 } = made.state.instance(second, beta) ?? {};
+    const run = { instance: second, node: beta, incarnation: made.incarnation(beta), assignment };
+    made.apply({ kind: 'failure', ...run, action: 'monitor', exitCode, reason: '' });
+    made.order('stop', first, alpha);
+    expect(untold(made)).toEqual([nodes]);
+  });
+
   it('that failed comes to effect immediately', () => {
     const made = world();
     made.answer(made.order('promote', first, alpha), 1);
