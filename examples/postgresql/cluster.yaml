@@ -19,6 +19,8 @@ resources:
       repuser: replicator
       primary_conninfo_opt: "keepalives_idle=5 keepalives_interval=2 keepalives_count=3"
       tmpdir: /var/lib/postgresql/shop-cluster
+    # A former primary gets the data of the next one by itself, and keeps its own as shop.before-reinit.
+    reinit: auto
     start: { timeout: 2min }
     stop: { timeout: 2min }
     promote: { timeout: 2min }

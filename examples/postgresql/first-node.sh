@@ -26,6 +26,8 @@ restart_after_crash = off
 synchronous_commit = on
 # A replica that has failed delays commits for this time, until the agent removes it from the list.
 wal_sender_timeout = 10s
+# Commits also wait while the replica connects again.
+wal_retrieve_retry_interval = 500ms
 CONF
 for network in "$@"; do
   echo "host replication replicator $network scram-sha-256"

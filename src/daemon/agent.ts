@@ -39,7 +39,6 @@ import { Streams } from '../runtime/net/streams.ts';
 import { LogKeyFile } from '../runtime/pki/log-key-file.ts';
 import type { LoadedCredentials } from '../runtime/pki/node-credentials.ts';
 import { Resources } from '../runtime/resources/resources.ts';
-import { ocf, result as resultOf } from '../runtime/resources/result.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { everySecond, shareWakeUp } from '../runtime/time/every-second.ts';
@@ -476,10 +475,10 @@ export class Agent {
           this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
           this.#ports.finished(operation, result);
         };
-        return this.#ports.prepare(operation, (refusal) =>
-          refusal === undefined
+        return this.#ports.prepare(operation, (instead) =>
+          instead === undefined
             ? this.#resources.perform({ ...this.#withCluster(operation), seeks }, done)
-            : done(resultOf('done', ocf.error, refusal)),
+            : done(instead),
         );
       }
       case 'cancel':

@@ -6,6 +6,7 @@ import * as features from '../features/ports.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
+import { ocf, result } from '../runtime/resources/result.ts';
 import type { NodeQuestion } from './peer-questions.ts';
 import type { FeaturePort, Port, PortAround, PortMessage, Remnant } from './port.ts';
 
@@ -47,10 +48,10 @@ export class FeaturePorts {
   }
 
   /** `begin` is called before this returns, unless a port has something to prepare. */
-  prepare(operation: Operation, begin: (refusal?: string) => void): void {
+  prepare(operation: Operation, begin: (instead?: OperationResult) => void): void {
     const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
     if (waits.length === 0) begin();
-    else void Promise.all(waits).then((ends) => begin(ends.find((end) => typeof end === 'string')));
+    else void Promise.all(waits).then((ends) => begin(ends.flatMap(resultIn)[0]));
   }
 
   finished(operation: Operation, result: OperationResult): void {
@@ -80,4 +81,9 @@ export class FeaturePorts {
   async close(): Promise<void> {
     await Promise.all(this.#ports.map((port) => port.close?.()));
   }
+}
+
+function resultIn(prepared: unknown): readonly OperationResult[] {
+  if (typeof prepared === 'string') return [result('done', ocf.error, prepared)];
+  return 'status' in Object(prepared) ? [prepared as OperationResult] : [];
 }

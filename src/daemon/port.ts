@@ -29,7 +29,7 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   changed?(topic: Topic): void;
   /** The heart has reported which peers it hears. */
   viewed?(view: HeartView): void;
-  /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason. */
+  /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason; with an `OperationResult`, it ends with that. */
   prepare?(operation: Operation): Promise<unknown> | undefined;
   /** An operation of a resource has ended, and the machine has its result. */
   finished?(operation: Operation, result: OperationResult): void;

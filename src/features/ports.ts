@@ -13,6 +13,7 @@ export { featurePort as health } from './health/port.ts';
 export { featurePort as libvirt } from './libvirt/port.ts';
 export { featurePort as mirrors } from './mirrors/port.ts';
 export { featurePort as patch } from './patch/port.ts';
+export { featurePort as postgresql } from './postgresql/port.ts';
 export { featurePort as providers } from './providers/port.ts';
 export { featurePort as secrets } from './secrets/port.ts';
 export { featurePort as services } from './services/port.ts';

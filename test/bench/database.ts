@@ -59,6 +59,6 @@ async function failOver(
   await cluster.untilCommits(1);
   const tookMs = Math.round(performance.now() - begunMs);
   if (old.state === 'off') await old.powerOn();
-  await cluster.rebuild(old);
+  await cluster.untilReplica(old);
   return tookMs;
 }

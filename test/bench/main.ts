@@ -35,6 +35,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   routes: async () => (await import('./routes.ts')).routes,
   wake: async () => (await import('./wake.ts')).wake,
   database: async () => (await import('./database.ts')).database,
+  'database-power': async () => (await import('./database-power.ts')).databasePower,
   containers: async () => (await import('./containers.ts')).containers,
   commands: async () => (await import('./commands.ts')).commands,
   repository: async () => (await import('./repository.ts')).repository,

@@ -230,5 +230,12 @@ export const resourceSettings = {
     means:
       'how its copies take a change or a restart: a number that restart at the same time, or `all` ([more](changes.md))',
   },
+  reinit: {
+    choice: ['manual', 'auto'],
+    otherwise: '`manual`',
+    since: 18,
+    means:
+      'for `ocf:heartbeat:pgsql`. `auto`: a copy that cannot follow the primary gets its data without `holdfast resource reinit` ([more](../examples/postgresql/README.md#after-the-failure-of-a-primary))',
+  },
   more: { key: 'meta', type: 'texts', means: 'further settings, passed on to the agent' },
 } as const;

@@ -8,11 +8,6 @@ import type { Need } from '../../model/readiness/needs.ts';
  * types from this file. Every agent loads that file, so it loads the rest with `import()`.
  */
 export interface AgentHooks {
-  /**
-   * Called before the start of any OCF agent.
-   * @returns whether it had work, whose time counts for the start; or the result of a start that must not begin
-   */
-  beforeStart?(start: Operation, signal: AbortSignal): Promise<boolean | OperationResult>;
   /** In place of a probe that would change the host, while another program may be in charge. Undefined: another agent. */
   readOnlyProbe?(
     probe: Operation,

@@ -100,7 +100,7 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
         }
         if (operation.action !== 'start') return perform(operation);
         const hasLeftovers = (): boolean => agents.hasLeftovers(operation.instance);
-        return startByAgent(operation, { perform, hasLeftovers, signal });
+        return startByAgent(operation, { perform, hasLeftovers });
       },
       metadata: (agent) => ocfAgents.metadata(agent),
       environment: (operation, agent) => ocfAgents.environment(operation, agent),

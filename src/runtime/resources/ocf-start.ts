@@ -1,5 +1,4 @@
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { agentHooks } from './agent-hooks.ts';
 import { ocf } from './result.ts';
 
 /** What a start needs of the node. */
@@ -8,7 +7,6 @@ export interface StartTools {
   readonly perform: (operation: Operation) => Promise<OperationResult>;
   /** Whether an operation of the instance has left a process or a systemd unit behind. */
   readonly hasLeftovers: () => boolean;
-  readonly signal: AbortSignal;
 }
 
 /** Exit codes with which agents refuse a host or their parameters. */
@@ -26,13 +24,7 @@ export async function startByAgent(start: Operation, tools: StartTools): Promise
     const timeoutMs = Math.max(1, Math.round(endsAt - performance.now()));
     return tools.perform({ ...operation, timeoutMs });
   };
-  let perform = tools.perform;
-  for (const hooks of agentHooks) {
-    const prepared = await hooks.beforeStart?.(start, tools.signal);
-    if (typeof prepared === 'object') return prepared;
-    if (prepared) perform = inTime;
-  }
-  const answer = await perform(start);
+  const answer = await tools.perform(start);
   if (answer.status !== 'done' || !refusals.includes(answer.exitCode)) return answer;
   const isUnbegun = (await isRefusedInAdvance(start, answer, inTime)) && !tools.hasLeftovers();
   return isUnbegun ? { ...answer, status: 'not-installed' } : answer;

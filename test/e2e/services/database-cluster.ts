@@ -125,22 +125,8 @@ export class DatabaseCluster {
     );
   }
 
-  /** Makes a failed primary a replica again, as the README says. */
-  async rebuild(host: Host): Promise<void> {
-    // Its agent may just be starting.
-    await this.cluster.until(
-      `${host.name} is a member again`,
-      ({ facts }) =>
-        facts.members.some(({ node, presence }) => node === host.name && presence === 'joined'),
-      { timeoutMs: patienceMs, host },
-    );
-    const steps: readonly (readonly string[])[] = [
-      ['holdfast', 'node', 'standby', host.name, '--wait=60s'],
-      [`${scripts}/replica.sh`, address],
-      ['holdfast', 'resource', 'cleanup', 'postgres'],
-      ['holdfast', 'node', 'online', host.name],
-    ];
-    for (const step of steps) await host.execOrThrow(step, { timeoutMs: patienceMs });
+  /** Waits until a failed primary is a replica again. */
+  async untilReplica(host: Host): Promise<void> {
     await this.cluster.until(
       `the replica on ${host.name} runs`,
       ({ facts }) =>

@@ -37,7 +37,7 @@ describe('examples/postgresql', () => {
     await old.execOrThrow(['pkill', '-KILL', '-x', 'postgres']);
     expect(await database.primary(old)).toBe(replica);
     await database.untilCommits(20);
-    await database.rebuild(old);
+    await database.untilReplica(old);
     await database.untilSafe();
   });
 

@@ -1,10 +1,22 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { replaceData } from '../../../src/features/postgresql/cli/replace-data.ts';
-import { compareWithPrimary } from '../../../src/features/postgresql/host/former-primary.ts';
+import {
+  compareWithPrimary,
+  divergenceOfReplica,
+} from '../../../src/features/postgresql/host/former-primary.ts';
 import { type PgsqlCopy, pgsqlCopy } from '../../../src/features/postgresql/model/pgsql-agent.ts';
+import { replaceCommand } from '../../../src/features/postgresql/model/replace-script.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { programs, Server } from './postgresql-server.ts';
 
@@ -168,5 +180,88 @@ describe('a former primary of a real PostgreSQL', { timeout: 120_000 }, () => {
       false,
     ]);
     expect(follow(former, next).sql('select sum(number) from orders')).toBe('3');
+  });
+});
+
+test('a replica has diverged only if it is ahead of the promoted one', {
+  timeout: 120_000,
+}, async () => {
+  const former = started(copyOf(template));
+  const ahead = follow(copyOf(template), former);
+  former.sql('create table orders ()');
+  await expect.poll(() => ahead.sql("select to_regclass('orders')")).toBe('orders');
+  const next = promote(follow(copyOf(template)));
+  expect(await divergenceOfReplica(copyFor(ahead, next))).toMatch(/lacks the end of its WAL/);
+  expect(await divergenceOfReplica(copyFor(ahead, former))).toBeUndefined();
+  expect(await divergenceOfReplica(copyFor(follow(copyOf(template)), next))).toBeUndefined();
+});
+
+describe('the exchange of the data', { timeout: 120_000 }, () => {
+  function locked(primary: Server): PgsqlCopy {
+    const copy = copyFor(copyOf(template), primary);
+    writeFileSync(copy.lockFile, '');
+    writeFileSync(join(copy.dataDirectory, 'own'), '');
+    return copy;
+  }
+  const argsOf = (copy: PgsqlCopy) => replaceCommand(copy, 'former', true).slice(1);
+  const replace = (copy: PgsqlCopy) => spawnSync('sh', argsOf(copy), { encoding: 'utf8' });
+  const filesOf = ({ dataDirectory: data, lockFile }: PgsqlCopy): string =>
+    Object.entries({
+      lock: lockFile,
+      own: `${data}/own`,
+      kept: `${data}.former/own`,
+      fresh: `${data}.holdfast-new`,
+    })
+      .flatMap(([name, path]) => (existsSync(path) ? name : []))
+      .join(' ');
+
+  test.each(['script', 'primary'])(
+    'changes nothing if the %s dies, and works the next time',
+    async (who) => {
+      const primary = started(copyOf(template));
+      const copy = locked(primary);
+      // The copy waits for a checkpoint.
+      const pid = Number(
+        primary.sql("select pid from pg_stat_activity where backend_type = 'checkpointer'"),
+      );
+      expect(pid).toBeGreaterThan(1);
+      process.kill(pid, 'SIGSTOP');
+      const script = spawn('sh', argsOf(copy));
+      // Its output closes only when pg_basebackup has ended too.
+      const closed = new Promise((resolve) => script.on('close', resolve));
+      await expect.poll(() => primary.sql('select state from pg_stat_replication')).toBe('backup');
+      expect(replace(copy).stderr).toContain('already being copied');
+      if (who === 'script') script.kill('SIGKILL');
+      else primary.stop();
+      await closed;
+      expect(filesOf(copy)).toBe(who === 'script' ? 'lock own fresh' : 'lock own');
+      if (who === 'script') process.kill(pid, 'SIGCONT');
+      else primary.start();
+      expect(replace(copy)).toMatchObject({ status: 0 });
+      expect(filesOf(copy)).toBe('kept');
+    },
+  );
+
+  test.each(['.holdfast-new', ''])(
+    'is finished after a crash with the new data in DATA%s',
+    (end) => {
+      const copy = locked(template);
+      const data = copy.dataDirectory;
+      renameSync(data, `${data}.former`);
+      mkdirSync(data + end);
+      writeFileSync(copy.lockFile, String(statSync(data + end, { bigint: true }).ino));
+      expect(replace(copy)).toMatchObject({ status: 0 });
+      expect([filesOf(copy), existsSync(data)]).toEqual(['kept', true]);
+    },
+  );
+
+  test('does not begin without room', () => {
+    const disk = join(root, 'disk');
+    mkdirSync(disk);
+    const copy = { ...locked(template), dataDirectory: join(disk, 'data') };
+    const fill =
+      'mount -t tmpfs -o size=30m none "$0" && mkdir "$0/data" && fallocate -l 20M "$0/data/own" && sh "$@"';
+    const { stderr } = spawnSync('unshare', ['--mount', 'sh', '-c', fill, disk, ...argsOf(copy)]);
+    expect(String(stderr)).toMatch(/needs 22 MB, and 10 MB are free/);
   });
 });

@@ -9,17 +9,28 @@ import { endText, type ProgramEnd } from '../../../base/program-end.ts';
 import { asUser, lookUpUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { PgsqlCopy } from '../model/pgsql-agent.ts';
+import { findServer } from './postgresql-lag.ts';
 
 /** `contained`: the primary has everything of the copy. `differs`: that can never be proven. `unknown`: not now. */
 export type Comparison =
   | { readonly kind: 'contained'; readonly position: string }
-  | { readonly kind: 'differs' | 'unknown'; readonly why: string };
+  | {
+      readonly kind: 'differs' | 'unknown';
+      readonly why: string;
+      /** The primary may be the wrong one, so the cluster does not copy it by itself. */
+      readonly needsPerson?: true;
+    };
 
-/** The last record of a server that was shut down. */
-interface FinalCheckpoint {
+/** A place in the WAL of a database. */
+interface WalPlace {
   readonly system: string;
   readonly timeline: number;
   readonly position: string;
+}
+
+/** The last checkpoint of a stopped server: its last record if it `isShutDown` as a primary. */
+interface FinalCheckpoint extends WalPlace {
+  readonly isShutDown: boolean;
   readonly segment: string;
   readonly segmentBytes: bigint;
 }
@@ -49,9 +60,52 @@ export async function compareWithPrimary(
   copy: PgsqlCopy,
   signal?: AbortSignal,
 ): Promise<Comparison> {
+  const run = await runnerFor(copy, signal);
+  if (typeof run === 'string') return unknown(run);
+  const primary = await placeOfPrimary(copy, run);
+  if ('kind' in primary) return primary;
+  const own = await finalCheckpoint(copy, run);
+  if ('kind' in own) return own;
+  const leftAt = await endOfTimeline(copy, own, primary, run);
+  if (typeof leftAt !== 'string') return leftAt;
+  if (!own.isShutDown)
+    return differs(
+      'it was not shut down cleanly as a primary, so it may have commits that the primary lacks',
+    );
+  if (positionOf(leftAt) <= positionOf(own.position)) return differs(lacksText(leftAt, own));
+  return await compareRecords(copy, own, run);
+}
+
+/** Why a running replica can never follow the primary; undefined: that is not proven. */
+export async function divergenceOfReplica(
+  copy: PgsqlCopy,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const [run, server] = [await runnerFor(copy, signal), await findServer(copy.dataDirectory)];
+  if (typeof run === 'string' || typeof server === 'string') return undefined;
+  const local = `host='${server.socketDirectory}' port=${server.port} dbname=template1 replication=database`;
+  // The position is read first: one of a later timeline would look like a divergence.
+  const questions = ['-c', 'select pg_last_wal_replay_lsn()', '-c', 'IDENTIFY_SYSTEM'];
+  const end = await run(copy.psql, '-XqAtw', '-d', local, ...questions);
+  const [position, system, timeline] = end.stdout.split(/[|\n]/);
+  if (end.exitCode !== 0 || !position || !system) return undefined;
+  const own = { system, timeline: Number(timeline), position };
+  const primary = await placeOfPrimary(copy, run);
+  if ('kind' in primary || primary.timeline <= own.timeline) return undefined;
+  const leftAt = await endOfTimeline(copy, own, primary, run);
+  const isAhead = typeof leftAt === 'string' && positionOf(leftAt) < positionOf(position);
+  return isAhead ? lacksText(leftAt, own) : undefined;
+}
+
+function lacksText(leftAt: string, { position }: WalPlace): string {
+  return `the primary lacks the end of its WAL (from ${leftAt} to ${position})`;
+}
+
+/** Runs programs as the owner of the data; a text says why that is not possible. */
+async function runnerFor(copy: PgsqlCopy, signal: AbortSignal | undefined): Promise<Run | string> {
   const owner = await lookUpUser(copy.owner);
-  if (typeof owner === 'string') return unknown(owner);
-  const run: Run = (...argv) =>
+  if (typeof owner === 'string') return owner;
+  return (...argv) =>
     runProgram(asUser(owner, argv), {
       // Without a value libpq looks for .pgpass in the home directory of the owner.
       env: { ...copy.environment, HOME: '' },
@@ -59,23 +113,18 @@ export async function compareWithPrimary(
       endsWithParent: true,
       ...(signal === undefined ? {} : { signal }),
     });
-  const own = await finalCheckpoint(copy, run);
-  if ('kind' in own) return own;
-  return (await compareHistory(copy, own, run)) ?? (await compareRecords(copy, own, run));
 }
 
 async function finalCheckpoint(copy: PgsqlCopy, run: Run): Promise<FinalCheckpoint | Comparison> {
   const end = await run(join(copy.programDirectory, 'pg_controldata'), copy.dataDirectory);
-  if (end.exitCode === 1) return differs(`its data cannot be read (${errorOf(end)})`);
+  if (end.exitCode === 1) return doubtful(`its data cannot be read (${errorOf(end)})`);
   if (end.exitCode !== 0) return unknown(endText(end));
   // pg_controldata prints the values of a damaged file too, after a warning.
-  if (/^WARNING/m.test(end.stdout + end.stderr)) return differs('its pg_control is damaged');
+  if (/^WARNING/m.test(end.stdout + end.stderr)) return doubtful('its pg_control is damaged');
   const field = (name: string): string =>
     new RegExp(`^${name}: *(.*)$`, 'm').exec(end.stdout)?.[1] ?? '';
-  if (field('Database cluster state') !== 'shut down') {
-    return differs('it was not shut down cleanly, so it may have commits that the primary lacks');
-  }
   return {
+    isShutDown: field('Database cluster state') === 'shut down',
     system: field('Database system identifier'),
     timeline: Number(field("Latest checkpoint's TimeLineID")),
     position: field('Latest checkpoint location'),
@@ -84,31 +133,40 @@ async function finalCheckpoint(copy: PgsqlCopy, run: Run): Promise<FinalCheckpoi
   };
 }
 
-/** Undefined: the primary has followed the timeline of the copy beyond its last record. */
-async function compareHistory(
-  { psql, connection, primaryHost }: PgsqlCopy,
-  own: FinalCheckpoint,
+async function askPrimary(
+  copy: PgsqlCopy,
+  command: string,
   run: Run,
-): Promise<Comparison | undefined> {
-  const ask = (command: string): Promise<ProgramEnd> =>
-    run(psql, '-XqAtw', '-d', `${connection} replication=true`, '-c', command);
-  const noAnswer = (end: ProgramEnd): Comparison =>
-    unknown(`no primary answers at ${primaryHost} (${errorOf(end)})`);
-  const identity = await ask('IDENTIFY_SYSTEM');
-  if (identity.exitCode !== 0) return noAnswer(identity);
-  const [system, timeline, present] = identity.stdout.trim().split('|');
-  if (system !== own.system) return differs(`the server at ${primaryHost} has another database`);
-  if (Number(timeline) < own.timeline) return differs('the primary has an older timeline');
-  let leftAt = present;
-  if (Number(timeline) > own.timeline) {
-    const history = await ask(`TIMELINE_HISTORY ${timeline}`);
-    if (history.exitCode !== 0) return noAnswer(history);
-    // The name of the file and a bar, then a line for each earlier timeline: number, end, reason.
-    leftAt = new RegExp(`(?:^|\\|)${own.timeline}\\t(\\S+)`, 'm').exec(history.stdout)?.[1];
-  }
-  if (leftAt === undefined) return differs(`the primary never had its timeline ${own.timeline}`);
-  if (positionOf(leftAt) > positionOf(own.position)) return undefined;
-  return differs(`the primary lacks the end of its WAL (from ${leftAt} to ${own.position})`);
+): Promise<string | Comparison> {
+  const { psql, connection, primaryHost } = copy;
+  const end = await run(psql, '-XqAtw', '-d', `${connection} replication=true`, '-c', command);
+  if (end.exitCode === 0) return end.stdout;
+  return unknown(`no primary answers at ${primaryHost} (${errorOf(end)})`);
+}
+
+async function placeOfPrimary(copy: PgsqlCopy, run: Run): Promise<WalPlace | Comparison> {
+  const answer = await askPrimary(copy, 'IDENTIFY_SYSTEM', run);
+  if (typeof answer !== 'string') return answer;
+  const [system = '', timeline, position = ''] = answer.trim().split('|');
+  return { system, timeline: Number(timeline), position };
+}
+
+/** The position up to which the primary has followed the timeline of the copy. */
+async function endOfTimeline(
+  copy: PgsqlCopy,
+  own: WalPlace,
+  { system, timeline, position }: WalPlace,
+  run: Run,
+): Promise<string | Comparison> {
+  if (system !== own.system)
+    return doubtful(`the server at ${copy.primaryHost} has another database`);
+  if (timeline < own.timeline) return doubtful('the primary has an older timeline');
+  if (timeline === own.timeline) return position;
+  const history = await askPrimary(copy, `TIMELINE_HISTORY ${timeline}`, run);
+  if (typeof history !== 'string') return history;
+  // The name of the file and a bar, then a line for each earlier timeline: number, end, reason.
+  const leftAt = new RegExp(`(?:^|\\|)${own.timeline}\\t(\\S+)`, 'm').exec(history)?.[1];
+  return leftAt ?? doubtful(`the primary never had its timeline ${own.timeline}`);
 }
 
 /**
@@ -155,12 +213,16 @@ function positionText(position: bigint): string {
 }
 
 /** The error of a program of PostgreSQL, without the hints that follow it. */
-function errorOf(end: ProgramEnd): string {
+export function errorOf(end: ProgramEnd): string {
   return /^\w+: (?:error|fatal): (.*)$/m.exec(end.stderr)?.[1] ?? endText(end);
 }
 
 function differs(why: string): Comparison {
   return { kind: 'differs', why };
+}
+
+function doubtful(why: string): Comparison {
+  return { kind: 'differs', why, needsPerson: true };
 }
 
 function unknown(why: string): Comparison {

@@ -72,7 +72,7 @@ export class PostgresqlLag {
 }
 
 /** The server, from `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
-async function findServer(directory: string): Promise<Server | string> {
+export async function findServer(directory: string): Promise<Server | string> {
   const path = join(directory, 'postmaster.pid');
   const none = `no PostgreSQL server runs in ${directory}`;
   try {

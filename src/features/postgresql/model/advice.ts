@@ -1,14 +1,20 @@
 const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: holdfast resource reinit`;
 const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
 
-/** Why a former primary is not started until its data is replaced. */
+/** Why a locked copy is not started until its data is replaced. */
 export function needsReinitText(why: string): string {
-  return `it was the primary, and ${why}. ${safeWay}`;
+  return `it is locked, and ${why}. ${safeWay}`;
 }
 
-/** Why a former primary is not started yet. */
+/** Why a locked copy is not started yet. */
 export function awaitsPrimaryText(why: string): string {
-  return `it was the primary, and starts when its data can be compared with that of the next one: ${why}. Keep its data and PGSQL.lock`;
+  return `it is locked, and starts when its data can be compared with that of a primary: ${why}. Keep its data and PGSQL.lock`;
+}
+
+/** The same while the cluster replaces its data. */
+export function copyingText(lastError: string | undefined): string {
+  const retry = lastError === undefined ? '' : `. The last attempt failed: ${lastError}`;
+  return `it is locked, and starts by itself when the data of the primary is copied${retry}`;
 }
 
 /** A message of the agent, with the safe way instead of its advice to remove the lock. */

@@ -1,0 +1,68 @@
+import type { PgsqlCopy } from './pgsql-agent.ts';
+
+/** Exit codes of the script. Any other failure is that of the copy itself. */
+export const replaceCodes = { notExchangeable: 10, running: 11, conflict: 12 } as const;
+
+/*
+ * The script may be killed anywhere, and the next run continues:
+ * - The lock keeps the cluster from starting the server. It is removed last.
+ * - The lock gets the inode of the new directory when that is complete. So the next run finishes the exchange, and does not
+ *   keep the new data as the former one.
+ * - timeout(1) passes the death of the script on to both processes of pg_basebackup.
+ */
+const script = `data=$(realpath -m "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
+fresh=$data.holdfast-new former=$data.$6
+fail() { echo "$2" >&2; exit "$1"; }
+as_owner() { HOME= setpriv --reuid="$owner" --regid="$(id -g "$owner")" --init-groups --pdeathsig TERM timeout 0 "$@" 9<&-; }
+is_complete() { [ -d "$1" ] && [ "$(stat -c %i "$1")" = "$(cat "$lock")" ]; }
+megabytes() { if [ -e "$1" ]; then du -smx "$1" | cut -f1; else echo 0; fi; }
+check_stopped() {
+  ! as_owner "$programs/pg_ctl" -D "$data" status >/dev/null 2>&1 || fail ${replaceCodes.running} "PostgreSQL is running in $data on this node"
+  [ -e "$lock" ] || fail ${replaceCodes.conflict} "the copy was unlocked in the meantime"
+}
+set -e
+cd /
+check_stopped
+exec 9<"$lock"
+flock -n 9 || fail ${replaceCodes.conflict} "the data of the primary is already being copied to this node"
+if [ ! -e "$data" ] && is_complete "$fresh"; then mv -T "$fresh" "$data"; fi
+if ! is_complete "$data"; then
+  [ -d "$data" ] && ! mountpoint -q "$data" || fail ${replaceCodes.notExchangeable} "$data is missing or a mount point, so it cannot be exchanged"
+  rm -rf --one-file-system "$fresh"
+  if [ -n "$needs_room" ]; then
+    needed=$(($(megabytes "$data") * 11 / 10))
+    free=$(($(df -m --output=avail "$data" | tail -n 1) + $(megabytes "$former")))
+    [ "$free" -ge "$needed" ] || fail 1 "a copy beside $data needs $needed MB, and $free MB are free"
+  fi
+  rm -rf --one-file-system "$former"
+  trap 'rm -rf --one-file-system "$fresh"' EXIT
+  install -d -m 700 -o "$owner" "$fresh"
+  as_owner "$programs/pg_basebackup" -d "$connection" -D "$fresh" --wal-method=stream --checkpoint=fast --no-password
+  check_stopped
+  stat -c %i "$fresh" | dd of="$lock" oflag=nofollow conv=fsync status=none
+  mv -T "$data" "$former"
+  trap - EXIT
+  mv -T "$fresh" "$data"
+fi
+sync "$data/.."
+rm "$lock"
+sync "\${lock%/*}"
+echo "$former"`;
+
+/** Without these, a copy would wait for two hours for a primary that has lost its power. The options of the resource win. */
+const keepalives = 'keepalives_idle=20 keepalives_interval=5 keepalives_count=4';
+
+/**
+ * The command that replaces the data of a locked PostgreSQL by a copy of its primary, and removes the lock. It runs as root,
+ * and prints the directory with the former data.
+ * @param suffix of that directory; an existing one is deleted
+ * @param needsRoom it does not begin without room for a copy of the size of the present data
+ */
+export function replaceCommand(
+  { dataDirectory, lockFile, programDirectory, owner, connection }: PgsqlCopy,
+  suffix: string,
+  needsRoom: boolean,
+): readonly string[] {
+  const copy = [dataDirectory, lockFile, programDirectory, owner, `${keepalives} ${connection}`];
+  return ['/bin/sh', '-c', script, 'sh', ...copy, suffix, needsRoom ? 'yes' : ''];
+}

@@ -1,0 +1,57 @@
+import type { ClusterConfig } from '../../../model/config.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { settingsOf } from '../../../model/resource-settings.ts';
+import { usersOf } from '../../../model/runs/ticket-users.ts';
+import { type ClusterStatus, promotionAttribute } from '../../../model/status.ts';
+
+/** What the cluster knows about the copy of a database on one node, and about the other copies (ADR 63). */
+export interface Standing {
+  /** Another member has the promoted copy. */
+  readonly hasPrimary: boolean;
+  /** A ticket lets another cluster promote a copy, which this one would not know. */
+  readonly hasOtherSites: boolean;
+  /** No promotion of another copy has begun since that of this one. */
+  readonly isLastPrimary: boolean;
+  /** Another copy runs and may be promoted now. */
+  readonly hasSuccessor: boolean;
+  /** The primary reports that this copy does not replicate from it. */
+  readonly isDisconnected: boolean;
+  readonly mayReinit: boolean;
+}
+
+/**
+ * Before the agent promotes a copy, it sets the data status of all other nodes to DISCONNECT. Afterwards it sets its own to
+ * LATEST, so a promotion that was interrupted leaves the status of a synchronous replica.
+ */
+const ofLastPrimary: readonly (string | undefined)[] = ['LATEST', 'STREAMING|SYNC'];
+
+export function standingOf(
+  config: ClusterConfig,
+  facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'kept'>,
+  resource: ResourceId,
+  self: NodeId,
+): Standing {
+  const dataStatus = (node: NodeId) => facts.kept?.[node]?.[`${resource}-data-status`];
+  const others = facts.members.filter(({ node }) => node !== self);
+  const running = facts.instances.flatMap(({ instance, node, role, failed }) => {
+    const member = others.find((it) => it.node === node && it.presence === 'joined');
+    if (primitiveOf(instance) !== resource || !member || role === 'stopped' || failed) return [];
+    return { role, score: Number(member.attributes?.[promotionAttribute(resource)]) };
+  });
+  const hasPrimary = running.some(({ role }) => role === 'promoted');
+  const hasOtherSites = config.rules.some(
+    (rule) => rule.kind === 'ticket' && usersOf(config, rule.ticket).has(resource),
+  );
+  const isReplaced =
+    hasPrimary ||
+    others.some(({ node }) => dataStatus(node) === 'LATEST') ||
+    facts.orders.some((it) => it.action === 'promote' && primitiveOf(it.instance) === resource);
+  return {
+    hasPrimary,
+    hasOtherSites,
+    isLastPrimary: ofLastPrimary.includes(dataStatus(self)) && !isReplaced && !hasOtherSites,
+    hasSuccessor: running.some(({ score }) => score > 0),
+    isDisconnected: hasPrimary && dataStatus(self) === 'DISCONNECT',
+    mayReinit: settingsOf(config, resource).reinit === 'auto',
+  };
+}

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { standingOf } from '../../../src/features/postgresql/model/standing.ts';
+import { readConfig } from '../../../src/model/config-file/read-config.ts';
+import { nodeId, resourceId } from '../../../src/model/ids.ts';
+import { exampleFile } from '../../e2e/services/example.ts';
+
+function isLastPrimary(
+  own: string | undefined,
+  other: string,
+  more = {},
+  text = exampleFile('postgresql', 'cluster.yaml'),
+) {
+  const read = readConfig(text);
+  if (read.kind === 'invalid') throw new Error(JSON.stringify(read.problems));
+  const members = ['alpha', 'bravo'].map((node) => ({ node, presence: 'joined' }));
+  const kept = { alpha: { 'postgres-data-status': own }, bravo: { 'postgres-data-status': other } };
+  const facts = { members, kept, instances: [], orders: [], ...more };
+  return standingOf(read.config, facts as never, resourceId('postgres'), nodeId('alpha'))
+    .isLastPrimary;
+}
+
+test.each([
+  ['LATEST', 'STREAMING|SYNC', true],
+  ['STREAMING|SYNC', 'DISCONNECT', true],
+  ['DISCONNECT', 'STREAMING|SYNC', false],
+  ['LATEST', 'LATEST', false],
+  [undefined, 'DISCONNECT', false],
+])('a locked copy with %s beside one with %s is the last primary: %s', (own, other, expected) => {
+  expect(isLastPrimary(own, other)).toBe(expected);
+});
+
+test('it is not while another copy is promoted or about to be, or if another site could promote one', () => {
+  const copy = { instance: 'postgres:1', node: 'bravo' };
+  expect(isLastPrimary('LATEST', '', { orders: [{ ...copy, action: 'promote' }] })).toBe(false);
+  expect(isLastPrimary('LATEST', '', { instances: [{ ...copy, role: 'promoted' }] })).toBe(false);
+  expect(isLastPrimary('LATEST', '', {}, exampleFile('postgresql-two-sites', 'paris.yaml'))).toBe(
+    false,
+  );
+});
