@@ -94,7 +94,9 @@ function chainFor(
   if (faults.cuts.some((cut) => concerns(cut) && cut.direction === direction)) rules.push('drop');
   for (const loss of faults.losses) {
     if (!concerns(loss) || !includes(loss)) continue;
-    rules.push(`numgen random mod 10000 < ${Math.round(loss.percent * 100)} drop`);
+    const share = Math.round(loss.percent * 100);
+    // nft refuses a bound that the random number cannot reach.
+    rules.push(share === 10_000 ? 'drop' : `numgen random mod 10000 < ${share} drop`);
   }
   if (rules.length === 0) return [];
   const port = portName(station, link);

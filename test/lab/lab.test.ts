@@ -151,6 +151,8 @@ describe('one lab', () => {
     const arrived = await arriving(alpha, beta, 0, 400);
     expect(arrived).toBeGreaterThan(220); // 280 expected; the standard deviation is 9.
     expect(arrived).toBeLessThan(340);
+    await lab.loss('beta', 0, 100);
+    expect(await arriving(alpha, beta, 0, 100)).toBe(0);
     await lab.loss('beta', 0, 0);
     expect(await arriving(alpha, beta, 0, 100)).toBe(100);
   });
