@@ -26,11 +26,12 @@ it('a removed resource or task leaves nothing, also on a node that was away', as
   const outputs = await Promise.all(hosts.map((host) => traces([host], 'goes-job')));
   const away = hosts[outputs.findIndex((text) => text.includes('/var/lib'))] as Host;
   await away.stopUnit('holdfast');
-  const other = hosts.find((host) => host !== away);
-  await cluster.until('the others have a leader', async () => {
-    const leader = (await cluster.status(other))?.raft.leader;
-    return leader !== undefined && leader !== away.name;
-  });
+  const other = hosts.find((host) => host !== away) as Host;
+  await cluster.until(
+    'the others have a leader',
+    ({ raft }) => raft.leader !== undefined && raft.leader !== away.name,
+    { host: other },
+  );
   await cluster.configure(configOf('stays'), other);
   await away.startUnit(await agentUnit());
   await expect.poll(() => traces(hosts, 'goes'), { interval: 1000 }).toBe('');
