@@ -11,7 +11,7 @@ import {
   zookeeperPackages,
 } from '../../build/prepare.ts';
 import { Lab } from '../lab/lab.ts';
-import { LabError } from '../lab/lab-error.ts';
+import { LabError, LabUsageError } from '../lab/lab-error.ts';
 import type { Measurement } from './measurement.ts';
 import {
   type Bench,
@@ -20,7 +20,7 @@ import {
   type WebAgent,
   webAgents,
 } from './options.ts';
-import { headLine, measurementLine } from './table.ts';
+import { tableOf } from './table.ts';
 
 const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   failover: async () => (await import('./failover.ts')).failover,
@@ -28,6 +28,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   saturation: async () => (await import('./saturation.ts')).saturation,
   'slow-disk': async () => (await import('./saturation.ts')).slowDisk,
   gray: async () => (await import('./gray.ts')).gray,
+  hiccups: async () => (await import('./hiccups.ts')).hiccups,
   'health-cost': async () => (await import('./health-cost.ts')).healthCost,
   footprint: async () => (await import('./footprint.ts')).footprint,
   addresses: async () => (await import('./addresses.ts')).addresses,
@@ -68,6 +69,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   create: machinePackages,
   repository: machinePackages,
   adopt: machinePackages,
+  hiccups: machinePackages,
   peers: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],
@@ -100,6 +102,7 @@ const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile defau
                                [--seconds N] [--after SECONDS,SECONDS] [--floor] [--perf] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
+--set-up NAME,NAME and --event NAME[:SECONDS],NAME: only for hiccups
 --profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 
@@ -112,7 +115,7 @@ function parsed() {
     allowPositionals: true,
     options: {
       json: { type: 'boolean', default: false },
-      runs: { type: 'string', default: '5' },
+      runs: { type: 'string' },
       minutes: { type: 'string', default: '10' },
       seconds: { type: 'string', default: '60' },
       after: { type: 'string' },
@@ -122,6 +125,8 @@ function parsed() {
       profile: { type: 'string' },
       only: { type: 'string' },
       agent: { type: 'string' },
+      'set-up': { type: 'string' },
+      event: { type: 'string' },
     },
   });
 }
@@ -144,7 +149,7 @@ async function main(): Promise<number> {
   const { values, positionals } = asked;
   const name = positionals[0] ?? '';
   const bench = benches[name];
-  const runs = Number(values.runs);
+  const runs = Number(values.runs ?? (name === 'hiccups' ? 1 : 5));
   const minutes = Number(values.minutes);
   const seconds = Number(values.seconds);
   const agents = agentsOf(name, values.agent ?? (values.machines ? 'systemd:nginx' : undefined));
@@ -162,7 +167,8 @@ async function main(): Promise<number> {
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
   const { json, profile, floor, perf } = values;
   const only = values.only?.split(',') ?? [];
-  const options = { runs, minutes, seconds, after, floor, perf, agents, only };
+  const [setUps, events] = [values['set-up']?.split(',') ?? [], values.event?.split(',') ?? []];
+  const options = { runs, minutes, seconds, after, floor, perf, agents, only, setUps, events };
   return await measure(await bench(), { ...options, ...profilesOf(profile) }, json);
 }
 
@@ -200,7 +206,7 @@ async function measure(
     if (json) process.stdout.write(`${JSON.stringify(found)}\n`);
   };
   await bench({ ...options, report, progress });
-  if (!json) process.stdout.write(`${[headLine(), ...all.map(measurementLine)].join('\n')}\n`);
+  if (!json) process.stdout.write(tableOf(all));
   return all.every((found) => found.reached !== false) ? 0 : 1;
 }
 
@@ -218,7 +224,7 @@ endWithLabs();
 try {
   process.exitCode = await main();
 } catch (error) {
-  if (!(error instanceof LabError)) throw error;
+  if (!(error instanceof LabError || error instanceof LabUsageError)) throw error;
   progress(`bench: ${error.message}`);
-  process.exitCode = exitUnavailable;
+  process.exitCode = error instanceof LabError ? exitUnavailable : exitUsage;
 }

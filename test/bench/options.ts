@@ -32,6 +32,9 @@ export interface BenchOptions {
   readonly perf: boolean;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
+  /** The set-ups and the events of `hiccups`; all, where there is none. */
+  readonly setUps: readonly string[];
+  readonly events: readonly string[];
   /** For people: what is under way. */
   readonly progress: (text: string) => void;
   /** Called for each figure as soon as it is known. */

@@ -1,24 +1,29 @@
 import type { Measurement, Target } from './measurement.ts';
 
-const nameWidth = 42;
 const numberWidth = 10;
 
-/** The head of the table that people read. */
-export function headLine(): string {
-  return row(['', 'median', 'min', 'max', 'n'], 'to reach');
+/** The table that people read. */
+export function tableOf(all: readonly Measurement[]): string {
+  const nameWidth = Math.max(0, ...all.map((found) => nameOf(found).length));
+  const head = row([''.padEnd(nameWidth), 'median', 'min', 'max', 'n'], 'to reach');
+  return `${[head, ...all.map((found) => measurementLine(found, nameWidth))].join('\n')}\n`;
 }
 
-export function measurementLine(found: Measurement): string {
-  const { metric, unit, median, min, max, n, target, reached } = found;
+function nameOf({ metric, unit }: Measurement): string {
+  return `${metric}, ${unit}`;
+}
+
+export function measurementLine(found: Measurement, nameWidth: number = 42): string {
+  const { median, min, max, n, target, reached } = found;
   const numbers = [figure(median), figure(min), figure(max), String(n)];
   const verdict =
     target === undefined ? '' : `${targetText(target)}${reached === true ? '' : '  MISSED'}`;
-  return row([`${metric}, ${unit}`, ...numbers], verdict);
+  return row([nameOf(found).padEnd(nameWidth), ...numbers], verdict);
 }
 
 function row([first = '', ...numbers]: readonly string[], last: string): string {
   const cells = numbers.map((cell) => cell.padStart(numberWidth)).join('');
-  return `${first.padEnd(nameWidth)}${cells}  ${last}`.trimEnd();
+  return `${first}${cells}  ${last}`.trimEnd();
 }
 
 function figure(value: number): string {

@@ -1,9 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
-import { podmanChoice, podmanPackages } from '../e2e/services/podman-choice.ts';
+import { podmanChoice } from '../e2e/services/podman-choice.ts';
 import type { Host } from '../lab/host.ts';
 import { cutOff } from './cut-off.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
+import { podmanOf, podmanSettings } from './machine-podman.ts';
 import { type ServiceSigns, ServiceWatch } from './service-watch.ts';
 import { expectStopsFirst, restartByHand } from './stops-first.ts';
 
@@ -11,14 +12,9 @@ const signs: ServiceSigns = { process: /^sleep 71719$/ };
 /** The program in the container is process 1 there, which ignores SIGTERM by default. */
 const runOptions = '--network=host --stop-signal=KILL';
 
-/**
- * Makes an image and a unit without a registry. The settings are for the lab: its disks are overlays, on which podman
- * cannot make others, and its machines may lack the controller `pids` and may not write to /proc/sys.
- */
+/** Makes an image and a unit without a registry. */
 const prepareHost = `set -eu
-printf '[storage]\\ndriver = "vfs"\\nrunroot = "/run/containers/storage"\\ngraphroot = "/var/lib/containers/storage"\\n' \\
-  >/etc/containers/storage.conf
-printf '[containers]\\npids_limit = 0\\ndefault_sysctls = []\\n' >/etc/containers/containers.conf
+${podmanSettings}
 mkdir -p /srv/image/bin
 cp /bin/busybox /srv/image/bin
 ln -s busybox /srv/image/bin/sleep
@@ -50,12 +46,10 @@ describe('a container whose node is cut off from all others', () => {
   beforeAll(async () => {
     const { deb } = await packages.current();
     const { release } = podmanChoice();
-    // The crun of Debian 12 fails where it may not raise the limit of locked memory, as in many containers.
-    const debian = release === 'trixie' ? podmanPackages : ['podman', 'runc', 'busybox-static'];
     cluster = await MachineCluster.up(
       'containers',
       deb,
-      { release, packages: debian },
+      { release, packages: podmanOf[release] },
       patientConfig,
     );
     for (const host of cluster.lab.hosts) await host.execOrThrow(['sh', '-c', prepareHost]);

@@ -133,22 +133,7 @@ export class MachineCluster {
   }
 
   async #join(text: string, witness: string | undefined): Promise<void> {
-    const [first, ...others] = this.lab.hosts;
-    if (first === undefined) throw new Error('no host');
-    await holdfast(first, 'cluster', 'init', 'machines', ...linkFlags(first));
-    await first.execOrThrow(['systemctl', 'start', 'holdfast']);
-    for (const host of others) {
-      const token = (await holdfast(first, 'cluster', 'token', '--json')).trim();
-      const { token: words } = JSON.parse(token) as { readonly token: string };
-      if (host.name === witness) {
-        await host.execOrThrow(['systemctl', 'enable', '--now', 'holdfast-witness']);
-        await until('it answers', async () => (await holdfast(host, 'witness', 'list')) !== '');
-        await holdfast(host, 'witness', 'join', words, '--node', witness, ...linkFlags(host));
-      } else {
-        await holdfast(host, 'cluster', 'join', words, ...linkFlags(host));
-        await host.execOrThrow(['systemctl', 'start', 'holdfast']);
-      }
-    }
+    const first = await formCluster(this.lab, witness);
     await first.writeFile('/srv/cluster.yaml', text);
     await holdfast(first, 'apply', '-f', '/srv/cluster.yaml', '--wait');
     await this.settled();
@@ -222,6 +207,27 @@ export class MachineCluster {
     const report = await observer.stop();
     return { report, gapMs: gapAfter(report, 'work')?.durationMs ?? 0 };
   }
+}
+
+/** Makes the cluster `machines` of hosts that have the package, and returns the first one. */
+export async function formCluster(lab: Lab, witness?: string): Promise<Host> {
+  const [first, ...others] = lab.hosts;
+  if (first === undefined) throw new Error('no host');
+  await holdfast(first, 'cluster', 'init', 'machines', ...linkFlags(first));
+  await first.execOrThrow(['systemctl', 'start', 'holdfast']);
+  for (const host of others) {
+    const token = (await holdfast(first, 'cluster', 'token', '--json')).trim();
+    const { token: words } = JSON.parse(token) as { readonly token: string };
+    if (host.name === witness) {
+      await host.execOrThrow(['systemctl', 'enable', '--now', 'holdfast-witness']);
+      await until('it answers', async () => (await holdfast(host, 'witness', 'list')) !== '');
+      await holdfast(host, 'witness', 'join', words, '--node', witness, ...linkFlags(host));
+    } else {
+      await holdfast(host, 'cluster', 'join', words, ...linkFlags(host));
+      await host.execOrThrow(['systemctl', 'start', 'holdfast']);
+    }
+  }
+  return first;
 }
 
 /** The command on a host; it must succeed. */
