@@ -45,6 +45,9 @@ export async function wrongAtRest(
   return [
     ...singlesOf(options).flatMap(({ argument }) => notOnce(running, argument)),
     ...everywhereOf(options).flatMap((argument) => notOnEach(running, argument, cluster)),
+    ...running.flatMap(({ argument, host, isPaused }) =>
+      isPaused ? `${argument} is paused on ${host} at rest` : [],
+    ),
     ...wrongAddresses(cluster, options),
     ...(await wrongPromotion(cluster)),
     ...(await services.wrongAtRest()),

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
+import { canRun } from '../lab/running-processes.ts';
 import type { Single } from './chaos-config.ts';
 import { Freezes, monotonicMs } from './freezes.ts';
 import { kernelAddresses } from './kernel-addresses.ts';
@@ -29,6 +30,8 @@ export interface Running {
   readonly argument: string;
   readonly host: string;
   readonly pid: number;
+  /** It exists and cannot run, as after the end of a lease. */
+  readonly isPaused: boolean;
 }
 
 /** Looks from outside at all hosts: each single program and each address must be on one of them at most. */
@@ -65,7 +68,9 @@ export class ProcessWatch {
         // Looked at once more: what was just forked has its parent's name until it takes one of its own.
         if (argumentOf(pid) !== argument) return [];
         const host = hosts.get(networkOf(pid) ?? '');
-        return host === undefined ? [] : [{ argument, host, pid }];
+        return host === undefined
+          ? []
+          : [{ argument, host, pid, isPaused: !canRun(`/proc/${pid}`) }];
       }),
     );
   }
@@ -82,10 +87,12 @@ export class ProcessWatch {
     this.#watched.onLook?.(running);
     const atMs = monotonicMs();
     for (const { resource, argument } of this.#watched.singles) {
-      const found = running.filter((one) => one.argument === argument);
+      const found = running.filter((one) => one.argument === argument && !one.isPaused);
       if (new Set(found.map(({ host }) => host)).size < 2) continue;
       // Looked at once more, for the first may have ended while the others were read.
-      const still = found.filter(({ pid }) => argumentOf(pid) === argument);
+      const still = found.filter(
+        ({ pid }) => argumentOf(pid) === argument && canRun(`/proc/${pid}`),
+      );
       const hosts = [...new Set(still.map(({ host }) => host))];
       if (hosts.length < 2) continue;
       const isExcused = hosts.some((host) => this.freezes.excuses(host, atMs));

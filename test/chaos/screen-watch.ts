@@ -58,7 +58,9 @@ export class ScreenWatch {
       const hasAddress = pid !== undefined && kernelAddresses(pid).has(floatingIp);
       this.#reality.resource(name, 'ip', hasAddress, atMs);
       for (const { resource, argument } of this.#programs) {
-        const runs = running.some((one) => one.host === name && one.argument === argument);
+        const runs = running.some(
+          (one) => one.host === name && one.argument === argument && !one.isPaused,
+        );
         this.#reality.resource(name, resource, runs, atMs);
       }
     }

@@ -50,6 +50,24 @@ it('the watch of chaos tells the limit of a frozen host from a broken promise', 
   expect(watch.doubles.every(({ isExcused }) => isExcused)).toBe(true);
 });
 
+it('the watch of chaos counts a program in a frozen control group only after its thaw', async () => {
+  const group = '/sys/fs/cgroup/paused';
+  alpha.spawn([
+    'sh',
+    '-c',
+    `mkdir -p ${group}/in; echo $$ >${group}/in/cgroup.procs; exec sleep ${single}`,
+  ]);
+  await vi.waitFor(() => expect(watch.running()).toHaveLength(1), { timeout: patienceMs });
+  await alpha.writeFile(`${group}/cgroup.freeze`, '1');
+  beta.spawn(['sleep', single]);
+  await vi.waitFor(() => expect(watch.running()).toHaveLength(2), { timeout: patienceMs });
+  const { looks } = watch;
+  await vi.waitFor(() => expect(watch.looks).toBeGreaterThan(looks + 2), { timeout: patienceMs });
+  expect(watch.doubles).toEqual([]);
+  await alpha.writeFile(`${group}/cgroup.freeze`, '0');
+  await vi.waitFor(() => expect(watch.doubles.length).toBeGreaterThan(0), { timeout: patienceMs });
+});
+
 it('the watch of chaos sees an address that two hosts have', async () => {
   const add = ['ip', 'address', 'add', `${address}/24`, 'dev', 'net0'];
   await alpha.execOrThrow(add);

@@ -159,7 +159,7 @@ describe('a host fails', () => {
       .toContainEqual(expect.objectContaining({ kind: 'node-joined', node: active.name }));
   });
 
-  it('two of three hosts simultaneously: the last one stops what it ran, for it has no majority', async () => {
+  it('two of three hosts simultaneously: the last one pauses what it ran, for it has no majority', async () => {
     const active = await cluster.activeHost();
     const others = cluster.lab.hosts.filter((host) => host !== active);
     await observer.mark('fault');

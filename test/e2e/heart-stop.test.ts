@@ -39,9 +39,11 @@ it('a heart that is restarted leaves what runs to the next one', async () => {
   await active.signalUnit('holdfast', 'SIGTERM');
   await cluster.untilCalm();
   const log = active.unitLog('holdfast').slice(logged);
-  // On a machine so busy that the lease ends before the next heart is there, that one has to stop it, and says so.
-  if (!log.includes('lost the lease')) expect(await nginxOf(active)).toBe(before);
-  else expect(log).toContain('stopped all exclusive resources');
+  // On a machine so busy that the lease ends before the next heart is there, it may be stopped, and the log says so.
+  if ((await nginxOf(active)) !== before) {
+    expect(log).toContain('lost the lease');
+    expect(log).toContain('stopped all exclusive resources');
+  }
 });
 
 it('a heart that cannot begin puts down what the one before it left, before another node starts it', async () => {

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
 import { PowerController } from '../lab/power-controller.ts';
+import { runningProcesses } from '../lab/running-processes.ts';
 import { TestCluster } from './cluster.ts';
 
 const hosts = ['alpha', 'beta', 'gamma'];
@@ -45,13 +46,12 @@ async function isolate(host: Host): Promise<void> {
 
 /** What of the three a host has, as its kernel says. */
 async function has(host: Host): Promise<readonly string[]> {
-  const runs = async (seconds: number): Promise<boolean> =>
-    (await host.exec(['pgrep', '-f', `^sleep ${seconds}`])).exitCode === 0;
+  const runs = (pattern: RegExp): boolean => runningProcesses(host, pattern).length > 0;
   const { stdout } = await host.exec(['ip', '-o', 'address', 'show']);
   return [
     ...(stdout.includes(` ${address}/`) ? ['ip'] : []),
-    ...((await runs(777_001)) ? ['store'] : []),
-    ...((await runs(777_002)) ? ['batch'] : []),
+    ...(runs(/^sleep 777001/) ? ['store'] : []),
+    ...(runs(/^sleep 777002/) ? ['batch'] : []),
   ];
 }
 
@@ -63,7 +63,7 @@ it('without a lease it goes on, its address too, until the node is proven off', 
   power.setMode(owner.name, 'refuses');
   await isolate(owner);
 
-  // What says nothing ends with the lease, and is started elsewhere.
+  // The resource without that setting pauses with the lease, and is started elsewhere.
   await expect.poll(() => has(owner)).toEqual(['ip', 'store']);
   const elsewhere = async (): Promise<readonly string[]> =>
     (await Promise.all(others.map(has))).flat();
@@ -104,4 +104,6 @@ it('a node that nobody could switch off puts it down before it joins again', asy
   await cluster.untilCalm();
   const all = (await Promise.all(cluster.running.map(has))).flat().toSorted();
   expect(all).toEqual(['batch', 'ip', 'store']);
+  const { stdout } = await owner.exec(['pgrep', '-cf', '^sleep 777']);
+  expect(runningProcesses(owner, /^sleep 777/), 'none is left frozen').toHaveLength(Number(stdout));
 });

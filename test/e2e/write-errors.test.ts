@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { Host } from '../lab/host.ts';
+import { runningProcesses } from '../lab/running-processes.ts';
 import { holdfast, startAgent, TestCluster } from './cluster.ts';
 import { faultyUnit } from './faulty-unit.ts';
 import { SiteGroup } from './site-group.ts';
@@ -10,20 +11,17 @@ const resources = `resources:
 const patience = { timeout: 90_000, interval: 200 };
 const SLOW_MS = 300_000;
 
-/** The process of the resource by the name of its host, as the kernels have it. */
-async function processes(hosts: readonly Host[]): Promise<Record<string, string>> {
-  const found = hosts.map(async (host) => {
-    const { stdout } = await host.exec(['pgrep', '-f', '^sleep 778101']);
-    return stdout === '' ? [] : [[host.name, stdout] as const];
-  });
-  return Object.fromEntries((await Promise.all(found)).flat());
+/** The running process of the resource by the name of its host, as the kernels have it. */
+function processes(hosts: readonly Host[]): Record<string, string> {
+  const found = hosts.map((host) => [host.name, runningProcesses(host, /^sleep 778101/).join()]);
+  return Object.fromEntries(found.filter(([, process]) => process !== ''));
 }
 
 /** Waits until it runs on another host. It must never run on two. */
 async function untilLeft(host: Host, hosts: readonly Host[]): Promise<void> {
   let places: readonly string[] = [];
-  const isElsewhere = async (): Promise<boolean> => {
-    places = Object.keys(await processes(hosts));
+  const isElsewhere = (): boolean => {
+    places = Object.keys(processes(hosts));
     return places.some((name) => name !== host.name);
   };
   await expect.poll(isElsewhere, patience).toBe(true);
@@ -55,9 +53,7 @@ rules:
     await group.untilRunning('paris', 'shop');
     await paris.stopUnit('holdfast');
     await startAgent(paris, await faultyUnit());
-    await expect
-      .poll(async () => Object.keys(await processes([paris, oslo])), patience)
-      .toEqual([paris.name]);
+    await expect.poll(() => Object.keys(processes([paris, oslo])), patience).toEqual([paris.name]);
     await breakLogs([paris], paris);
     await untilLeft(paris, [paris, oslo]);
     expect(paris.unitLog('holdfast')).toContain(
@@ -79,12 +75,12 @@ it(
     const { hosts } = cluster;
     await cluster.untilCalm();
     const owner = await cluster.activeHost('shop');
-    const before = await processes(hosts);
+    const before = processes(hosts);
     await breakLogs(hosts, owner);
     await expect
       .poll(() => owner.unitLog('holdfast'), patience)
       .toContain('no other node can take over');
-    expect(await processes(hosts)).toEqual(before);
+    expect(processes(hosts)).toEqual(before);
     for (const host of hosts.filter((other) => other !== owner)) {
       await host.execOrThrow(['rm', '/run/write-errors']);
     }

@@ -14,7 +14,7 @@ const mountPoints: readonly string[] = ['/sys/fs/cgroup', '/sys/fs/cgroup/unifie
 const legacyMount = '/sys/fs/cgroup/systemd';
 
 /** The mount point of version 2 of the control groups if we may make groups there. */
-function cgroupMount(): string | undefined {
+export function cgroupMount(): string | undefined {
   if (process.getuid?.() !== 0) return undefined;
   return mountPoints.find((path) => existsSync(join(path, 'cgroup.controllers')));
 }

@@ -32,21 +32,23 @@ export async function whileCutOff<Result>(
   meanwhile: (cut: CutOff) => Promise<Result>,
 ): Promise<Result> {
   const others = lab.hosts.filter((one) => one !== host);
-  const times = await Promise.all(others.map(takeoverTime));
+  const times = await Promise.all(others.map((other) => takeoverTime(other, host)));
   const orderedMs = performance.now();
   try {
     await lab.partition([[host.name], others.map(({ name }) => name)]);
     const atMs = performance.now();
-    times.push(...(await Promise.all(others.map(takeoverTime))));
+    times.push(...(await Promise.all(others.map((other) => takeoverTime(other, host)))));
     return await meanwhile({ orderedMs, atMs, takeoverMs: Math.max(...times) });
   } finally {
     await lab.heal();
   }
 }
 
-async function takeoverTime(host: Host): Promise<number> {
-  const { status } = JSON.parse(await holdfast(host, 'status', '--json')) as {
+async function takeoverTime(asked: Host, lost: Host): Promise<number> {
+  const { status } = JSON.parse(await holdfast(asked, 'status', '--json')) as {
     readonly status: StatusReport;
   };
-  return status.failover.takeoverMs;
+  const { detectMs, takeoverMs } = status.failover;
+  const patienceMs = status.patience?.find(({ node }) => node === lost.name)?.ms ?? 0;
+  return takeoverMs + Math.max(0, patienceMs - detectMs);
 }

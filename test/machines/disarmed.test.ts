@@ -5,6 +5,7 @@ import { installScripts, makeDatabases, sql } from '../e2e/services/database-clu
 import { exampleFile, exampleHosts } from '../e2e/services/example.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
+import { runningProcesses } from '../lab/running-processes.ts';
 import { floatingIp, holdfast, install, TestPackages, until } from './machine-cluster.ts';
 
 /** Shorter than a restart; longer than a busy machine lets a client wait. */
@@ -120,10 +121,11 @@ describe('services that something else has started', () => {
     await until('the site runs elsewhere', async () =>
       (await Promise.all(others.map(processes))).join().includes('sleep 7000'),
     );
-    expect(await processes(owner)).not.toMatch(/sleep|nginx/);
+    expect(runningProcesses(owner, /^(sleep 700|nginx: )/)).toEqual([]);
     expect(await shell(owner, 'ip -4 -o address')).not.toMatch(/10\.77\.0\.10[01]/);
     await lab.heal();
     await cluster.untilCalm();
+    expect(await processes(owner)).not.toMatch(/sleep 7000|nginx/);
   }
 
   beforeAll(async () => {
@@ -253,10 +255,12 @@ describe('services that something else has started', () => {
     await expectEndByLease(owner);
   });
 
-  test('the end of the lease also stops the primary', async () => {
+  test('the end of the lease also pauses the primary', async () => {
     const { facts } = await cluster.untilCalm();
     const primary = lab.host(facts.instances.find(({ role }) => role === 'promoted')?.node ?? '');
+    const running = () => runningProcesses(primary, /^(\S+\/postgres |postgres: )/);
+    expect(running()).not.toEqual([]);
     await lab.partition(lab.hosts.map(({ name }) => [name]));
-    await until('it has ended', async () => !(await processes(primary)).includes('postgres'));
+    await until('none of its processes runs', async () => running().length === 0);
   });
 });

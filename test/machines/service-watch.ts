@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Lab } from '../lab/lab.ts';
+import { canRun, commandLine, kernelText } from '../lab/running-processes.ts';
 
 /** How a service is recognized on a host, without asking the cluster. */
 export interface ServiceSigns {
@@ -25,12 +26,14 @@ const listening = '0A';
 
 /**
  * Watches services on all hosts of a lab from outside: the process table of the machine that the lab runs on, and the
- * sockets of each host. Times are those of `performance.now()`.
+ * sockets of each host. A frozen process does not count, and neither does its socket. Times are those of `performance.now()`.
  */
 export class ServiceWatch {
   readonly #lab: Lab;
   readonly #services: readonly ServiceSigns[];
   readonly #sightings = new Map<string, Sighting>();
+  /** Host and port of each service whose processes were last seen unable to run. */
+  readonly #paused = new Set<string>();
   readonly #ended: Promise<void>;
   #isOver = false;
 
@@ -100,18 +103,24 @@ export class ServiceWatch {
     return readdirSync('/proc')
       .filter((name) => /^\d+$/.test(name))
       .flatMap((pid) => {
-        const words = textOf(`/proc/${pid}/cmdline`).replaceAll('\0', ' ').trimEnd();
+        const words = commandLine(`/proc/${pid}`);
         const service = this.#services.find((one) => one.process.test(words));
         if (service === undefined) return [];
         const host = this.#hostOf(pid);
-        return host === undefined ? [] : [[service, host, `${words.slice(0, 60)} (${pid})`]];
+        if (host === undefined) return [];
+        if (!canRun(`/proc/${pid}`)) {
+          this.#paused.add(`${host} ${service.port}`);
+          return [];
+        }
+        this.#paused.delete(`${host} ${service.port}`);
+        return [[service, host, `${words.slice(0, 60)} (${pid})`]];
       });
   }
 
   /** By the control group in which the lab has started it. */
   #hostOf(pid: string): string | undefined {
     const mark = `/holdfast-lab/${this.#lab.name}/`;
-    const [, below] = textOf(`/proc/${pid}/cgroup`).split(mark);
+    const [, below] = kernelText(`/proc/${pid}/cgroup`).split(mark);
     return below?.split(/[/\n]/)[0];
   }
 
@@ -119,7 +128,10 @@ export class ServiceWatch {
     return this.#lab.hosts.flatMap(({ name, pid }) => {
       const ports = listeningPorts(pid);
       return this.#services
-        .filter(({ port }) => port !== undefined && ports.has(port))
+        .filter(
+          ({ port }) =>
+            port !== undefined && ports.has(port) && !this.#paused.has(`${name} ${port}`),
+        )
         .map((service): Seen => [service, name, `port ${service.port}`]);
     });
   }
@@ -129,17 +141,10 @@ type Seen = readonly [service: ServiceSigns, host: string, what: string];
 
 /** Of the network in which a process lives. */
 function listeningPorts(pid: number | undefined): ReadonlySet<number> {
-  const lines = `${textOf(`/proc/${pid}/net/tcp`)}${textOf(`/proc/${pid}/net/tcp6`)}`.split('\n');
+  const lines = `${kernelText(`/proc/${pid}/net/tcp`)}${kernelText(`/proc/${pid}/net/tcp6`)}`.split(
+    '\n',
+  );
   const fields = lines.map((line) => line.trim().split(/\s+/));
   const open = fields.filter(([, , , state]) => state === listening);
   return new Set(open.map(([, local = '']) => Number.parseInt(local.split(':')[1] ?? '', 16)));
-}
-
-/** Empty where the process is gone. */
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'latin1');
-  } catch {
-    return '';
-  }
 }

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { agentPid } from '../../bench/bench-cluster.ts';
 import type { Host } from '../../lab/host.ts';
+import { runningProcesses } from '../../lab/running-processes.ts';
 import { holdfast, TestCluster } from '../cluster.ts';
 import { exampleConfig, exampleHosts } from './example.ts';
 import { containerProcesses, containerRemains, installPodman, killContainer } from './podman.ts';
@@ -12,7 +13,7 @@ beforeAll(async () => {
   cluster = await TestCluster.up({
     name: `image-${process.pid % 100_000}`,
     hosts: exampleHosts,
-    config: `${exampleConfig('container')}options: { loss-limit: 0 }\n`,
+    config: `${exampleConfig('container')}options: { loss-limit: 0, on-lease-lost: stop }\n`,
     prepare: (host) => installPodman(host),
   });
 });
@@ -104,5 +105,23 @@ describe('examples/container', () => {
     );
     expect((await cluster.untilCalm()).facts.failures).toEqual([]);
     expect((await cluster.activeHost()).name).toBe(former.name);
+  });
+
+  it('by default only pauses with the lease, and leaves nothing behind when its node returns', async () => {
+    await cluster.configure(`${exampleConfig('container')}options: { loss-limit: 0 }\n`);
+    await cluster.untilCalm();
+    const former = await cluster.activeHost();
+    const running = () => runningProcesses(former, /^httpd|\/serve$/);
+    const observer = await cluster.lab.observe({ address });
+    await observer.waitForAnswer({ from: former.name });
+    expect(running()).not.toEqual([]);
+    await cutOff(former);
+    await observer.waitForAnswer({ notFrom: former.name });
+    expect(running()).toEqual([]);
+    expect(await containerProcesses(former)).toEqual(['conmon', 'httpd', 'serve']);
+    await cluster.lab.heal();
+    await expect.poll(() => containerRemains(former)).toBe('');
+    expect(await containerProcesses(former)).toEqual([]);
+    expect((await observer.stop()).overlaps).toEqual([]);
   });
 });
