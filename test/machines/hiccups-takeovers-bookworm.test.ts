@@ -1,0 +1,3 @@
+import { describePausedWriters } from './paused-writers.ts';
+
+describePausedWriters('bookworm');
