@@ -272,6 +272,9 @@ export type OrderAction =
   | 'migrate-from'
   | 'reload';
 
+/** The actions by which a node begins to run something that may have to run only once. */
+export const beginnings: readonly OrderAction[] = ['start', 'promote', 'migrate-from'];
+
 /** A committed instruction to one incarnation of one node, carried out once. */
 export interface Order {
   /** Grows with every order of the cluster. */

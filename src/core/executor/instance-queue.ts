@@ -29,7 +29,7 @@ import type { MonitorConfig } from '../../model/config.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { monitorsOf } from '../../model/monitors.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import type { Order } from '../../model/status.ts';
+import { beginnings, type Order } from '../../model/status.ts';
 import type { ExecutorEffect, OrderedWork, OwnedInstance, Work } from './executor-io.ts';
 import { afterStop, lacksTools, type StopStep } from './forced-stop.ts';
 import type { Notice } from './notices.ts';
@@ -49,8 +49,6 @@ const ANSWER_GRACE_MS = 10_000;
 const UNIT_LIMIT_MS = 7 * 86_400_000;
 /** OCF exit codes of a demotion, and of the monitor after it, that prove that a copy is no longer promoted. */
 const DEMOTED: readonly number[] = [0, 7, 190];
-/** Actions that need an open gate if the instance is exclusive. */
-const beginnings: readonly string[] = ['start', 'promote', 'migrate-from'];
 
 /** The assignment and role that a monitor checks, and the monitor. */
 interface Checked extends Pick<OwnedInstance, 'assignment' | 'role' | 'isFinished'> {

@@ -99,7 +99,7 @@ export function selfDemotion(
   return operation(id, { instance, incarnation }, work, action, { timeoutMs, meta });
 }
 
-/** A step of a stop that failed (`afterStop`). */
+/** A step of a stop that failed (`afterStop`), or the first step of any order once more. */
 export function stopStepOperation(id: number, order: Order, work: Work, step: StopStep): Operation {
   switch (step) {
     case 'kill':
@@ -107,6 +107,7 @@ export function stopStepOperation(id: number, order: Order, work: Work, step: St
     case 'look':
       return probeOperation(id, order, work);
     case 'stop':
+      return orderedOperation(id, order, work);
     case 'stop-again':
       return orderedOperation(id, order, { ...work, stopWithinMs: undefined, unitLimited: [] });
   }

@@ -9,7 +9,7 @@ import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isOnlyPaused } from '../../model/lease-lost.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
-import { type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
+import { beginnings, type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
 import type { State } from './state.ts';
 
@@ -17,7 +17,10 @@ import type { State } from './state.ts';
 export function markResumable(state: State, { node, keeps, evicted }: MemberStatus): void {
   const { config, level, instances, runs } = state;
   if (config === undefined || evicted !== undefined || state.disarmed !== undefined) return;
-  const busy = new Set([...state.orders.values()].map(keyOf));
+  const orders = [...state.orders.values()].filter((order) => order.node === node);
+  // R11: such an operation may be late, and must find its gate shut.
+  if (orders.some(({ action }) => beginnings.includes(action))) return;
+  const busy = new Set(orders.map(keyOf));
   // The log of this site does not show what another one has run.
   const ofTickets = config.rules.flatMap((rule) =>
     rule.kind === 'ticket' ? [...usersOf(config, rule.ticket).keys()] : [],

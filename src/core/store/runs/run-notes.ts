@@ -6,7 +6,7 @@ import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isOnlyDemoted } from '../../../model/lease-lost.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Custody, RUNS_LEVEL, type RunRecord } from '../../../model/runs/run-record.ts';
-import type { InstanceStatus, Order } from '../../../model/status.ts';
+import { beginnings, type InstanceStatus, type Order } from '../../../model/status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
 import { keyOf } from '../instance-key.ts';
 import { supersede } from '../resumable.ts';
@@ -24,8 +24,7 @@ export function noteOrder(state: State, { id, action, instance, node }: Order): 
   if (!keepsRuns(state)) return;
   const place = { instance, node };
   const run = state.runs.get(keyOf(place));
-  if (['start', 'promote', 'migrate-from'].includes(action))
-    supersede(state, primitiveOf(instance));
+  if (beginnings.includes(action)) supersede(state, primitiveOf(instance));
   if (action === 'start' || action === 'migrate-from') {
     state.runs.set({ ...place, began: id, assignment: id, custody: ownCustody(state, place) });
   }

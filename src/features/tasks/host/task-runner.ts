@@ -223,15 +223,17 @@ export class TaskRunner {
   ): Promise<Pick<TaskRunEnd, 'outcome' | 'reason'> | undefined> {
     const { run, files } = followed;
     const { gate, launcher } = this.#options;
-    const command = await taskProcess(config);
-    if (typeof command === 'string') return { outcome: 'failed', reason: command };
-    if (followed.cause !== undefined) return { outcome: followed.cause, reason: notBegun };
+    // The cell comes first: a gate that a later incarnation continues has lost it (P7).
     const cell = gate.makeCell(
       run.isLocal ? undefined : gateNumber(run.incarnation, false),
       placeOf(followed),
       `start-${run.number}`,
     );
     if (cell === undefined) return { outcome: 'interrupted', reason: leaseEnded };
+    const command = await taskProcess(config);
+    if (typeof command === 'string' || followed.cause !== undefined) cell.remove();
+    if (typeof command === 'string') return { outcome: 'failed', reason: command };
+    if (followed.cause !== undefined) return { outcome: followed.cause, reason: notBegun };
     const unit = unitOfTask(config);
     if (unit !== undefined && this.#options.commandDirectory === undefined) {
       return { outcome: 'failed', reason: `nothing would end ${unit} with the lease` };
