@@ -17,7 +17,7 @@ import type { HeardPeers } from '../members/heard-peers.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
-import { isPausedNow } from '../work/duties.ts';
+import { isPausable } from '../work/duties.ts';
 import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
 import { OwnResets } from './own-resets.ts';
 import { Survivors } from './survivors.ts';
@@ -103,7 +103,11 @@ export class LocalHistory implements NodePart {
       for (const { what, at } of this.#events.all) {
         if (what.kind === 'lease-ended') this.#unlogged.inherit({ ...what, at }, context);
       }
-      if (message.wasShut !== undefined) this.#unlogged.inherit(message.wasShut, context);
+      const { wasShut, unwatchedSince = context.now } = message;
+      // No failure follows a pause, so nothing else would show one that no agent has seen.
+      if (wasShut?.pause === 'begins' && wasShut.at > unwatchedSince)
+        this.#missedShut(wasShut, context);
+      else if (wasShut !== undefined) this.#unlogged.inherit(wasShut, context);
       if (message.shut !== undefined) this.#missedShut(message.shut, context);
     } else if (message.kind === 'lease') {
       this.#leaseIs(message.standing, context);
@@ -258,8 +262,8 @@ export class LocalHistory implements NodePart {
     const ended = endedWithLease(incarnation, context);
     if (ended === undefined) return;
     const cause = withoutAgent ? { withoutAgent } : {};
-    const paused = ended.stopped.filter((instance) => isPausedNow(instance, context));
-    const spared = paused.length > 0 && { paused };
+    const paused = ended.stopped.filter((instance) => isPausable(instance, context));
+    const spared = pause === 'begins' && paused.length > 0 && { paused };
     this.add(
       { kind: 'lease-ended', node, incarnation, ...ended, ...spared, ...cause },
       context,

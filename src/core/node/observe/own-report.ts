@@ -2,6 +2,7 @@ import type { OwnReport } from '../../../api/seen-status.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
@@ -83,19 +84,29 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   // The log forgets the orders of a former incarnation.
   const stops = work.stops.filter(({ instance }) => !logged.includes(instance));
   const report = { instances, orders: [...orders, ...stops] };
-  return gates.pausedAt === undefined ? report : withPause(report, gates.pausedAt, context);
+  return withPause(report, gates, context);
 }
 
 /** A paused instance serves no client, so every reader of the role must find it stopped. */
-function withPause({ instances, orders }: OwnReport, at: Instant, context: NodeContext): OwnReport {
-  const sinceMs = Math.round(context.wallMs - msBetween(at, context.now));
-  const isPaused = (item: InstanceStatus): boolean =>
-    works(item) && isPausedNow(item.instance, context);
+function withPause(
+  report: OwnReport,
+  { pausedAt, isClosing }: OwnSources['gates'],
+  context: NodeContext,
+): OwnReport {
+  if (pausedAt === undefined) return report;
+  const { instances, orders } = report;
+  const sinceMs = Math.round(context.wallMs - msBetween(pausedAt, context.now));
+  // Addresses leave immediately, and processes may run until their freeze is confirmed.
+  const isStill = (id: InstanceId): boolean => {
+    const agent = context.state.definition(id, context.self)?.agent;
+    return isPausedNow(id, context) && (!isClosing || (!!agent && !!kindOf(agent).setsAddresses));
+  };
+  const isPaused = (item: InstanceStatus): boolean => works(item) && isStill(item.instance);
   return {
     instances: instances.map((item) =>
       isPaused(item) ? { ...item, role: 'stopped', isPaused: true, sinceMs } : item,
     ),
-    orders: orders.filter(({ instance }) => !isPausedNow(instance, context)),
+    orders: orders.filter(({ instance }) => !isStill(instance)),
   };
 }
 

@@ -262,6 +262,10 @@ export function needsLease(
 
 /** Whether the heart has frozen the instance at present, if it runs here. */
 export function isPausedNow(instance: InstanceId, context: NodeContext): boolean {
-  if (!context.isPaused || !needsLease(instance, true, context)) return false;
+  return context.isPaused && isPausable(instance, context);
+}
+
+export function isPausable(instance: InstanceId, context: NodeContext): boolean {
+  if (!needsLease(instance, true, context)) return false;
   return workOf(context.state, instance, context.self)?.isOnlyPaused === true;
 }

@@ -56,7 +56,16 @@ export class FailureTimes implements NodePart {
       stalledAt && latest(stalledAt, startAt),
     );
     this.#runs.failed(failure, context);
-    return workedAt === undefined ? failure : { ...failure, workedAt };
+    const cause = this.#wasStoppedUnseen(failure, startAt, context) && { byLease: true as const };
+    return { ...failure, ...cause, ...(workedAt !== undefined && { workedAt }) };
+  }
+
+  /** The executor does not know of a gate that was shut before this agent started. */
+  #wasStoppedUnseen({ instance }: FoundFailure, startAt: Instant, context: NodeContext): boolean {
+    const shut = this.#wasShut ?? this.#shut;
+    if (shut?.incarnation !== context.incarnation || shut.pause === 'begins') return false;
+    const isSeen = this.#runs.all.get(instance)?.confirmedAt !== undefined;
+    return !isSeen && shut.at > startAt && needsLease(instance, false, context);
   }
 
   /** Undefined: until now, because the end of its process was watched. */
