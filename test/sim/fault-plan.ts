@@ -3,6 +3,7 @@ import { ambushKinds } from './ambush-kinds.ts';
 import { calmKinds, deviceKinds, type FaultKind, lossKinds, stormKinds } from './fault-kinds.ts';
 import { Faults, type Undo } from './faults.ts';
 import { grayKinds, someGrayFaults } from './gray-kinds.ts';
+import { hiccupKinds, someHiccups } from './hiccup-kinds.ts';
 import { lastingKinds, someLastingFaults } from './lasting-faults.ts';
 import { logKinds } from './log-kinds.ts';
 import { between, exponential, forkPrng } from './random-streams.ts';
@@ -42,7 +43,7 @@ export interface PlanWishes {
   readonly witness?: boolean | undefined;
   /** False: the seed draws no faults of the files of logs. */
   readonly damagesLogs?: boolean | undefined;
-  /** False: the seed draws none of `lastingKinds` and `grayKinds`. */
+  /** False: the seed draws none of `lastingKinds`, `grayKinds` and `hiccupKinds`. */
   readonly drawsLasting?: boolean | undefined;
 }
 
@@ -54,6 +55,7 @@ export const allKinds: readonly FaultKind[] = [
   ...logKinds,
   ...lastingKinds,
   ...grayKinds,
+  ...hiccupKinds,
 ];
 
 /** Draws what goes wrong under a seed: which kinds of faults, and how often (a swarm, not the average of all). */
@@ -89,6 +91,7 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
           ...(wishes.damagesLogs === false ? [] : someLogFaults(seed)),
           ...(wishes.drawsLasting === false ? [] : someLastingFaults(seed)),
           ...gray,
+          ...(wishes.drawsLasting === false ? [] : someHiccups(seed)),
         ]
       : allKinds.filter((kind) => wanted.includes(kind.name));
   const everyMs = between(prng, 800, 8000);

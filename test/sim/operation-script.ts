@@ -20,6 +20,8 @@ export interface AgentQuality {
   readonly hang: number;
   readonly lie: number;
   readonly slowness: number;
+  /** Each start takes this much longer. */
+  readonly startMs?: number;
   /** Operations that always end so, and do nothing; undefined for those that go as they are drawn. */
   readonly broken?: (operation: Operation) => BrokenEnd | undefined;
 }
@@ -38,7 +40,8 @@ export function drawOperation(
   operation: Operation,
 ): OperationScript {
   const longest = operation.action === 'monitor' ? 30 : 120;
-  const durationMs = between(prng, 3, longest) * quality.slowness;
+  const moreMs = operation.action === 'start' ? (quality.startMs ?? 0) : 0;
+  const durationMs = between(prng, 3, longest) * quality.slowness + moreMs;
   const effectAtMs = durationMs * prng.fraction();
   return { durationMs, effectAtMs, outcome: drawOutcome(prng, quality, operation) };
 }

@@ -33,6 +33,7 @@ import {
 } from './fault-plan.ts';
 import { classified, type Finding } from './findings.ts';
 import { GrayDrill } from './gray-drill.ts';
+import { hiccup, hiccupDrill } from './hiccup-kinds.ts';
 import { agentLoop, clockAhead } from './lasting-faults.ts';
 import { drawLogDrills, runLogDrill } from './log-drill.ts';
 import { loopDrill } from './loop-drill.ts';
@@ -476,6 +477,7 @@ class Run {
     const { kinds } = this.#plan;
     const drills = [
       ...simulatedFeatures.map((feature) => feature.drill?.(simulation, this.#config)),
+      kinds.includes(hiccup) ? () => hiccupDrill(simulation) : undefined,
       kinds.includes(agentLoop) ? () => loopDrill(simulation) : undefined,
       kinds.includes(clockAhead) ? () => new ClockDrill(simulation).run() : undefined,
     ];

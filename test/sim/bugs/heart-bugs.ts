@@ -1,6 +1,7 @@
 import { instant } from '../../../src/base/instant.ts';
 import type { HeartEffect, HeartInput } from '../../../src/core/membership/heart-machine.ts';
 import type { HeldAddress } from '../../../src/core/membership/heart-protocol.ts';
+import { VoterPatience } from '../../../src/core/membership/voter-patience.ts';
 import { HostKernel } from '../kernel.ts';
 import { type Bug, type Change, replaceMethod } from './bug.ts';
 
@@ -93,7 +94,30 @@ export const heartBugs: readonly Bug[] = [
     heart: () => (input, step) =>
       step(input)
         .filter((effect) => effect.kind !== 'reset-host')
-        .map((effect) => (effect.kind === 'put-down' ? { ...effect, signal: 'term' } : effect)),
+        .map((effect) =>
+          effect.kind === 'put-down' ? { ...effect, signal: 'term', pause: undefined } : effect,
+        ),
+  },
+  {
+    name: 'thaw-before-kill',
+    rule: 'P3',
+    what: 'frozen processes run once more before they are killed',
+    seedsMax: 8,
+    kinds: ['isolated'],
+    heart: () => (input, step) =>
+      step(input).flatMap((effect) =>
+        effect.kind === 'put-down' && !effect.pause
+          ? [{ ...effect, kind: 'thaw-gate' }, effect]
+          : effect,
+      ),
+  },
+  {
+    name: 'lost-as-the-network-returns',
+    rule: 'P6',
+    what: 'a voter counts the time in which it was cut off as silence of the others',
+    seedsMax: 20,
+    kinds: ['hiccup'],
+    methods: () => [replaceMethod(VoterPatience, 'hears', () => {})],
   },
   {
     name: 'address-outlives-lease',
@@ -135,7 +159,12 @@ function reportDown(isMeant: (gate: number) => boolean): HeartChange {
     );
     const reported = (effects.kept ?? []).flatMap((effect) =>
       effect.kind === 'put-down'
-        ? step({ kind: 'put-down-progress', gate: effect.gate, left: [] })
+        ? step({
+            kind: 'put-down-progress',
+            gate: effect.gate,
+            left: [],
+            isPause: effect.pause !== undefined,
+          })
         : [],
     );
     return [...(effects.others ?? []), ...reported];

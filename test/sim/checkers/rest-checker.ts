@@ -132,7 +132,8 @@ export class RestChecker extends Observer {
     const state = newestState(simulation);
     const onHosts = simulation.members.flatMap(({ id, index, memory, agent }) => {
       const former = [...simulation.world.kernel(index).gates].filter(
-        ([gate, isOpen]) => isOpen && Math.abs(gate) !== state?.member(id)?.incarnation,
+        ([gate, isOpen]) =>
+          isOpen && Math.abs(gate) !== (state?.member(id)?.gate ?? state?.member(id)?.incarnation),
       );
       return [
         ...former.map(([gate]) => `the former gate ${gate} is open on ${id}`),

@@ -4,7 +4,7 @@ import { happeningText } from '../../../src/model/event-text.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { frontGroup, hostNames, primitive } from '../sample-cluster.ts';
-import { Cluster, services, statusOf } from '../support/cluster.ts';
+import { Cluster, services, statusOf, stopsWithLease } from '../support/cluster.ts';
 
 const costly = { patienceMs: 5000 };
 const place = (resource, node, score) => ({
@@ -109,8 +109,8 @@ describe('a cut between all nodes', () => {
   it.each([
     [{ db: { onLeaseLost: 'stop' } }, ['web']],
     [{ front: { onLeaseLost: 'stop' } }, ['db']],
-    [{ options: { writtenDefaults: ['onLeaseLost'] } }, []],
-    [{ options: { writtenDefaults: ['onLeaseLost'] }, db: { onLeaseLost: 'pause' } }, ['db']],
+    [{ options: stopsWithLease }, []],
+    [{ options: stopsWithLease, db: { onLeaseLost: 'pause' } }, ['db']],
     [{ level: 17 }, []],
   ])('with %j spares %j', (shape, spared) => {
     const { all, survivors, cut, history } = start(shape);

@@ -9,7 +9,7 @@ import { calmPath } from '../network.ts';
 import { Observer } from '../observer.ts';
 import { goodAgents } from '../operation-script.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
-import { Cluster, type ClusterShape } from '../support/cluster.ts';
+import { Cluster, type ClusterShape, stopsWithLease } from '../support/cluster.ts';
 import type { Activation } from '../world.ts';
 
 const seeds = [1, 3];
@@ -452,8 +452,11 @@ describe('the history of a node without an agent', () => {
 });
 
 describe('the history with a second fault', () => {
-  it('has an outage that began and ended while the node had no agent', () => {
-    const night = new Night({ nodes: 3 });
+  it.each([
+    ['stop', stopsWithLease, 1500],
+    ['pause', {}, 0],
+  ])('has a %s that began and ended while the node had no agent', (_, options, leastMs) => {
+    const night = new Night({ nodes: 3, options });
     const { cluster } = night;
     cluster.ownerOf('db').breakAgent(3000);
     const undos = [0, 1].map((link) => cluster.faults.cutLink(link));
@@ -464,7 +467,8 @@ describe('the history with a second fault', () => {
     night.untilMorning();
     const [seenMs = 0] = night.client.gapsMs(['db']);
     const [shown] = downtimesOf(knownEvents(night.answer(cluster.leader())), (id) => id === 'db');
-    expect(seenMs).toBeGreaterThan(1500);
+    expect(seenMs).toBeGreaterThan(leastMs);
+    expect(shown?.untilMs).toBeDefined();
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs - TOLERANCE_MS);
   });
 
@@ -533,7 +537,7 @@ describe('the history with a second fault', () => {
   });
 
   it('has a process again that has survived the end of the lease, because the heart was killed', () => {
-    const night = new Night({ nodes: 3, options: { selfStopMs: 2000 } });
+    const night = new Night({ nodes: 3, options: { ...stopsWithLease, selfStopMs: 2000 } });
     const { cluster } = night;
     const owner = cluster.leader();
     night.moveTo(owner);
@@ -693,11 +697,12 @@ describe('the history with a second fault', () => {
     },
   );
 
-  it('counts from the freeze of a host if an address has expired during it', () => {
+  it('counts from the freeze of a host if an address was lost during it', () => {
     const { night, voter, other } = Night.pair(1, true);
     const { cluster } = night;
     night.moveTo(voter);
     voter.freeze();
+    cluster.simulation.world.deleteAddress(voter.index, instanceId('vip'));
     cluster.run(5000);
     other.powerOff();
     cluster.run(4000);
@@ -717,7 +722,9 @@ describe('the history with a second fault', () => {
     voter.powerOff();
     cluster.run(3000);
     other.freeze();
-    cluster.run(9000);
+    cluster.run(1000);
+    cluster.simulation.world.deleteAddress(other.index, instanceId('vip'));
+    cluster.run(8000);
     other.thaw();
     cluster.run(3000);
     const seenMs = night.client.gapsMs(['vip']).at(-1) ?? 0;

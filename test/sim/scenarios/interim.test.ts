@@ -262,13 +262,13 @@ describe('the screens of the node that continues alone', () => {
     expect(healthAnswer('/health/db', status)?.code).toBe(503);
   });
 
-  it('name what it has stopped because it must run only once', () => {
+  it('name what it has paused because it must run only once', () => {
     const { cluster, voter, other } = pair(1);
     moveTo(cluster, other);
     voter.powerOff();
     cluster.run(3000);
     const text = statusScreen(statusOf(cluster, other), screen);
-    expect(text).toContain('! bravo has stopped db: without a lease');
+    expect(text).toContain('! bravo has lost its lease and has paused db');
     expect(text).toMatch(/^bravo \(here\) .* {2}vip web +-$/m);
   });
 

@@ -8,16 +8,20 @@ import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
 import { primitive } from '../sample-cluster.ts';
 import type { Protection } from '../simulation.ts';
-import { Cluster } from '../support/cluster.ts';
+import { Cluster, stopsWithLease } from '../support/cluster.ts';
 
 const db = instanceId('db');
 const plain: MonitorConfig = { intervalMs: 1000, timeoutMs: 3000, depth: 0 };
 const fencing: MonitorConfig = { ...plain, intervalMs: 1500, onFail: 'fence' };
 
-function started(protection: Protection, more: Partial<PrimitiveConfig['operations']>): Cluster {
+function started(
+  protection: Protection,
+  more: Partial<PrimitiveConfig['operations']>,
+  options = {},
+): Cluster {
   const base = primitive('db', { kind: 'process' });
   const resources = [{ ...base, operations: { ...base.operations, ...more } }];
-  return new Cluster({ nodes: 3, protection, resources }).start();
+  return new Cluster({ nodes: 3, protection, resources, options }).start();
 }
 
 function fail(host: Host, isMeant: (operation: Operation) => boolean): void {
@@ -78,7 +82,7 @@ describe('on-fail: fence', () => {
   it.each(['works', 'is stalled', 'is dead'])(
     'does not fence for what a lost lease has stopped while the agent %s',
     (agent) => {
-      const cluster = started('fencing', { monitors: [fencing] });
+      const cluster = started('fencing', { monitors: [fencing] }, stopsWithLease);
       const owner = cluster.ownerOf('db');
       if (agent === 'is stalled') owner.stallAgent(1800);
       if (agent === 'is dead') owner.breakAgent(1800);
@@ -90,7 +94,7 @@ describe('on-fail: fence', () => {
       for (const undo of undos) undo();
       cluster.untilActive(['db'], 10_000);
       cluster.run(2000);
-      expect(history(cluster)).toMatch(/db.* (failed|died)/);
+      expect(history(cluster)).toMatch(/the cluster had stopped db/);
       expect(causes(cluster)).toEqual([]);
     },
   );

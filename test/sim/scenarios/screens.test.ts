@@ -9,7 +9,7 @@ import { withAllFeatures } from '../all-features.ts';
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';
 import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
-import { Cluster, statusOf } from '../support/cluster.ts';
+import { Cluster, statusOf, stopsWithLease } from '../support/cluster.ts';
 
 const unit = primitive('backup', { kind: 'systemd', unit: 'backup' });
 
@@ -155,8 +155,12 @@ describe('the status', () => {
     expect(ownRow(cluster, owner)).toEqual([]);
   });
 
-  it('shows no address that the end of a lease has removed, while a process does not end', () => {
-    const cluster = new Cluster({ nodes: 3, resources: [frontGroup()] }).start();
+  // A pause reports no failure, so other nodes learn of it by the age of the node's last statement.
+  it.each([
+    ['stop', stopsWithLease, 1500],
+    ['pause', {}, 2500],
+  ])('shows no address that a %s has removed, while a process does not end', (_, options, ms) => {
+    const cluster = new Cluster({ nodes: 3, resources: [frontGroup()], options }).start();
     const { simulation } = cluster;
     const owner = cluster.ownerOf('vip');
     const others = simulation.hosts.filter((host) => host !== owner);
@@ -164,7 +168,7 @@ describe('the status', () => {
     for (const host of others) host.freeze();
     expect(simulation.waitFor(2000, () => cluster.ownersOf('vip').length === 0, 1)).toBe(true);
     for (const host of others) host.thaw();
-    cluster.run(1500);
+    cluster.run(ms);
     expect(simulation.world.running(owner.index)).toEqual(['web']);
     for (const asked of simulation.hosts) {
       const row = nodeViews(statusOf(cluster, asked)).find(({ node }) => node === owner.id);

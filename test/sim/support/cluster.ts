@@ -258,6 +258,9 @@ export function statusOf(cluster: Cluster, host: Host): StatusReport {
   return cluster.status(host.index) ?? expect.fail(`${host.id} does not answer`);
 }
 
+/** The options of a file that says `on-lease-lost: stop`. */
+export const stopsWithLease: Partial<ClusterOptions> = { writtenDefaults: ['onLeaseLost'] };
+
 /** What the scenarios' clusters run. */
 export const services: readonly string[] = ['vip', 'web', 'db'];
 

@@ -235,6 +235,7 @@ export const edits: Partial<Record<Feature, readonly Edit[]>> = {
     set(tops, { stopped: [true] }),
     set(tops, { update: ['all', ...updates.map((it) => ({ ...quickUpdate, ...it }))] }),
     set(all, { stickiness: [0, 500], priority: [5], restarts: [0, 1], 'failure-window': ['10s'] }),
+    set(tops, { patience: ['0s', '3s', '8s'], 'on-lease-lost': ['stop', 'pause'] }),
     set(within('resources'), {
       start: [{ timeout: '4s' }],
       independent: [true],
@@ -243,6 +244,7 @@ export const edits: Partial<Record<Feature, readonly Edit[]>> = {
     setOption({
       'stop-all': [true],
       'shutdown-lock': ['5s'],
+      'pause-max': ['3s'],
       'start-failure': ['ban'],
       'operations-at-once': [1],
     }),
