@@ -8,6 +8,7 @@ import type { ClusterEvent } from '../model/event.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from '../model/ids.ts';
 import type { OperationResult } from '../model/operation.ts';
 import type { Patience } from '../model/patience/patience.ts';
+import type { Waits } from '../model/patience/patience-text.ts';
 import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/plan.ts';
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
@@ -189,6 +190,7 @@ type CoreResponse =
       readonly explanation: Explanation | undefined;
       /** Every instance of it with the nodes that were weighed. */
       readonly placements: readonly Placement[];
+      readonly patience?: Waits | undefined;
     }
   | { readonly kind: 'state'; readonly state: SavedState }
   | {
@@ -321,8 +323,13 @@ export interface StatusReport {
   readonly twoNode?: TwoNodeReport | undefined;
   /** Set while the asked node continues alone, without a quorum. */
   readonly interim?: InterimReport | undefined;
-  /** From the effective times: silence until a node is lost, until its resources may start elsewhere. */
-  readonly failover: { readonly detectMs: number; readonly takeoverMs: number };
+  /** From the effective times: silence until a node is lost, until its resources may start elsewhere. The longest of all nodes. */
+  readonly failover: {
+    readonly detectMs: number;
+    readonly takeoverMs: number;
+    /** With `patience`: `detectMs` of the other nodes. */
+    readonly usualDetectMs?: number;
+  };
   /** The members for which the cluster waits longer, because they have a costly resource; absent: none. */
   readonly patience?: readonly (Patience & { readonly node: NodeId })[];
   readonly links: readonly LinkReport[];

@@ -197,6 +197,7 @@ export class Agent {
         directories,
         gate,
         launcher: this.#resources.launcher,
+        resources: this.#resources,
         commandDirectory,
         state: () => this.#machine.state,
         voters: () => this.#voters(),

@@ -7,6 +7,7 @@ import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
+import type { CostCommand } from './patience/restart-cost.ts';
 import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
 import type {
@@ -346,6 +347,7 @@ type CoreCommand =
     }
   /** What a node has found or decided about a check of `health:`. Since feature level 14. */
   | HealthCommand
+  | CostCommand
   /** Since feature level 16. */
   | DisarmCommand
   /** A node has repaired a resource without a restart, such as an address that was deleted. For the history only. */

@@ -2,6 +2,7 @@ import { sortedBy } from '../base/order.ts';
 import type { PrimitiveConfig } from './config.ts';
 import type { ResourceId } from './ids.ts';
 import { addressWays, wayOf } from './kinds/address-way.ts';
+import type { MemberStatus } from './status.ts';
 
 /**
  * The connections that a floating address needs, as each node reports them in its own attributes. An attribute is set
@@ -27,6 +28,12 @@ export interface MissingConnection {
   readonly what?: string | undefined;
 }
 
+/**
+ * A connection that is gone this long is down. The other nodes have a second to report that they are unsteady too, and the
+ * move has as long again until clients have waited for 3 s.
+ */
+export const DOWN_MS = 1500;
+
 export const reachAttribute = 'reach';
 const carrierPrefix = 'carrier-';
 const addressesPrefix = 'addresses-';
@@ -37,6 +44,16 @@ type Attributes = Readonly<Record<string, string>>;
 export function isConnectionAttribute(name: string): boolean {
   const isOfWay = addressWays.some(({ attributes }) => attributes?.includes(name));
   return name === reachAttribute || name.startsWith(carrierPrefix) || isOfWay;
+}
+
+/** When a member has last reported a change of a connection, by the wall clock; 0: that is not known. */
+export function connectionChangedMs(
+  member: Pick<MemberStatus, 'changes'> | undefined,
+  { device, what }: Pick<MissingConnection, 'device' | 'what'>,
+): number {
+  const own = device === undefined ? reachAttribute : `${carrierPrefix}${device}`;
+  const names = what === undefined ? [own] : addressWays.flatMap((way) => way.attributes ?? []);
+  return Math.max(0, ...names.map((name) => member?.changes?.[name]?.atMs ?? 0));
 }
 
 export function connectionAttributes(missing: readonly MissingConnection[]): Attributes {

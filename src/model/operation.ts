@@ -83,6 +83,8 @@ export interface OperationResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly durationMs: number;
+  /** For a start or a stop: the host was overloaded. */
+  readonly isOverloaded?: true;
   /** For what began or reloaded a resource: the parameters that its agent takes over without a restart, if any. */
   readonly reloadable?: readonly string[];
   /** For a monitor: the resource has done its work and has ended, as its parameters allow. It counts as started. */

@@ -8,6 +8,7 @@ import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
 import type { AgentAction } from './operation.ts';
 import type { Outside } from './outside.ts';
+import type { RestartCost } from './patience/restart-cost.ts';
 import type { Reason } from './reason.ts';
 import type { RunRecord } from './runs/run-record.ts';
 import type { LastReset } from './self-reset.ts';
@@ -37,6 +38,8 @@ export interface ClusterStatus {
   readonly interrupted?: readonly Interrupted[];
   /** What the checks of `health:` have found. Since feature level 14. */
   readonly health?: readonly HealthStatus[] | undefined;
+  /** How long restarts take. Since feature level 18. */
+  readonly costs?: readonly RestartCost[] | undefined;
   /** Which nodes have the data of resources. Since feature level 15. */
   readonly data?: DataStatus | undefined;
   /** Changes that reach the copies of a resource one after the other. Since feature level 16. */
@@ -147,7 +150,7 @@ export interface MemberStatus {
    * (`promotionAttribute`).
    */
   readonly attributes?: Readonly<Record<string, string>>;
-  /** When each of them was last set or removed, in a cluster with `return-after`. Since feature level 16. */
+  /** When each of them was last set or removed, in a cluster with `return-after`. Since feature level 16; since 18 always for connections. */
   readonly changes?: Readonly<Record<string, { readonly atMs: number }>> | undefined;
 }
 
@@ -329,6 +332,8 @@ export interface OrderAnswer {
   /** For a probe: something else has started it. Since feature level 16. */
   readonly outside?: Outside | undefined;
   readonly durationMs: number;
+  /** The host was overloaded, so the duration may be unusual. */
+  readonly isOverloaded?: true;
   /** For the history: how long the node had to wait for a leader, in ms. Since feature level 11. */
   readonly agoMs?: number;
   /** It has failed with `on-fail: fence`, and no lost lease is the cause. Since feature level 12. */
@@ -341,4 +346,9 @@ export type NoticeType = 'pre' | 'post';
 /** The starts that their nodes have not answered. They may have been carried out. */
 export function openStarts({ orders }: Pick<ClusterStatus, 'orders'>): readonly Order[] {
   return orders.filter(({ action }) => action === 'start');
+}
+
+/** Whether an order is a stop that its node may decline: no other copy has been notified of it. */
+export function isPlainStop({ action, untold }: Order): boolean {
+  return action === 'stop' && untold === undefined;
 }

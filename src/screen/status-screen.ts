@@ -9,6 +9,7 @@ import type { StatusProblem } from '../api/status-problem.ts';
 import { MESH_NODES_MAX } from '../model/cluster-size.ts';
 import { spanText } from '../model/duration.ts';
 import { highestLoad, loadText } from '../model/load.ts';
+import { patienceCause, secondsText } from '../model/patience/patience-text.ts';
 import { counted, listText } from '../model/reason-text.ts';
 import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
@@ -75,6 +76,7 @@ export function statusScreen(status: StatusReport, screen: Screen): string {
       .flatMap((note) => (isBrief ? briefNote(note, screen) : noteLines(note, screen))),
     ...more(notes.length - notesMax, 'more note', screen),
     ...featureLines(status, screen),
+    ...patienceLines(status, screen),
     failoverLine(status, screen),
   ];
   const tables = isBrief
@@ -202,6 +204,20 @@ function featureLines(status: StatusReport, { width, paint }: Screen): readonly 
     .map((text) => paint('dim', cut(text, width)));
 }
 
+/** One line for the nodes that have the same wait and cause; without `--all` only the longest waits. */
+function patienceLines({ patience = [], facts }: StatusReport, screen: Screen): readonly string[] {
+  if (facts.disarmed !== undefined) return [];
+  const alike = Map.groupBy(
+    patience.toSorted((a, b) => b.ms - a.ms),
+    (it) => `${secondsText(it.ms)}, because ${patienceCause(it)}`,
+  );
+  return [...alike].slice(0, screen.all ? undefined : 2).map(([wait, nodes]) => {
+    const names =
+      nodes.length > 3 ? `${nodes.length} nodes` : nodes.map(({ node }) => node).join(', ');
+    return screen.paint('dim', cut(`patience with ${names}: ${wait}`, screen.width));
+  });
+}
+
 export function failoverLine(status: StatusReport, { width, paint }: Screen): string {
   return paint('dim', cut(failoverText(status), width));
 }
@@ -209,7 +225,9 @@ export function failoverLine(status: StatusReport, { width, paint }: Screen): st
 /** The times that follow from the present settings. */
 export function failoverText({ failover, options, facts }: StatusReport): string {
   if (facts.disarmed !== undefined) return 'failover: none by holdfast, which is disarmed';
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
+  const spreadMs = failover.detectMs - (failover.usualDetectMs ?? failover.detectMs);
+  const seconds = (ms: number): string =>
+    `${spreadMs > 0 ? `${((ms - spreadMs) / 1000).toFixed(1)}-` : ''}${secondsText(ms)}`;
   const lost = `failover: a node is lost after ${seconds(failover.detectMs)} of silence`;
   const after =
     options.takeover === 'fencing'

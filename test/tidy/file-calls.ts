@@ -115,6 +115,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/containers/host/run-arguments.ts': 3,
   'src/features/containers/host/running-volumes.ts': 5,
   'src/features/containers/host/volumes.ts': 1,
+  'src/features/costs/port.ts': 1,
   'src/runtime/has-systemd.ts': 1,
   'src/runtime/identity/node-file.ts': 2,
   'src/runtime/kept-journal.ts': 3,

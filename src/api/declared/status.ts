@@ -27,7 +27,7 @@ export const statusRequests = {
     args: { resource: { type: 'resource' } },
     answer: 'why',
     means:
-      '`explanation` (`sentence`, `state`, `reason`, `causes`, `command`); `placements`: each instance with its `candidates`',
+      '`explanation` (`sentence`, `state`, `reason`, `causes`, `command`); `placements`: each instance with its `candidates`; `patience`: the waits for its `node`, `health` and `connection`, each with `ms`, `resource` and `why`',
   },
   /** Events with a number above `after`, oldest first. */
   events: {

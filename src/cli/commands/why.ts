@@ -9,6 +9,7 @@ import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { resourceId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
+import { waitsTexts } from '../../model/patience/patience-text.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
@@ -21,7 +22,8 @@ import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { explainNode, verdictText } from '../why-node.ts';
 
-interface WhyResult extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements'> {
+interface WhyResult
+  extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements' | 'patience'> {
   /** The verdicts by instance: each node, whether it could run it, and what keeps it from there. */
   readonly nodes: Readonly<Record<string, readonly NodeVerdict[]>>;
   /** What nodes lack for it; absent: nothing. */
@@ -76,11 +78,18 @@ export default class Why extends ClusterCommand {
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
-    const { resource, explanation, placements } = answer;
+    const { resource, explanation, placements, patience } = answer;
     const nodes = Object.fromEntries(
       placements.map((item) => [item.instance, explainNodes(item, resources)]),
     );
-    return { resource, explanation, placements, nodes, ...(lacks.length > 0 && { lacks }) };
+    return {
+      resource,
+      explanation,
+      placements,
+      nodes,
+      patience,
+      ...(lacks.length > 0 && { lacks }),
+    };
   }
 
   /** Explains a node, or what a feature places, such as a task. Undefined: the name is neither. */
@@ -130,6 +139,7 @@ export function whyLines(
     ...wrap(safeText(statement), width),
     ...(command === undefined ? [] : [`  ${safeText(command)}`]),
     ...notices.flatMap(({ text, next }) => [...wrap(safeText(text), width), `  ${safeText(next)}`]),
+    ...waitsTexts(answer.patience ?? {}).flatMap((text) => wrap(safeText(text), width)),
     ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources, lacks)) : []),
     ...(scores ? titled(placements, scoreLines) : []),
   ];

@@ -64,6 +64,16 @@ export function isHeard(context: NodeContext, node: NodeId): boolean {
   return peerView(context, node)?.heard ?? false;
 }
 
+/** Whether this node is paused or cut off. A check that fails in that time says nothing about a resource. */
+export function isInterrupted({ isPaused, raft, view }: NodeContext): boolean {
+  return isPaused || view?.leaseMs === undefined || raft.leader === undefined;
+}
+
+/** Whether this node's heart watches a peer, and does not hear it. A worker of a large cluster does not watch other workers. */
+export function isSilent(context: NodeContext, node: NodeId): boolean {
+  return peerView(context, node)?.heard === false;
+}
+
 /** Whether the vote of a node can be relied on. */
 export function canVote(context: NodeContext, node: NodeId): boolean {
   const isMarked = context.state.member(node)?.behind !== undefined;

@@ -32,6 +32,7 @@ import { markBehind } from './behind.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
+import { cost } from './costs.ts';
 import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import { arm, armed, disarm, followDisarmed, isUnarmed, released } from './disarming.ts';
@@ -221,6 +222,10 @@ export class ClusterState {
     return this.#state.fencing;
   }
 
+  get costs(): ClusterStatus['costs'] {
+    return this.#state.costs;
+  }
+
   get level(): number {
     return this.#state.level;
   }
@@ -360,6 +365,7 @@ export class ClusterState {
       locks: state.locks,
       interrupted: state.interrupted,
       ...(state.health && { health: state.health }),
+      ...(state.costs && { costs: state.costs }),
       ...(state.data && { data: state.data }),
       ...(state.updates && { updates: state.updates.map(({ definitions: _, ...it }) => it) }),
       tickets: sortedEntries(state.sections.of(tickets)).map(([, status]) => status),
@@ -554,6 +560,8 @@ export class ClusterState {
         return fitness(state, command);
       case 'health':
         return health(state, command);
+      case 'cost':
+        return cost(state, command);
       case 'mended':
         return restored(state, command);
       case 'local-events':

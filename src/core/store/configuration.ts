@@ -8,6 +8,7 @@ import { linkAddressText, numberLinks } from '../../model/member-links.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../../model/shared-witness.ts';
+import { forgetChangedCosts } from './costs.ts';
 import { disarm } from './disarming.ts';
 import { record } from './event-log.ts';
 import { forgetChecks, noteDisks } from './fencing.ts';
@@ -78,6 +79,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetOutdatedFailures(state, former);
   forgetChangedChecks(state, before);
   followResources(state, before);
+  forgetChangedCosts(state, before);
   pruneInterrupted(state);
   pruneData(state);
   forgetChecks(state, before);

@@ -8,13 +8,14 @@ import {
   type Incident,
   type IncidentNews,
   incidentOf,
+  isStopping,
   ofMembers,
 } from '../../model/health/health-status.ts';
-import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { resourceContains } from '../../model/resources.ts';
-import { type Failure, works } from '../../model/status.ts';
+import { type Failure, type InstanceStatus, works } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';
 import type { State } from './state.ts';
@@ -143,7 +144,7 @@ function afterAnswer(
   state: State,
   status: HealthStatus,
   before: Incident,
-  { node, atMs, agoMs = 0 }: Report,
+  { node, atMs, agoMs = 0 }: Pick<Report, 'node' | 'atMs' | 'agoMs'>,
 ): HealthStatus {
   const { isCopy, firstNode } = before;
   const sinceMs = Math.max(before.sinceMs, atMs - agoMs);
@@ -160,6 +161,20 @@ function afterAnswer(
     lastDownMs: downMs,
   };
   return { ...next, ...counted, avoided: without(status, node) };
+}
+
+/** A node has declined a stop. If a check had caused it, the server answers again, and the incident has not used its restart. */
+export function noteReprieve(state: State, server: InstanceStatus | undefined, atMs: number): void {
+  if (server?.failed?.check !== 'health') return;
+  const { instance, node } = server;
+  state.instances.set(instanceKey(instance, node), { ...server, failed: undefined });
+  state.health &&= state.health.map((status) => {
+    const before = status.incidents.find((it) => it.node === node && isStopping(it));
+    if (status.server !== primitiveOf(instance) || before === undefined) return status;
+    const rest = { ...status, incidents: status.incidents.filter((it) => it !== before) };
+    const restartedOn = before.restartedOn.filter((it) => it !== node);
+    return afterAnswer(state, rest, { ...before, restartedOn }, { node, atMs });
+  });
 }
 
 function without({ avoided }: HealthStatus, node: NodeId): HealthStatus['avoided'] {

@@ -7,14 +7,17 @@ import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { sightingOf } from '../../model/outside.ts';
+import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { primitiveById } from '../../model/resources.ts';
 import { isConfigured } from '../../model/runs/configured-instance.ts';
 import { mayRunOnce } from '../../model/runs/rivals.ts';
 import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
+import { noteDuration } from './costs.ts';
 import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
+import { noteReprieve } from './health.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
@@ -129,7 +132,9 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   }
   const next = statusAfter(answered, before, command);
   if (isWithdrawn(command)) {
-    if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
+    if (answered.action === 'stop' && state.level >= PATIENCE_LEVEL)
+      noteReprieve(state, before, command.atMs);
+    else if (next !== undefined && answered.action !== 'promote') setInstance(state, next);
     noteRestored(state, answered, true); // Otherwise it would be ordered again and again in maintenance.
     voidAfter(state, answered, failureOf(answered, command));
     return applied;
@@ -163,6 +168,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       addFailure(state, failure, definition);
     voidAfter(state, answered, failure);
   } else {
+    noteDuration(state, answered, before, command);
     if (isBeginning(answered.action)) {
       dropFormerOwners(state, answered);
       endLocks(state, ({ instance }) => instance === answered.instance);

@@ -1,12 +1,14 @@
 import { nodesMax } from '../../model/cluster-size.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
+import { isConnectionAttribute } from '../../model/connections.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease-lost.ts';
 import { numberLinks } from '../../model/member-links.ts';
 import { onFailOf } from '../../model/on-fail.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { outlasting } from '../../model/outlasting.ts';
+import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources.ts';
 import { delaysFailbacks } from '../../model/return-after.ts';
@@ -209,7 +211,9 @@ export function attribute(state: State, command: Of<'attribute'>): Outcome {
   if (member.attributes?.[name] === value) return unchanged;
   const { [name]: _, ...others } = member.attributes ?? {};
   const attributes = value === undefined ? others : { ...others, [name]: value };
-  const isTimed = state.config !== undefined && delaysFailbacks(state.config);
+  const isTimed =
+    (state.level >= PATIENCE_LEVEL && isConnectionAttribute(name)) ||
+    (state.config !== undefined && delaysFailbacks(state.config));
   const changes = isTimed && { changes: { ...member.changes, [name]: { atMs: command.atMs } } };
   state.members.set(member.node, { ...member, attributes, ...changes });
   return applied;

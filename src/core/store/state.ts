@@ -6,6 +6,7 @@ import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
+import type { RestartCost } from '../../model/patience/restart-cost.ts';
 import type { Wish } from '../../model/plan.ts';
 import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
 import { InstanceTable } from './instance-table.ts';
@@ -44,6 +45,8 @@ export interface State {
   interrupted: readonly Interrupted[];
   /** Undefined before the first report about a check. */
   health?: readonly HealthStatus[] | undefined;
+  /** Undefined before the first measurement. */
+  costs?: readonly RestartCost[] | undefined;
   /** Undefined before the first resource with data on a node. */
   data?: DataStatus | undefined;
   /** Undefined while there is none. */

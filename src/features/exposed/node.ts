@@ -1,4 +1,5 @@
-import type { NodeContext } from '../../core/node/context.ts';
+import { type Instant, msBetween } from '../../base/instant.ts';
+import { isInterrupted, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
@@ -6,7 +7,7 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { healthLine } from './model/health-line.ts';
 import { watchedServers } from './model/watched-servers.ts';
-import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
+import { type ExposedPort, exposedProtocol, LASTING_MS, type PortNews, placeKey } from './model.ts';
 import { type Service, servicesIn } from './node/services.ts';
 import type { PortReport } from './problems.ts';
 import { exposed, isKnown } from './state.ts';
@@ -41,14 +42,23 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
 /** Puts the news of the port into the log. */
 class PortNewsPart implements NodePart {
   readonly #proposals: PendingProposals;
+  #interruptedAt: Instant | undefined;
 
   constructor(proposals: PendingProposals) {
     this.#proposals = proposals;
   }
 
+  advance(context: NodeContext): void {
+    if (isInterrupted(context)) this.#interruptedAt = context.now;
+  }
+
   answered(input: PortAnswer, { self, wallMs: atMs, now }: NodeContext): void {
     const command = exposedProtocol.answerIn(input);
     if (command === undefined) return;
+    // The port repeats a fault that outlasts an interruption.
+    const isEarly =
+      this.#interruptedAt !== undefined && msBetween(this.#interruptedAt, now) < LASTING_MS;
+    if (command.kind === 'fault' && isEarly) return;
     const isDone = ({ sections, config }: ClusterState): boolean =>
       isKnown(sections.of(exposed), command) ||
       (command.kind === 'listens' && !watchedServers(config).has(command.server));

@@ -1,6 +1,8 @@
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { isOverloaded } from '../../runtime/is-overloaded.ts';
 import { tcpCounters } from '../../runtime/tcp-counters.ts';
+import { costProtocol } from '../costs/model.ts';
 import { knock, type Reaction, takesConnections, visit } from './host/knock.ts';
 import { ListeningSockets } from './host/listening.ts';
 import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
@@ -80,7 +82,13 @@ class ExposedWatch implements Port {
     this.#isListing = false;
     if (sockets === undefined) return;
     for (const { own, service } of watches) {
+      const { hasListened } = own;
       this.#report(own.listed(service, sockets, this.#portsOf(service), performance.now()));
+      if (hasListened) continue;
+      const sign = { resource: service.server.primitive.id, isOverloaded: isOverloaded() };
+      this.#around.feed(
+        costProtocol.answer({ ...sign, kind: own.hasListened ? 'answers' : 'silent' }),
+      );
     }
   }
 

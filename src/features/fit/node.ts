@@ -1,9 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
-import type { NodeContext } from '../../core/node/context.ts';
+import { isInterrupted, isSilent, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/work/reports.ts';
-import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { fitResources } from '../../model/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
@@ -47,10 +46,11 @@ class FitWork implements NodePart {
       if (primitive === undefined) continue;
       const { agent, parameters } = primitive;
       const isPrimaryElsewhere = hasPrimaryElsewhere(state, primitiveOf(instance));
-      const hasPrimary = isPrimaryElsewhere || hasWorkingPrimary(state, instance);
+      const hasPrimary = isPrimaryElsewhere || hasWorkingPrimary(context, instance);
       const copy = { instance, assignment, fit, agent, parameters, hasPrimary };
       context.emit(fitProtocol.call(isPrimaryElsewhere ? { ...copy, isPrimaryElsewhere } : copy));
     }
+    if (isInterrupted(context)) this.#watch.interrupt();
   }
 
   answered(input: PortAnswer, context: NodeContext): void {
@@ -99,7 +99,8 @@ function copiesOn({ state, self, incarnation }: NodeContext): readonly FitCopy[]
 }
 
 /** Whether a replica should have a connection to a primary now. */
-function hasWorkingPrimary(state: ClusterState, copy: InstanceId): boolean {
+function hasWorkingPrimary(context: NodeContext, copy: InstanceId): boolean {
+  const { state } = context;
   const resource = primitiveOf(copy);
   for (const { instance } of state.orders()) if (primitiveOf(instance) === resource) return false;
   return state
@@ -109,6 +110,7 @@ function hasWorkingPrimary(state: ClusterState, copy: InstanceId): boolean {
         primitiveOf(status.instance) === resource &&
         status.role === 'promoted' &&
         works(status) &&
+        !isSilent(context, status.node) &&
         state.member(status.node)?.presence === 'joined',
     );
 }

@@ -1,7 +1,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
+import type { Veto } from '../../core/executor/executor-io.ts';
 import { assume } from '../../core/node/alone/interim-state.ts';
-import type { NodeContext } from '../../core/node/context.ts';
+import { isInterrupted, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
@@ -29,6 +30,8 @@ class HealthWork implements NodePart {
   #proposed = new Map<string, string>();
   #followed: readonly unknown[] = [];
   #view: NodeContext['view'];
+  /** The peers that are not heard in that view. */
+  #silent: string | undefined;
   #isDue = false;
   #deadline: Instant | undefined;
   #lastId = 0;
@@ -54,11 +57,18 @@ class HealthWork implements NodePart {
     }
   }
 
+  vetoes(context: NodeContext): readonly (readonly [order: number, Veto])[] {
+    if (context.state.orderCount === 0 || this.#around.assumed() !== undefined) return [];
+    return [...this.#works.values()].flatMap(({ work }) => work.vetoes(context));
+  }
+
   advance(context: NodeContext): void {
     const assumed = this.#around.assumed();
     const state = assumed ?? context.state;
     const incarnation = assumed?.member(context.self)?.incarnation ?? context.incarnation;
-    const basis = [state, state.changed, incarnation];
+    if (context.view !== this.#view && this.#works.size > 0)
+      this.#silent = context.view?.peers.flatMap(({ node, heard }) => (heard ? [] : node)).join();
+    const basis = [state, state.changed, incarnation, isInterrupted(context), this.#silent];
     if (basis.some((item, at) => item !== this.#followed[at])) {
       // Numbers of orders and entries mean something else in another state.
       if (state !== this.#followed[0]) this.#follow([], state, context);

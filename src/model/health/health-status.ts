@@ -4,6 +4,7 @@
  */
 
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import type { Patience } from '../patience/patience.ts';
 import { type ClusterStatus, type InstanceStatus, works } from '../status.ts';
 import type { FailureCause } from './question.ts';
 
@@ -65,6 +66,8 @@ export type HealthHold =
   | 'never-passed'
   | 'unmanaged'
   | 'on-fail'
+  /** Since feature level 18. */
+  | 'patience'
   | 'move-did-not-help'
   | 'restart-did-not-help'
   | 'fails-everywhere'
@@ -73,6 +76,8 @@ export type HealthHold =
 export interface HealthVerdict {
   readonly step: HealthStep;
   readonly hold?: HealthHold | undefined;
+  /** For the hold `patience`: how long the outage may last, and why. */
+  readonly patience?: Patience | undefined;
   /** What the check has found. */
   readonly text: string;
   /** The nodes that got no answer. */
@@ -176,6 +181,11 @@ export function incidentOf(
   copyOn?: NodeId,
 ): Incident | undefined {
   return status?.incidents.find(({ isCopy, node }) => (isCopy ? node : undefined) === copyOn);
+}
+
+/** Whether the last verdict has had the server stopped, and it has not answered since. */
+export function isStopping({ isDown, hold, node, restartedOn }: Incident): boolean {
+  return isDown && hold === undefined && restartedOn.includes(node);
 }
 
 export function isFailing({ result }: SightingNews): boolean {

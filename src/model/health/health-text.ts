@@ -1,5 +1,6 @@
 import { spanText } from '../duration.ts';
 import type { NodeId } from '../ids.ts';
+import { patienceCause, secondsText } from '../patience/patience-text.ts';
 import type { HealthHappening, HealthHold, HealthVerdict } from './health-status.ts';
 
 /** Each is a clause that follows "because". */
@@ -7,9 +8,10 @@ const holdTexts: Readonly<Record<HealthHold, string>> = {
   'never-passed': 'this check has never passed, so it may be wrong',
   unmanaged: 'it is in maintenance or unmanaged',
   'on-fail': 'its on-fail forbids a restart',
+  patience: 'a restart is costly',
   'move-did-not-help': 'a move did not help',
   'restart-did-not-help': 'a restart did not help',
-  'fails-everywhere': 'a restart did not help, and no other node has a copy that answers',
+  'fails-everywhere': 'no other node has a copy that answers',
   'no-other-node': 'a restart did not help, and no other node can take it',
 };
 
@@ -30,7 +32,9 @@ export function verdictText(what: Place & HealthVerdict): string {
   return `${subjectText(what)} on ${node} does not answer${whom}: ${text}. ${stepText(what)}`;
 }
 
-function stepText({ step, hold }: HealthVerdict): string {
+function stepText({ step, hold, patience }: HealthVerdict): string {
+  if (patience !== undefined)
+    return `It gets ${secondsText(patience.ms)} to answer, because ${patienceCause(patience)}`;
   if (hold === undefined) return step === 'move' ? 'It moves' : 'It is restarted';
   const more =
     step === 'brake' ? '. Look for an overload, or a fault in something that it needs' : '';
@@ -42,8 +46,7 @@ export function healthEventText(what: HealthHappening): string {
     case 'unanswered':
       return verdictText(what);
     case 'answered': {
-      const time =
-        what.downMs < 60_000 ? `${(what.downMs / 1000).toFixed(1)} s` : spanText(what.downMs);
+      const time = what.downMs < 60_000 ? secondsText(what.downMs) : spanText(what.downMs);
       return `${subjectText(what)} answers on ${what.node}, after ${time} without answers`;
     }
     case 'brake-released':

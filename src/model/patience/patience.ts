@@ -1,20 +1,41 @@
+/** How long the cluster waits for a fault to pass before it stops a resource (docs/dev/adr/0136). */
+
 import { cloneShapeOf, isBound } from '../clone-shape.ts';
-import { type ClusterConfig, defaultOptions } from '../config.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
+import { type HealthCheck, placedWith } from '../health/health-checks.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../ids.ts';
+import { kindOf } from '../kinds/kinds.ts';
 import { isOnlyDemoted } from '../lease-lost.ts';
-import { settingsOf } from '../resource-settings.ts';
-import { primitiveById } from '../resources.ts';
+import { mustRunOnce } from '../outlasting.ts';
+import { chainSettings, chainTo } from '../resource-settings.ts';
+import { primitivesOf, promotedMaxOf } from '../resources.ts';
+import { healthSettings } from '../settings/health.ts';
+import type { ClusterStatus } from '../status.ts';
+import { isWarm } from '../warm-standby.ts';
+import { isOptionWritten } from '../written.ts';
+import { knownCostly } from './known-costly.ts';
+import { costOf, restartMs } from './restart-cost.ts';
 
 /** The feature level from which the cluster waits for resources that are costly to restart. */
 export const PATIENCE_LEVEL = 18;
-/** The longest wait for a node, unless a longer one is written. */
-const NODE_MAX_MS = 5000;
+/** A quicker restart is cheap, and gets no patience. */
+const COSTLY_MS = 2000;
+/** Most hiccups of hosts and networks are over after this time. */
+const HICCUP_MS = 5000;
+/** Bounds of the wait for an answer. A server that runs can be busy for longer than a host is silent. */
+const ANSWER = { minMs: 10_000, maxMs: 30_000 } as const;
 
-/** How long the cluster waits for a fault to pass before it stops a resource. */
 export interface Patience {
   readonly ms: number;
+  /** A primitive, or the group whose members add up to the cost. */
   readonly resource: ResourceId;
-  readonly why: 'written' | 'promoted';
+  readonly why: 'written' | 'promoted' | 'database' | 'machine' | 'memory' | 'measured';
+  /** For `measured`: the time from a stop to the first answer. */
+  readonly restartMs?: number;
+}
+
+export interface PatienceInput extends Pick<ClusterStatus, 'costs' | 'level'> {
+  readonly config: ClusterConfig | undefined;
 }
 
 /** An instance that a node runs or starts. */
@@ -23,23 +44,127 @@ export interface Held {
   readonly isPromoted: boolean;
 }
 
-/** The longest wait for a silent node that has these instances. */
+/** The wait for a silent node that has these instances. */
 export function patienceWithNode(
-  config: ClusterConfig,
+  input: PatienceInput,
   held: readonly Held[],
 ): Patience | undefined {
-  const { detectMinMs, detectMaxMs } = config.options;
-  const all = held.flatMap(({ instance, isPromoted }): readonly Patience[] => {
-    const resource = primitiveOf(instance);
-    const { patienceMs, overlap } = settingsOf(config, resource);
-    if ((patienceMs === undefined && !isPromoted) || overlap === 'allowed') return [];
-    const primitive = primitiveById(config, resource);
-    const shape = cloneShapeOf(config, resource);
-    if (primitive === undefined || !isBound(instance, shape)) return [];
-    if (!isPromoted && isOnlyDemoted(config, primitive, shape)) return [];
-    if (patienceMs !== undefined) return [{ ms: patienceMs, resource, why: 'written' }];
-    if (detectMinMs !== defaultOptions.detectMinMs) return [];
-    return [{ ms: Math.min(NODE_MAX_MS, detectMaxMs), resource, why: 'promoted' }];
+  const { config } = input;
+  if (config === undefined) return undefined;
+  const maxMs = isOptionWritten(config, 'detectMinMs')
+    ? 0
+    : Math.min(HICCUP_MS, config.options.detectMaxMs);
+  const all = held.map((item) => {
+    const found = worthOf(input, primitiveOf(item.instance), item.isPromoted);
+    return found && dependsOnLease(config, item) ? found : undefined;
   });
-  return all.filter(({ ms }) => ms > 0).toSorted((a, b) => b.ms - a.ms)[0];
+  return longest(all, 0, maxMs);
+}
+
+/** The wait for an answer to a check, before its server is restarted, or moved with all that is tied to it. */
+export function patienceWithServer(
+  input: PatienceInput,
+  { server, written }: Pick<HealthCheck, 'server' | 'written'>,
+  { isPromoted, isMoved }: { readonly isPromoted: boolean; readonly isMoved: boolean },
+): Patience | undefined {
+  const own = worthOf(input, server, isPromoted);
+  const all = isMoved && own?.why !== 'written' ? [own, ...stoppedByMove(input, server)] : [own];
+  const hasOwnTimes =
+    (written.everyMs ?? written.timeoutMs) !== undefined ||
+    written.fall !== healthSettings.fall.default;
+  return longest(all, ANSWER.minMs, hasOwnTimes ? 0 : ANSWER.maxMs);
+}
+
+/** The wait for a lost connection, before a floating address moves. */
+export function patienceWithConnection(
+  input: PatienceInput,
+  address: ResourceId,
+): Patience | undefined {
+  return longest(stoppedByMove(input, address), HICCUP_MS, HICCUP_MS);
+}
+
+/** The bounds do not apply to a written time. */
+function longest(
+  all: readonly (Patience | undefined)[],
+  minMs: number,
+  maxMs: number,
+): Patience | undefined {
+  return all
+    .filter((it) => it !== undefined)
+    .map((it) =>
+      it.why === 'written' ? it : { ...it, ms: Math.min(maxMs, Math.max(minMs, it.ms)) },
+    )
+    .filter(({ ms }) => ms > 0)
+    .toSorted((a, b) => b.ms - a.ms)[0];
+}
+
+/** The wait that a primitive is worth, without bounds. Undefined: it is cheap. */
+function worthOf(
+  { config, costs, level = 1 }: PatienceInput,
+  resource: ResourceId,
+  isPromoted: boolean,
+): Patience | undefined {
+  const traits = config && level >= PATIENCE_LEVEL ? traitsIn(config).get(resource) : undefined;
+  if (traits === undefined) return undefined;
+  if (traits.writtenMs !== undefined) return { ms: traits.writtenMs, resource, why: 'written' };
+  const { measured, top, known } = traits;
+  if (!measured.includes(resource)) return undefined;
+  const ms = measured.reduce((sum, id) => sum + restartMs(costOf(costs, id)), 0);
+  const why = isPromoted ? 'promoted' : (known ?? (costOf(costs, resource).isLarge && 'memory'));
+  if (why !== undefined) return { ms: Math.max(ms, HICCUP_MS), resource, why };
+  if (ms < COSTLY_MS) return undefined;
+  return { ms, resource: measured.length > 1 ? top : resource, why: 'measured', restartMs: ms };
+}
+
+/** The worth of each primitive that is stopped or demoted when this one moves. A warm standby stops nothing. */
+function stoppedByMove(input: PatienceInput, id: ResourceId): readonly (Patience | undefined)[] {
+  const { config } = input;
+  const top = chainTo(config?.resources ?? [], id).at(-1);
+  if (config === undefined || top === undefined) return [];
+  return [top, ...placedWith(config, top)]
+    .filter((resource) => !isWarm(resource))
+    .flatMap(primitivesOf)
+    .filter((it) => mustRunOnce(config, it.id))
+    .map((it) => worthOf(input, it.id, promotedMaxOf(config, it.id) > 0));
+}
+
+function dependsOnLease(config: ClusterConfig, { instance, isPromoted }: Held): boolean {
+  const traits = traitsIn(config).get(primitiveOf(instance));
+  if (traits === undefined || traits.mayOverlap) return false;
+  const shape = cloneShapeOf(config, traits.primitive.id);
+  return (
+    isBound(instance, shape) && (isPromoted || !isOnlyDemoted(config, traits.primitive, shape))
+  );
+}
+
+/** What the configuration says about a primitive. */
+interface Traits {
+  readonly primitive: PrimitiveConfig;
+  readonly writtenMs: number | undefined;
+  readonly mayOverlap: boolean;
+  readonly known: ReturnType<typeof knownCostly>;
+  readonly top: ResourceId;
+  /** The primitives of `top` whose times add up: all but addresses and those with a written patience. */
+  readonly measured: readonly ResourceId[];
+}
+
+/** Made once for each configuration, which never changes. */
+const knownTraits = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Traits>>();
+
+function traitsIn(config: ClusterConfig): ReadonlyMap<ResourceId, Traits> {
+  const before = knownTraits.get(config);
+  if (before !== undefined) return before;
+  const found = new Map<ResourceId, Traits>();
+  for (const top of config.resources) {
+    const measured: ResourceId[] = [];
+    for (const primitive of primitivesOf(top)) {
+      const { id, agent } = primitive;
+      const { patienceMs: writtenMs, overlap } = chainSettings(config, chainTo([top], id));
+      if (writtenMs === undefined && !kindOf(agent).isInstant) measured.push(id);
+      const own = { writtenMs, mayOverlap: overlap === 'allowed', known: knownCostly(primitive) };
+      found.set(id, { ...own, primitive, top: top.id, measured });
+    }
+  }
+  knownTraits.set(config, found);
+  return found;
 }

@@ -16,7 +16,8 @@ export const healthSettings = {
     key: 'timeout',
     duration: ['50ms', '5min'],
     otherwise: '500ms; a command 5s',
-    means: 'a later answer is a failure',
+    means:
+      'a later answer is a failure. If this is not written, it is still [a sign of life](health.md#patience)',
   },
   fall: {
     integer: [1, 1000],
@@ -27,7 +28,8 @@ export const healthSettings = {
     key: 'start-period',
     duration: ['0s', '1d'],
     default: '1min',
-    means: 'time after a start in which failures do not count, until the first answer',
+    means:
+      'time after a start or a `systemctl restart` in which failures do not count, until the first answer',
   },
   status: {
     type: 'word',

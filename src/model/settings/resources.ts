@@ -71,7 +71,7 @@ export const resourceSettings = {
     otherwise: 'follows the cost of a restart',
     since: 18,
     means:
-      'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait',
+      'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait ([more](hiccups.md#patience))',
   },
   critical: {
     type: 'flag',

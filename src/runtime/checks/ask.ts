@@ -10,24 +10,24 @@ import { UserPaths } from '../user-paths/user-paths.ts';
 import { askDns } from './ask-dns.ts';
 import { askHttp } from './ask-http.ts';
 import { askPort } from './ask-port.ts';
-import { attempt, cancelled, failed, noAnswer } from './attempt.ts';
+import { attempt, cancelled, failed, type LateAnswer, noAnswer } from './attempt.ts';
 
 const LINE_MAX = 200;
 /** A mount that works must not be blamed because the question had little time. */
 const REACH_MIN_MS = 500;
 
 /** Asks a service once. Never rejects, and never blocks this process. */
-export function ask(question: Question, signal?: AbortSignal): Promise<Finding> {
+export function ask(question: Question, signal?: AbortSignal, late?: LateAnswer): Promise<Finding> {
   const { timeoutMs } = question;
   switch (question.kind) {
     case 'port':
-      return attempt(timeoutMs, signal, (run) => askPort(question, run));
+      return attempt(timeoutMs, signal, (run) => askPort(question, run), late);
     case 'http':
       return 'socket' in question.to
-        ? askAtSocket(question, question.to.socket, signal)
-        : attempt(timeoutMs, signal, (run) => askHttp(question, run));
+        ? askAtSocket(question, question.to.socket, signal, late)
+        : attempt(timeoutMs, signal, (run) => askHttp(question, run), late);
     case 'dns':
-      return attempt(timeoutMs, signal, (run) => askDns(question, run));
+      return attempt(timeoutMs, signal, (run) => askDns(question, run), late);
     case 'command':
       return askCommand(question, signal);
   }
@@ -38,13 +38,14 @@ async function askAtSocket(
   question: HttpQuestion,
   socket: string,
   signal: AbortSignal | undefined,
+  late: LateAnswer | undefined,
 ): Promise<Finding> {
   try {
     await new UserPaths(Math.max(question.timeoutMs, REACH_MIN_MS), signal).reach(socket);
   } catch (error) {
     return signal?.aborted ? cancelled : failed('no-connection', (error as Error).message);
   }
-  return await attempt(question.timeoutMs, signal, (run) => askHttp(question, run));
+  return await attempt(question.timeoutMs, signal, (run) => askHttp(question, run), late);
 }
 
 async function askCommand(

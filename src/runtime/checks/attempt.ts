@@ -13,6 +13,12 @@ export interface Attempt {
   report(finding: Finding): void;
 }
 
+/** Keeps a question open after the server was silent for its whole timeout. The signal of the question does not end that. */
+export interface LateAnswer {
+  readonly withinMs: number;
+  take(finding: Finding): void;
+}
+
 export const cancelled: Finding = { kind: 'unasked', cause: 'cancelled', text: 'cancelled' };
 
 /** The time is counted in steps, so that a stall of this process uses up only one of them. */
@@ -22,29 +28,43 @@ export function attempt(
   timeoutMs: number,
   signal: AbortSignal | undefined,
   begin: (run: Attempt) => void,
+  late?: LateAnswer,
 ): Promise<Finding> {
   if (signal?.aborted) return Promise.resolve(cancelled);
   const { promise, resolve } = Promise.withResolvers<Finding>();
   const began = performance.now();
   let steps = 0;
   let isOver = false;
+  let receiver: ((finding: Finding) => void) | undefined = resolve;
+  const give = (finding: Finding): void => {
+    receiver?.(finding);
+    receiver = undefined;
+  };
+  const expire = (): void => {
+    const finding = noAnswer(run.silence, timeoutMs, performance.now() - began);
+    if (!late || !receiver || run.silence !== 'no-answer') return run.end(finding);
+    give(finding);
+    receiver = late.take;
+    signal?.removeEventListener('abort', cancel);
+    setTimeout(cancel, late.withinMs).unref();
+  };
   const timer = setTimeout(() => {
     if (++steps < STEPS) timer.refresh();
     // Timers run before sockets are read, immediates after it.
-    else setImmediate(() => run.end(noAnswer(run.silence, timeoutMs, performance.now() - began)));
+    else setImmediate(expire);
   }, timeoutMs / STEPS);
   const cancel = (): void => run.end(cancelled);
   const run: Attempt = {
     silence: 'no-answer',
     release: () => {},
     report(finding) {
-      resolve(finding);
+      give(finding);
       timer.unref();
     },
     end(finding) {
       if (isOver) return;
       isOver = true;
-      resolve(finding);
+      give(finding);
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
       run.release();

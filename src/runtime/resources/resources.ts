@@ -11,6 +11,7 @@ import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { Origins } from '../gate/origins.ts';
 import { signalProcess } from '../gate/proc.ts';
+import { isOverloaded } from '../is-overloaded.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
 import { type CheckOptions, Checks } from './check.ts';
@@ -186,7 +187,8 @@ export class Resources {
       .then((answer) => {
         this.#underWay.delete(operation.id);
         this.#remember(operation, answer);
-        done(answer);
+        const isMeasured = operation.action === 'start' || operation.action === 'stop';
+        done(isMeasured && isOverloaded() ? { ...answer, isOverloaded: true } : answer);
       });
   }
 
@@ -276,6 +278,17 @@ export class Resources {
   /** Instances of which something runs, also from an earlier run of the agent. */
   running(): readonly InstanceId[] {
     return this.#gate.instances().filter((instance) => this.#hasProcesses(instance));
+  }
+
+  /** The processes in the cells of an instance, or in its unit. */
+  processesOf(instance: InstanceId): readonly number[] {
+    const own = this.#gate.cellsOf(instance).flatMap((cell) => cell.processes());
+    return [...own, ...this.#systemd.processesOf(instance)];
+  }
+
+  /** When systemd has last restarted an instance without an order, by `performance.now()`; the present time while it does. */
+  restartedAtMs(instance: InstanceId): number | undefined {
+    return this.#systemd.restartedAtMs(instance);
   }
 
   #hasProcesses(instance: InstanceId, isMeant: (cell: Cell) => boolean = () => true): boolean {

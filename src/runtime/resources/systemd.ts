@@ -41,6 +41,10 @@ export interface GatedUnit {
 interface Followed {
   readonly instance: InstanceId;
   readonly unit: string;
+  /** The run of the unit at the last look. */
+  invocation?: string;
+  /** When a restart without an order has ended; infinite while it lasts. */
+  restartedAtMs?: number;
 }
 
 /** How long systemd may take to answer where no operation says so. */
@@ -145,6 +149,16 @@ export class SystemdUnits {
   /** The unit may no longer start on this node. */
   revoke(unit: string): void {
     this.#ties.revoke(unitName(unit));
+  }
+
+  processesOf(instance: InstanceId): readonly number[] {
+    const followed = this.#followed.values().find((it) => it.instance === instance);
+    return followed === undefined ? [] : this.#groups.pids(followed.unit);
+  }
+
+  restartedAtMs(instance: InstanceId): number | undefined {
+    const atMs = this.#followed.values().find((it) => it.instance === instance)?.restartedAtMs;
+    return atMs && Math.min(atMs, performance.now());
   }
 
   close(): void {
@@ -396,7 +410,7 @@ export class SystemdUnits {
   }
 
   async #follow(path: string, instance: InstanceId, unit: string): Promise<void> {
-    this.#followed.set(path, { instance, unit });
+    this.#followed.set(path, { ...this.#followed.get(path), instance, unit });
     this.#ties.noteStarted(unit);
     await this.#bus.follow(path);
     await this.#look(path); // It may have ended before it was followed.
@@ -431,6 +445,7 @@ export class SystemdUnits {
     }
     if (state.loadState === 'loaded' && this.#watched.has(path)) this.#bus.keepLoaded(path);
     if (this.#followed.get(path) !== followed) return;
+    if (followed !== undefined) noteRestart(followed, state);
     if (working.includes(state.activeState)) {
       const isExpected = this.#stopping.has(path) || this.#ties.isPermitted(unit);
       if (followed === undefined && !isExpected) this.#options.onAppeared(unit);
@@ -455,6 +470,15 @@ export class SystemdUnits {
 
 function renewal(operation: Operation, { signal }: Patience): (() => Patience) | undefined {
   return operation.isUnitLimited && (() => patienceOf(operation.timeoutMs, signal));
+}
+
+/** A quick restart may be over before the first look, which then finds another run. */
+function noteRestart(followed: Followed, state: UnitState): void {
+  const isOtherRun = (followed.invocation ?? state.invocation) !== state.invocation;
+  followed.invocation = state.invocation;
+  if (isOnItsWayUp(state)) followed.restartedAtMs = Infinity;
+  else if (isOtherRun || followed.restartedAtMs === Infinity)
+    followed.restartedAtMs = performance.now();
 }
 
 function isOnItsWayUp({ activeState, job }: UnitState): boolean {

@@ -58,6 +58,12 @@ export class UnitGroups {
     return group === undefined ? undefined : isPopulated(group);
   }
 
+  /** The processes of a unit that was seen running. */
+  pids(unit: string): readonly number[] {
+    const group = this.#known.get(unit);
+    return group === undefined ? [] : processesBelow(group);
+  }
+
   /** `end` for a unit that was seen running, without any word of systemd. */
   async endKnown(unit: string): Promise<string | undefined> {
     const group = this.#known.get(unit);

@@ -256,3 +256,17 @@ test('an answer is read however it is cut, and other protocols are recognised', 
   expect(readHttpAnswer('SSH-2.0-OpenSSH_9.2\r\n', false)).toBe('foreign');
   expect(readHttpAnswer(`HTTP/1.1 200 OK\r\n${'a: b\r\n'.repeat(20_000)}`, false)).toBe('foreign');
 });
+
+test.each(['$http', ':$http/'])('an answer to %s after its timeout is passed on', async (line) => {
+  const { promise, resolve: take } = Promise.withResolvers<Finding>();
+  const stop = new AbortController();
+  await whileStopped(servers.nginx, async () => {
+    const first = await ask(question(line, '127.0.0.1', 300), stop.signal, {
+      withinMs: 30_000,
+      take,
+    });
+    expect(first.kind).not.toBe('passed');
+    stop.abort();
+  });
+  expect(words(await promise)).toBe('passed');
+});

@@ -1,6 +1,7 @@
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusProblem } from '../../../src/api/status-problem.ts';
 import type { Prng } from '../../../src/base/prng.ts';
+import { costProtocol } from '../../../src/features/costs/model.ts';
 import {
   type Asking,
   type HealthAnswer,
@@ -65,6 +66,7 @@ export interface HealthFaults {
 
 type Result = Omit<HealthAnswer, 'id'>;
 
+const passed = { kind: 'passed', text: 'status 200' } as const;
 const hostsOf = new WeakMap<World, HealthHost[]>();
 const vip = instanceId('vip');
 
@@ -82,6 +84,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
   readonly #prng: Prng;
   readonly #askings = new Map<string, Asking>();
   #hanging: object | undefined;
+  #restartedMs: number | undefined;
   /** When each run of the server was first asked. */
   readonly #firstAskedMs = new WeakMap<object, number>();
 
@@ -98,6 +101,16 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     this.#hanging = this.#server();
   }
 
+  resume(): void {
+    this.#hanging = undefined;
+  }
+
+  /** As `systemctl restart`: the server needs its `startMs` again. */
+  restart(): void {
+    this.#restartedMs = this.#around.queue.now;
+    this.#firstAskedMs.set(this.#server() ?? {}, this.#restartedMs);
+  }
+
   /** Whether a client outside gets a good answer from the server of this host. */
   get serves(): boolean {
     return this.#failure(true) === undefined;
@@ -112,17 +125,37 @@ export class HealthHost implements SimulatedPort<HealthCall> {
         if (this.#askings.get(key) === asking && this.#host.agent === agent) action();
       });
     const ask = (): void => {
-      const result = this.#ask(asking);
+      const { lateAfterMs, ...result } = this.#ask(asking);
       const { repeat, id } = asking;
       const isQuiet =
         repeat !== undefined && result.finding.kind === 'passed' && result.agoMs <= repeat.withinMs;
       if (isQuiet) after(repeat.everyMs, ask);
-      else after(result.agoMs, () => agent?.deliver(healthProtocol.answer({ id, ...result })));
+      else after(result.agoMs, () => this.#report(asking, result));
+      if (lateAfterMs === undefined) return;
+      const late = { id, finding: passed, agoMs: lateAfterMs, lateFor: key };
+      this.#around.world.onHost(index, lateAfterMs, () => {
+        if (this.#host.agent === agent) agent?.deliver(healthProtocol.answer(late));
+      });
     };
     after(asking.delayMs, ask);
   }
 
-  #ask({ question, peer }: Asking): Result {
+  #report({ id, instance }: Asking, result: Result): void {
+    const { agent } = this.#host;
+    const isPassed = result.finding.kind === 'passed';
+    if (instance && isPassed) this.#restartedMs = undefined;
+    const restartedAgoMs =
+      instance && this.#restartedMs && this.#around.queue.now - this.#restartedMs;
+    agent?.deliver(healthProtocol.answer({ id, ...result, restartedAgoMs }));
+    if (instance === undefined || result.finding.kind === 'unasked') return;
+    const sign = {
+      resource: primitiveOf(instance),
+      isOverloaded: this.faults.isSaturated === true,
+    };
+    agent?.deliver(costProtocol.answer({ ...sign, kind: isPassed ? 'answers' : 'silent' }));
+  }
+
+  #ask({ question, peer, lateMs = 0 }: Asking): Result & { readonly lateAfterMs?: number } {
     const { timeoutMs } = question;
     const { world, network } = this.#around;
     const { index } = this.#host;
@@ -148,9 +181,8 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     const cause = isLoopback && this.faults.isBound ? 'refused' : target.#failure(at !== index);
     if (cause !== undefined) return failed(cause);
     const agoMs = target.faults.answerMs?.(this.#prng) ?? between(this.#prng, 1, 5);
-    return agoMs > timeoutMs
-      ? failed('no-answer')
-      : { finding: { kind: 'passed', text: 'status 200' }, agoMs };
+    if (agoMs <= timeoutMs) return { finding: passed, agoMs };
+    return { ...failed('no-answer'), ...(agoMs <= timeoutMs + lateMs && { lateAfterMs: agoMs }) };
   }
 
   #failure(isOutside: boolean): FailureCause | undefined {

@@ -20,6 +20,8 @@ import { Cluster, type ClusterShape, statusOf } from '../support/cluster.ts';
 /** From the fault until clients get answers. */
 const REPAIR_MS = 2000;
 const REPORT_MS = 3000;
+/** The wait for the answer of a promoted copy. */
+const PATIENCE_MS = 10_000;
 
 const warm = (meta: Partial<MetaConfig> = {}): ResourceConfig =>
   withHealth(frontGroup({ overlap: 'allowed', ...meta }, true));
@@ -298,7 +300,8 @@ ${hasAddress ? address : ''}`);
   it.each([true, false])('is restarted if it hangs (with an address: %s)', (hasAddress) => {
     const { cluster, first, primary, front, codes } = database(hasAddress);
     port(first).hang();
-    cluster.run(4000);
+    cluster.calmly(() => cluster.run(PATIENCE_MS));
+    cluster.run(3000);
     expect([front.starts('web'), port(primary() ?? first).serves, codes()]).toEqual([
       [first.id],
       true,
@@ -313,6 +316,7 @@ ${hasAddress ? address : ''}`);
     port(bad).faults = { hasErrors: true };
     cluster.run(8000);
     port(first).faults = { drops: 'others' };
+    cluster.calmly(() => cluster.run(PATIENCE_MS));
     expect(front.untilServed(3000)).toBe(true);
     cluster.run(1000);
     expect(primary()?.id).toBe(cluster.otherThan(first, bad).id);
@@ -387,13 +391,13 @@ describe('the brake', () => {
     everywhere({ hasErrors: true });
     cluster.run(30_000);
     expect([steps(), front.starts('vip'), front.starts('web').length]).toEqual([
-      ['restart', 'fails-everywhere'],
+      ['fails-everywhere'],
       [],
-      2,
+      1,
     ]);
     cleanUp(cluster);
     cluster.run(2000);
-    expect(front.starts('web')).toHaveLength(4);
+    expect(front.starts('web')).toHaveLength(2);
   });
 
   it('does not move an address because the standby finds the database back first', () => {

@@ -12,6 +12,7 @@ import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { snapshotNow } from '../leader/planning.ts';
 import { savedState } from '../log/saved-state.ts';
+import { resourceWaits } from './resource-waits.ts';
 import { linkReports, type OwnKnowledge, statusReport } from './status-report.ts';
 
 /**
@@ -95,7 +96,14 @@ function whyAnswer(
       hint: undefined,
     };
   }
-  return { kind: 'why', resource, explanation, placements: placements(resource) };
+  const patience = resourceWaits(context.state, resource);
+  return {
+    kind: 'why',
+    resource,
+    explanation,
+    placements: placements(resource),
+    ...(patience && { patience }),
+  };
 }
 
 function revisionsAnswer(state: ClusterState): ApiResponse {

@@ -63,7 +63,7 @@ export function statusReport(
   const { state, view } = context;
   const planned = planNow(context);
   const options = state.actingConfig?.options ?? defaultOptions;
-  const patience = patientNodes(state);
+  const patience = patientNodes(state).filter(({ ms }) => ms > options.detectMinMs);
   const metrics = [...state.sections.all].flatMap(
     ({ section, state: own }) => section.metrics?.(own) ?? [],
   );
@@ -82,7 +82,7 @@ export function statusReport(
       incarnation,
       leftMs: view?.leaseMs,
     },
-    failover: failoverTimes(context),
+    failover: failoverTimes(context, patience),
     ...(patience.length > 0 && { patience }),
     links: linkReports(context),
     peers: peerReports(context, hearsForMs),
@@ -157,15 +157,23 @@ function raftReport(context: NodeContext): StatusReport['raft'] {
 }
 
 /** Computed from the present grants: after which silence a node is lost, and when others may take over. */
-function failoverTimes(context: NodeContext): StatusReport['failover'] {
+function failoverTimes(
+  context: NodeContext,
+  patience: NonNullable<StatusReport['patience']>,
+): StatusReport['failover'] {
   const options = context.state.config?.options ?? defaultOptions;
-  const grants = context.view?.peers.map((peer) => peer.grantMs) ?? [];
-  const detectMs = Math.max(options.detectMinMs, ...grants);
+  const peers = context.view?.peers ?? [];
+  const longest = (some: readonly PeerView[]): number =>
+    Math.max(options.detectMinMs, ...some.map(({ grantMs }) => grantMs));
+  const detectMs = Math.max(longest(peers), ...patience.map(({ ms }) => ms));
   const ends = context.state
     .members()
     .filter(({ presence, node }) => presence === 'joined' && !isWitness(context, node))
     .map(certainEndMs);
-  return { detectMs, takeoverMs: detectMs + Math.max(options.selfStopMs, ...ends) };
+  const others = peers.filter(({ node }) => !patience.some((it) => it.node === node));
+  const isMixed = patience.length > 0 && patience.length < ends.length;
+  const usual = isMixed && { usualDetectMs: longest(others) };
+  return { detectMs, takeoverMs: detectMs + Math.max(options.selfStopMs, ...ends), ...usual };
 }
 
 export function linkReports(context: NodeContext): readonly LinkReport[] {

@@ -3,12 +3,18 @@ import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import {
   type ConnectionState,
   connectionAttributes,
+  connectionChangedMs,
+  DOWN_MS,
   type MissingConnection,
   missingConnections,
 } from '../../../model/connections.ts';
 import { instanceId } from '../../../model/ids.ts';
+import { PATIENCE_LEVEL } from '../../../model/patience/patience.ts';
 import { readReachTargets } from '../../../model/reach-targets.ts';
+import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { allPrimitives } from '../../../model/resources.ts';
+import { isPlainStop } from '../../../model/status.ts';
+import type { Veto } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
@@ -19,11 +25,6 @@ const REACH = '';
 
 /** A change that lasts less than this is not reported. */
 const NOTICED_MS = 500;
-/**
- * A connection that is gone this long is down. The other nodes have a second to report that they are unsteady too, and the
- * move has as long again until clients have waited for 3 s.
- */
-const DOWN_MS = 1500;
 /** A connection is reliable again this long after it came back. Switch ports come up seconds apart. */
 const RELIABLE_MS = 10_000;
 
@@ -82,6 +83,21 @@ export class Connections implements NodePart {
     this.#report(context);
   }
 
+  /** A stop for a lost connection does not begin while that is back, and is declined as soon as the log shows its return. */
+  vetoes({ state, self }: NodeContext): readonly (readonly [order: number, Veto])[] {
+    if (this.#connections.size === 0 || state.level < PATIENCE_LEVEL) return [];
+    const member = state.member(self);
+    return [...state.orders()].flatMap((order): readonly (readonly [number, Veto])[] => {
+      const lost = order.node === self && isPlainStop(order) && lostConnection(order.reason);
+      if (!lost || lost.node !== self || lost.what !== undefined) return [];
+      if (this.#connections.get(lost.device ?? REACH)?.isThere !== true) return [];
+      const logged = missingConnections(member?.attributes).find((it) => it.device === lost.device);
+      if (logged?.state === 'down') return [[order.id, { kind: 'wait' }]];
+      const isOutdated = connectionChangedMs(member, lost) >= order.atMs;
+      return isOutdated ? [[order.id, { kind: 'refused', reason: 'the connection is back' }]] : [];
+    });
+  }
+
   /** Sends the host the devices and addresses to watch. */
   #advanceNeeds(context: NodeContext): void {
     const { state, self } = context;
@@ -117,6 +133,11 @@ export class Connections implements NodePart {
       return [{ state, device: key, resources }];
     });
   }
+}
+
+function lostConnection(reason: Reason | undefined): ReasonOf<'not-connected'> | undefined {
+  if (reason?.rule === 'not-connected') return reason;
+  return reason && 'because' in reason ? lostConnection(reason.because) : undefined;
 }
 
 function needsOf(state: NodeContext['state'], self: NodeContext['self']): ConnectionNeeds {
@@ -155,6 +176,10 @@ export class SteadyConnection {
 
   get state(): State {
     return this.#state;
+  }
+
+  get isThere(): boolean {
+    return this.#isThere;
   }
 
   see(isThere: boolean, now: Instant): void {

@@ -1,9 +1,5 @@
 import type { NodeId } from '../../../model/ids.ts';
-import {
-  PATIENCE_LEVEL,
-  type Patience,
-  patienceWithNode,
-} from '../../../model/patience/patience.ts';
+import { type Patience, patienceWithNode } from '../../../model/patience/patience.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 
@@ -37,8 +33,6 @@ function patienceOn(
   node: NodeId,
   instances: readonly InstanceStatus[],
 ): Patience | undefined {
-  const { config, level } = state;
-  if (config === undefined || level < PATIENCE_LEVEL) return undefined;
   const owned = instances
     .filter(({ assignment }) => assignment !== undefined)
     .map(({ instance, role }) => ({ instance, isPromoted: role === 'promoted' }));
@@ -47,5 +41,5 @@ function patienceOn(
       (order) => order.node === node && (order.action === 'start' || order.action === 'promote'),
     )
     .map(({ instance, action }) => ({ instance, isPromoted: action === 'promote' }));
-  return patienceWithNode(config, [...owned, ...ordered]);
+  return patienceWithNode(state, [...owned, ...ordered]);
 }

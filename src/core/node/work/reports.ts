@@ -52,6 +52,7 @@ export class Reports {
         ...(result.outside && { outside: result.outside }),
         ...(fences === undefined ? {} : { fences }),
         durationMs: Math.round(result.durationMs),
+        ...(result.isOverloaded && { isOverloaded: true }),
         atMs: context.wallMs,
       },
       (state) => {

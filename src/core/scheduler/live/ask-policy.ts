@@ -1,13 +1,6 @@
-import {
-  type MissingConnection,
-  missingConnections,
-  missingWays,
-} from '../../../model/connections.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../../model/plan.ts';
-import type { Reason } from '../../../model/reason.ts';
 import { devicesToUnfence } from '../../../model/unfencing.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
@@ -30,6 +23,7 @@ import {
   isProbeDeferred,
   staysWishes,
 } from './behind-nodes.ts';
+import { connectionWishes } from './connection-wishes.ts';
 import { dataBans } from './data-bans.ts';
 import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
@@ -52,12 +46,6 @@ export interface Answer {
   /** When the answer changes because of the time; wall clock, ms. */
   readonly recheckAtMs: number | undefined;
 }
-
-/**
- * Stronger than usual preferences and stickiness, and finite: it never keeps an address from the only nodes that are left.
- * Ten addresses that are placed together reach `infinity`.
- */
-const CONNECTED_SCORE = 100_000;
 
 /**
  * Asks the policy. A healthy resource moves to a better node only when it, and all that is colocated with it, has been
@@ -107,6 +95,7 @@ export function askPolicy(
     if (early.size === 0) {
       const times = [
         config,
+        connectionWishes(situation),
         warmWishes(situation),
         healthWishes(situation),
         returnWishes(situation),
@@ -172,7 +161,7 @@ function inputFor(
       ...unfencingBans(situation),
       ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),
-      ...connectionWishes(situation),
+      ...connectionWishes(situation).bans,
       ...readinessWishes(situation),
       ...warmWishes(situation).bans,
       ...healthWishes(situation).bans,
@@ -413,56 +402,4 @@ function unprobedNodes(situation: Situation, ties: Ties, unit: Unit): readonly N
       ),
     )
     .map((node) => node.id);
-}
-
-/**
- * Preferences of floating addresses for nodes that have their connections. If all nodes lack them there is no preference,
- * and nothing moves (docs/dev/adr/0052).
- */
-function connectionWishes(situation: Situation): readonly BanInput[] {
-  const missing = situation.nodes.map(({ attributes }) => missingConnections(attributes));
-  const isRouted = situation.parts.some(({ primitive }) => primitive.parameters.via !== undefined);
-  if (!isRouted && missing.every((list) => list.length === 0)) return [];
-  return situation.units.flatMap((unit) => wishesOf(situation, unit, missing));
-}
-
-/** One preference for a whole group, however many addresses it contains. */
-function wishesOf(
-  { nodes }: Situation,
-  unit: Unit,
-  missing: readonly (readonly MissingConnection[])[],
-): readonly BanInput[] {
-  const [first] = unit.parts;
-  const addresses = unit.parts.filter(({ primitive }) => kindOf(primitive.agent).setsAddresses);
-  if (first === undefined || addresses.length === 0 || unit.clone !== undefined) return [];
-  const here = new Set(
-    addresses.flatMap(({ instances }) => instances.flatMap((instance) => currentPlaces(instance))),
-  );
-  const primitives = addresses.map(({ primitive }) => primitive);
-  const ids = primitives.map(({ id }) => id);
-  const lacks = missing.map((list, node) =>
-    [...list, ...missingWays(primitives, nodes[node]?.attributes ?? {})].find(
-      ({ state, resources }) =>
-        // An unsteady node keeps the address, and does not get it.
-        (state === 'down' || !here.has(node)) &&
-        (resources === undefined || ids.some((id) => resources.includes(id))),
-    ),
-  );
-  const without = nodes.filter(({ index, refusal }) => refusal === undefined && lacks[index]);
-  const worst = without.find(({ index }) => here.has(index)) ?? without[0];
-  if (worst === undefined) return [];
-  const { device, what } = lacks[worst.index] ?? {};
-  const score = CONNECTED_SCORE;
-  const reason: Reason = {
-    rule: 'not-connected',
-    node: worst.id,
-    device,
-    score,
-    ...(what && { what }),
-  };
-  return nodes.flatMap(({ index, id: node }) =>
-    lacks[index] === undefined
-      ? [{ resource: first.primitive.id, node, score, reason, isHabit: true }]
-      : [],
-  );
 }

@@ -12,12 +12,15 @@ const BUSY_MS = 3000;
 const QUIET_MS = 30_000;
 /** A server counts as new for this long after its start. */
 const NEW_MS = 15_000;
+/** The same for one that does not listen yet. */
+const STARTING_MS = 60_000;
 
 /** What the holder of the addresses sees of one server from its listening sockets alone. */
 export class OwnPorts {
   readonly #self: NodeId;
   readonly #beganMs: number;
   #lastPlaces: string | undefined;
+  #hasListened = false;
   /** For each port that is suspect: since when, and the length of its queue; undefined: it does not listen. */
   #doubts = new Map<string, { readonly sinceMs: number; readonly waiting: number | undefined }>();
 
@@ -26,11 +29,18 @@ export class OwnPorts {
     this.#beganMs = nowMs;
   }
 
+  get hasListened(): boolean {
+    return this.#hasListened;
+  }
+
   /** Time between two lists. A connection in an accept queue counts as established, so it makes the host busy. */
   pauseMs(isBusy: boolean, nowMs: number): number {
     const isOpen = [...this.#doubts.values()].some(({ sinceMs }) => nowMs - sinceMs <= BUSY_MS * 3);
     if (isOpen || this.#lastPlaces === undefined) return 0;
-    return isBusy || this.#doubts.size > 0 || nowMs - this.#beganMs < NEW_MS ? BUSY_MS : QUIET_MS;
+    // The time until it listens is part of the cost of a restart.
+    const ageMs = nowMs - this.#beganMs;
+    if (!this.#hasListened && ageMs < STARTING_MS) return ageMs < NEW_MS ? 0 : BUSY_MS;
+    return isBusy || this.#doubts.size > 0 || ageMs < NEW_MS ? BUSY_MS : QUIET_MS;
   }
 
   /** @param known the ports of the server in the log */
@@ -43,6 +53,7 @@ export class OwnPorts {
     const { primitive } = service.server;
     const own = sockets.filter(({ holder }) => isOf(primitive, holder));
     const places = placesOf(own, service.addresses);
+    this.#hasListened ||= places.length > 0;
     const isSteady = this.#lastPlaces === places.map(placeKey).join();
     this.#lastPlaces = places.map(placeKey).join();
     // One port less is a change of its configuration. Without any, the server is broken.

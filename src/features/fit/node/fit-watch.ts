@@ -22,6 +22,8 @@ interface Watched {
   copy: FitCopy;
   nextAt: Instant;
   isChecking: boolean;
+  /** The check that is under way has met an interruption. */
+  isVoid: boolean;
   bad: number;
   /** When it began to meet all conditions. */
   goodSince: Instant | undefined;
@@ -51,10 +53,20 @@ export class FitWatch {
         copy,
         nextAt: now,
         isChecking: false,
+        isVoid: false,
         bad: 0,
         goodSince: undefined,
         unknownSince: undefined,
       });
+    }
+  }
+
+  /** This node is paused or cut off: bad checks do not count, also those that are under way. */
+  interrupt(): void {
+    for (const watched of this.#watched.values()) {
+      watched.isVoid = true;
+      watched.bad = 0;
+      watched.unknownSince = undefined;
     }
   }
 
@@ -73,6 +85,7 @@ export class FitWatch {
     );
     for (const watched of due) {
       watched.isChecking = true;
+      watched.isVoid = false;
       watched.nextAt = addMs(now, watched.copy.fit.everyMs);
     }
     return due.map(({ copy }) => copy);
@@ -86,6 +99,7 @@ export class FitWatch {
     const watched = this.#watched.get(instance);
     if (watched?.copy.assignment !== assignment) return undefined;
     watched.isChecking = false;
+    if (watched.isVoid && finding.kind !== 'good') return undefined;
     const unfit = judge(watched, finding, now);
     if (unfit === 'unchanged' || isSameFitness(watched.copy.unfit, unfit)) return undefined;
     return { instance, assignment, unfit };

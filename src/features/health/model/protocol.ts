@@ -1,4 +1,5 @@
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
+import type { InstanceId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
 
 export interface Asking {
@@ -10,6 +11,10 @@ export interface Asking {
    * healthy service costs no step of the machine.
    */
   readonly repeat?: { readonly everyMs: number; readonly withinMs: number } | undefined;
+  /** An answer within this time after the timeout is reported too. */
+  readonly lateMs?: number | undefined;
+  /** For a server on this node. */
+  readonly instance?: InstanceId | undefined;
   /** For a server on another node: the addresses of that node, which show whether the way to it works. */
   readonly peer?: readonly Endpoint[] | undefined;
 }
@@ -25,6 +30,10 @@ export interface HealthAnswer {
   readonly finding: Finding;
   /** The question was asked this long ago. */
   readonly agoMs: number;
+  /** For an answer after the timeout: the key of its call, which may have another asking by now. */
+  readonly lateFor?: string | undefined;
+  /** systemd has restarted the server this long ago, and no check has passed since. */
+  readonly restartedAgoMs?: number | undefined;
   /** The time ran out while the processors of this host were saturated. */
   readonly isSaturated?: boolean | undefined;
   /** Nothing shows that packets for the address reach its node. */

@@ -4,7 +4,7 @@ import type { FailureCause } from '../../../model/health/question.ts';
 import type { Asking, HealthAnswer } from '../model/protocol.ts';
 
 /** Under strain a check waits up to this many times its timeout. */
-const PATIENCE_MAX = 5;
+export const STRAIN_FACTOR = 5;
 /** After a slow answer the next ones may take this many times as long. */
 const SLOW_FACTOR = 3;
 /** A slow answer, or a saturated host, is remembered for this time. */
@@ -52,6 +52,11 @@ export class CheckSeries {
     return this.#row;
   }
 
+  /** Earlier failures, also those of other nodes, do not count. */
+  get begunAt(): Instant {
+    return this.#begunAt;
+  }
+
   get hasPassed(): boolean {
     return this.#hasPassed;
   }
@@ -86,7 +91,7 @@ export class CheckSeries {
   ): void {
     const since = addMs(now, -agoMs);
     const { text } = finding;
-    const longestMs = PATIENCE_MAX * timing.timeoutMs;
+    const longestMs = STRAIN_FACTOR * timing.timeoutMs;
     this.#lastAskedAt = since;
     if (finding.kind === 'passed') {
       this.#hasPassed = true;
@@ -95,6 +100,8 @@ export class CheckSeries {
       return this.#add({ kind: 'passing', since: now, text }, timing);
     }
     const isStalled = finding.kind === 'unasked' && finding.cause === 'stalled';
+    // The server may have stood still together with this node.
+    if (isStalled && this.#row?.kind === 'failing') this.#row = undefined;
     if (isStalled || isSaturated) {
       const wasPatient = this.isStrained(now) && this.#strain?.timeoutMs === longestMs;
       this.#strained(longestMs, now);

@@ -1,5 +1,7 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import { isBehind, isHeard, type NodeContext, peerView } from '../../../core/node/context.ts';
+import type { Veto } from '../../../core/executor/executor-io.ts';
+import { isBehind, isInterrupted, isSilent, type NodeContext } from '../../../core/node/context.ts';
+import { isPausedNow } from '../../../core/node/work/duties.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
 import {
@@ -9,13 +11,16 @@ import {
   healthOf,
   incidentOf,
   isFailing,
+  isStopping,
   type Sighting,
   type SightingNews,
   workingCopies,
 } from '../../../model/health/health-status.ts';
+import { type Patience, patienceWithServer } from '../../../model/patience/patience.ts';
+import { isPlainStop } from '../../../model/status.ts';
 import { awaitsAnswer } from '../../../model/updates/update-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
-import { CheckSeries, type Seen } from './check-series.ts';
+import { CheckSeries, type Seen, STRAIN_FACTOR } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
 import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
 
@@ -27,10 +32,10 @@ export interface Wanted {
 
 /**
  * A node asks its own server, and that of the node with the address. `trial`: that node asks its server once as if it were a
- * standby, which shows whether the failure of a standby means anything.
+ * standby, which shows whether the failure of a standby means anything. `last`: a costly server is asked until its stop begins.
  */
-type Side = 'own' | 'other' | 'trial';
-const sides: readonly Side[] = ['own', 'other', 'trial'];
+type Side = 'own' | 'other' | 'trial' | 'last';
+const sides: readonly Side[] = ['own', 'other', 'trial', 'last'];
 
 interface Watch {
   readonly target: Target;
@@ -48,6 +53,8 @@ export class CheckWork {
   readonly #watches = new Map<Side, Watch>();
   #check: HealthCheck;
   #placement: Placement = { servers: [], holder: undefined, observers: [] };
+  /** The own server, also after it has failed. */
+  #lastOwn: Target | undefined;
   #status: HealthStatus | undefined;
   #sightings: readonly Sighting[] = [];
   /** Index of the newest entry that says that the holder does not answer; 0: there is none. */
@@ -55,6 +62,8 @@ export class CheckWork {
   #doubtedAt: Instant | undefined;
   /** The assignment under which the own server has answered. */
   #answeredUnder: number | undefined;
+  /** When systemd has last restarted the own server without an order. */
+  #restartedAt: Instant | undefined;
   #deadline: Instant | undefined;
 
   constructor(check: HealthCheck, nextId: () => number) {
@@ -66,7 +75,7 @@ export class CheckWork {
     return this.#deadline;
   }
 
-  /** The state has changed. */
+  /** The state has changed, or the contact with other nodes. After an interruption all series of checks begin again. */
   follow(check: HealthCheck, state: ClusterState, context: NodeContext): void {
     const { self, now } = context;
     const isRetimed =
@@ -77,22 +86,27 @@ export class CheckWork {
     this.#sightings = currentSightings(this.#status, state.facts());
     const { servers, holder, observers } = this.#placement;
     const doubt = this.#presentDoubt();
-    const isMoved = this.#aim(
-      'own',
-      servers.find(({ server }) => server.node === self),
-      context,
-    );
-    const observed = holder && observers.includes(self) ? holder : undefined;
-    this.#aim('other', observed && { ...observed, vantage: 'others' }, context);
-    this.#aim('trial', this.#trial(context), context);
+    const own = servers.find(({ server }) => server.node === self);
+    const isAlone = state !== context.state;
+    const mayAsk = isAlone
+      ? !(own && isPausedNow(own.server.instance, context))
+      : !isInterrupted(context);
+    const aim = (side: Side, target: Target | undefined): boolean =>
+      this.#aim(side, mayAsk ? target : undefined, context);
+    this.#lastOwn = own ?? this.#lastOwn;
+    const isMoved = aim('own', own);
+    const isObserved = holder && observers.includes(self) && !isSilent(context, holder.server.node);
+    aim('other', isObserved ? { ...holder, vantage: 'others' } : undefined);
+    aim('trial', this.#trial(context));
+    aim('last', this.#condemned(state));
     if (doubt === 0) this.#doubtedAt = undefined;
     else if (this.#doubt === 0 || isMoved) this.#doubtedAt = now;
     const isNews = doubt !== 0 && doubt !== this.#doubt;
     this.#doubt = doubt;
     for (const [side, watch] of this.#watches) {
-      const isInterrupted =
+      const isOutdated =
         watch.asking?.isQuiet === true && (isRetimed || (isNews && this.#isAsked(side, context)));
-      if (watch.asking === undefined || isInterrupted) this.#ask(side, watch, state, context);
+      if (watch.asking === undefined || isOutdated) this.#ask(side, watch, state, context);
     }
   }
 
@@ -104,14 +118,21 @@ export class CheckWork {
   /** Returns whether the answer was for this check. */
   answered(answer: HealthAnswer, state: ClusterState, context: NodeContext): boolean {
     for (const [side, watch] of this.#watches) {
-      if (watch.asking?.id !== answer.id) continue;
-      watch.series.take(answer, this.#check, context.now);
+      const { asking, series } = watch;
+      const isSignOfLife =
+        answer.lateFor === this.#key(side) &&
+        series.last?.kind !== 'passing' &&
+        answer.agoMs <= msBetween(series.begunAt, context.now);
+      if (asking === undefined || (asking.id !== answer.id && !isSignOfLife)) continue;
+      series.take(answer, this.#check, context.now);
       if (answer.finding.kind === 'passed') {
-        watch.confirmed = watch.asking.doubt;
+        watch.confirmed = asking.doubt;
         if (side === 'own') this.#answeredUnder = watch.target.server.assignment;
+      } else if (answer.restartedAgoMs !== undefined) {
+        this.#answeredUnder = undefined;
+        this.#restartedAt = addMs(context.now, -answer.restartedAgoMs);
       }
-      if (side !== 'trial' || watch.series.seen === undefined)
-        this.#ask(side, watch, state, context);
+      if (side !== 'trial' || series.seen === undefined) this.#ask(side, watch, state, context);
       return true;
     }
     return false;
@@ -127,13 +148,52 @@ export class CheckWork {
       if (vantage !== undefined && this.#status?.passed.includes(vantage) !== true) {
         wanted.set(`passed ${side}`, { news: { kind: 'passed', vantage }, agoMs: 0 });
       }
-      const sighting = side === 'trial' ? undefined : this.#sightingNews(side, context);
+      const sighting =
+        side === 'own' || side === 'other' ? this.#sightingNews(side, context) : undefined;
       if (sighting !== undefined) wanted.set(`sighting ${side}`, sighting);
     }
     for (const news of this.#firstAnswers(state))
       wanted.set(`answers ${news.instance}`, { news, agoMs: 0 });
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);
+  }
+
+  /** The stop of a costly server waits for one more check, and is declined if that passes. */
+  vetoes({ state, self }: NodeContext): readonly (readonly [order: number, Veto])[] {
+    const instance = this.#condemned(state)?.server.instance;
+    const last = this.#watches.get('last')?.series.last;
+    if (instance === undefined || (last !== undefined && last.kind !== 'passing')) return [];
+    const veto: Veto = last ? { kind: 'refused', reason: 'it answers again' } : { kind: 'wait' };
+    return [...state.orders()]
+      .filter((order) => order.node === self && order.instance === instance && isPlainStop(order))
+      .map(({ id }) => [id, veto]);
+  }
+
+  /** The own server, if it is costly and is to be stopped because it did not answer this node. */
+  #condemned(state: ClusterState): Target | undefined {
+    const target = this.#lastOwn;
+    if (target === undefined) return undefined;
+    const { instance, node, assignment, role } = target.server;
+    const server = state.instance(instance, node);
+    if (
+      server?.failed?.check !== 'health' ||
+      server.assignment !== assignment ||
+      server.role !== role
+    )
+      return undefined;
+    const incident = incidentOf(
+      healthOf(state.facts(), this.#check.subject),
+      target.isCopy ? node : undefined,
+    );
+    if (incident === undefined || !isStopping(incident) || incident.isOutside) return undefined;
+    return this.#patience(state, target, false) && target;
+  }
+
+  #patience(state: ClusterState, { server }: Target, isMoved: boolean): Patience | undefined {
+    return patienceWithServer(state, this.#check, {
+      isPromoted: server.role === 'promoted',
+      isMoved,
+    });
   }
 
   /** The copies in their turn of an update that have answered. Those of one node share its ports, so one answers for all. */
@@ -209,9 +269,16 @@ export class CheckWork {
     const peer = side === 'other' ? (state.member(target.server.node)?.addresses ?? []) : undefined;
     const id = this.#nextId();
     watch.asking = { id, doubt, isQuiet: timing.repeat !== undefined };
-    context.emit(
-      healthProtocol.call({ key: this.#key(side), asking: { id, question, ...timing, peer } }),
-    );
+    const instance = side === 'own' ? target.server.instance : undefined;
+    const asking = { id, question, ...timing, peer, instance, lateMs: this.#lateMs(state, target) };
+    context.emit(healthProtocol.call({ key: this.#key(side), asking }));
+  }
+
+  /** How long after its timeout an answer is still a sign of life. A written timeout is final. */
+  #lateMs(state: ClusterState, target: Target): number | undefined {
+    const { written, timeoutMs } = this.#check;
+    if (written.timeoutMs !== undefined) return undefined;
+    return Math.max(STRAIN_FACTOR * timeoutMs, this.#patience(state, target, false)?.ms ?? 0);
   }
 
   /** Undefined: the log has what this node gets. */
@@ -250,7 +317,10 @@ export class CheckWork {
     if (server === undefined || this.#answeredUnder === server.assignment) return false;
     // Only the checks after that time count for `fall`.
     const { startPeriodMs, fall } = this.#check;
-    const leftMs = server.sinceMs + startPeriodMs + fall * roundMs(this.#check) - wallMs;
+    const restartedMs =
+      this.#restartedAt === undefined ? Infinity : msBetween(this.#restartedAt, now);
+    const ageMs = Math.min(wallMs - server.sinceMs, restartedMs);
+    const leftMs = startPeriodMs + fall * roundMs(this.#check) - ageMs;
     if (leftMs > 0) this.#deadline = earliest(this.#deadline, addMs(now, Math.ceil(leftMs)));
     return leftMs > 0;
   }
@@ -260,9 +330,9 @@ export class CheckWork {
     const watch = this.#watches.get('own');
     if (watch === undefined || state.actingConfig === undefined) return undefined;
     const { target, series } = watch;
-    // The reports of a node that is behind may be old. A worker of a large cluster has no contact with other workers.
+    // The reports of a node that is behind may be old.
     const isWorking = (node: typeof self): boolean =>
-      (isHeard(context, node) || peerView(context, node) === undefined) && !isBehind(context, node);
+      !isSilent(context, node) && !isBehind(context, node);
     const ruling = this.#judge.rule({
       self,
       now,
@@ -279,6 +349,7 @@ export class CheckWork {
       isConfirmed: watch.confirmed === this.#doubt,
       hasAnswered: this.#answeredUnder === target.server.assignment,
       isStarting: this.#isStarting(context),
+      patience: (isMoved) => this.#patience(state, target, isMoved),
       hasOtherNode: workersOf(state).some(
         (node) => node !== self && state.config?.nodes[node]?.standby !== true,
       ),

@@ -4,6 +4,7 @@ import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import {
   type HealthHold,
   type HealthStatus,
+  type HealthVerdict,
   type Incident,
   type IncidentNews,
   incidentOf,
@@ -11,10 +12,12 @@ import {
 } from '../../../model/health/health-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { onFailOf } from '../../../model/on-fail.ts';
+import type { Patience } from '../../../model/patience/patience.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
+import { isSpared } from './alike-copies.ts';
 import type { CheckSeries } from './check-series.ts';
 import type { Placement, Target } from './targets.ts';
-import { diagnose, type Evidence, type Fault, type Means, remedy } from './verdict.ts';
+import { diagnose, type Evidence, type Fault, type Means, type Remedy, remedy } from './verdict.ts';
 
 /** Time for a report to pass through the log. */
 const REPORT_MS = 300;
@@ -49,6 +52,8 @@ export interface Case {
   readonly hasAnswered: boolean;
   readonly isStarting: boolean;
   readonly hasOtherNode: boolean;
+  /** The wait before a restart of the server, or before a move that stops it. */
+  readonly patience: (isMoved: boolean) => Patience | undefined;
 }
 
 export interface Ruling {
@@ -172,6 +177,9 @@ export class Judge {
       !this.#hasLasted(seenAt, MOVE_MS, now)
     )
       return undefined;
+    // Of copies that fail simultaneously, the last in the log then knows of all others.
+    if (isCopy && !known.sightings.some((it) => it.by === self && it.node === self))
+      return undefined;
     const refuge = isCopy ? 'none' : this.#refuge(known, isSame, seenAt);
     if (refuge === undefined) return undefined;
     const { instance, assignment } = target.server;
@@ -182,10 +190,15 @@ export class Judge {
       self,
       hold,
       refuge,
+      isSpared: isSpared(known, fault),
       movesFirst: onFail === 'move',
       hasAnswered: known.hasAnswered,
     };
-    const next = remedy(fault, incident, means);
+    const agoMs = fault.isOutside ? outsideMs(known) : msBetween(series.seen?.since ?? now, now);
+    // The times of other nodes depend on wall clocks, so they count from the arrival of their report.
+    const knownAt = (fault.isOutside ? known.doubtedAt : undefined) ?? series.begunAt;
+    const since = latest(addMs(now, -Math.ceil(agoMs)), knownAt);
+    const next = this.#delayed(remedy(fault, incident, means), refuge, since, known);
     if (isSame && next.hold !== undefined && next.hold === incident.hold) return undefined;
     const { cause, ...found } = fault;
     const isSilent = !fault.isOutside && (cause === 'no-answer' || cause === 'no-connection');
@@ -202,8 +215,20 @@ export class Judge {
       assignment,
       stop,
     } as const;
-    const agoMs = fault.isOutside ? outsideMs(known) : msBetween(series.seen?.since ?? now, now);
     return { news, agoMs };
+  }
+
+  /** A step that stops the server waits until the fault has outlasted the patience. */
+  #delayed(
+    next: Remedy,
+    refuge: Means['refuge'],
+    since: Instant,
+    known: Case,
+  ): Pick<HealthVerdict, 'step' | 'hold' | 'patience'> {
+    const isMoved = next.step === 'move' && refuge === 'cold';
+    const patience = isMoved || next.step === 'restart' ? known.patience(isMoved) : undefined;
+    if (patience === undefined || this.#hasLasted(since, patience.ms, known.now)) return next;
+    return { step: 'watch', hold: 'patience', patience };
   }
 
   /** Undefined: a standby still has time to report. */

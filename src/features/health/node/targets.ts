@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { missingConnections } from '../../../model/connections.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
@@ -58,8 +59,14 @@ export function placementOf(check: HealthCheck, state: ClusterState): Placement 
     return [{ server, vantage: 'own', address: ownAddress, run: server.assignment, isCopy }];
   });
   const holder = servers.find(({ vantage }) => vantage === 'owner');
-  const isObserved = holder !== undefined && check.isRemote;
-  return { servers, holder, observers: isObserved ? observersOf(state, holder.server.node) : [] };
+  // A missing carrier at either end explains a failure, and has a rule of its own.
+  const hasCarrier = (node: NodeId): boolean =>
+    !missingConnections(state.member(node)?.attributes).some(({ resources }) =>
+      resources?.some((id) => id === floating?.resource),
+    );
+  const isObserved = holder !== undefined && check.isRemote && hasCarrier(holder.server.node);
+  const observers = isObserved ? observersOf(state, holder.server.node).filter(hasCarrier) : [];
+  return { servers, holder, observers };
 }
 
 /** The members that can run resources. A witness may be in another network, and may not know the configuration. */

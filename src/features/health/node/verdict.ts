@@ -7,7 +7,8 @@
  * | no answer | no answer, or cannot ask | down |
  * | answers, or cannot ask | no answer | down, `isOutside` |
  *
- * Then `remedy` picks the first step that the incident has not had yet: one restart on each node, and one move.
+ * Then `remedy` picks the first step that the incident has not had yet: one restart on each node, and one move. The judge
+ * delays a step that stops a costly server.
  */
 
 import type {
@@ -69,6 +70,8 @@ export interface Means {
    * answers. `none`: there is no other node, or it is a copy, which does not move.
    */
   readonly refuge: 'standby' | 'cold' | 'silent-standbys' | 'none';
+  /** All copies fail alike, and this one has clients. */
+  readonly isSpared: boolean;
   /** `on-fail: move`. */
   readonly movesFirst: boolean;
   /** The server has answered since its start. */
@@ -83,6 +86,7 @@ export interface Remedy {
 export function remedy(fault: Fault, incident: Incident | undefined, means: Means): Remedy {
   const { self, refuge, hold } = means;
   if (hold !== undefined) return { step: 'watch', hold };
+  if (means.isSpared) return { step: 'brake', hold: 'fails-everywhere' };
   const hasMoved = incident !== undefined && incident.firstNode !== self;
   const mayMove =
     !hasMoved && !incident?.isMoveTried && (refuge === 'standby' || refuge === 'cold');

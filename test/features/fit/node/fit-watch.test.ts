@@ -15,6 +15,8 @@ class Checked {
   readonly #watch = new FitWatch();
   #copy: FitCopy = { instance: instanceId('db:0'), assignment: 7, fit, unfit: undefined };
   #nowMs = 0;
+  /** The node is paused for a moment during each check. */
+  isInterrupted = false;
 
   constructor(unfit?: Unfit) {
     this.#know(unfit);
@@ -31,6 +33,7 @@ class Checked {
       this.#nowMs = this.#watch.deadline() ?? Number.NaN;
       expect(this.#watch.takeDue(instant(this.#nowMs))).toEqual([this.#copy]);
       expect(this.#watch.takeDue(instant(this.#nowMs + 60_000))).toEqual([]);
+      if (this.isInterrupted) this.#watch.interrupt();
       const news = this.#watch.checked(this.#copy, finding, instant(this.#nowMs));
       if (news === undefined) return [];
       this.#know(news.unfit && { ...news.unfit, sinceMs: this.#nowMs, index: 1 });
@@ -45,6 +48,15 @@ describe('a copy with conditions', () => {
     const copy = new Checked();
     expect(copy.find(bad, good, bad, good)).toEqual([]);
     expect(copy.find(bad, bad, bad, bad)).toEqual(['5000 unfit: only 3 % of the disk is free']);
+  });
+
+  test('is not made unfit by checks during a pause of its node, or on both sides of it', () => {
+    const copy = new Checked();
+    copy.find(bad);
+    copy.isInterrupted = true;
+    expect(copy.find(bad, bad, bad)).toEqual([]);
+    copy.isInterrupted = false;
+    expect([copy.find(bad).length, copy.find(bad).length]).toEqual([0, 1]);
   });
 
   test('is fit again after good checks for a while, and a bad one begins the wait again', () => {
