@@ -52,7 +52,7 @@ const lateMark = marksFrom - 1;
 const pauseUnitMs = 100;
 const patienceFrom = 0xf000;
 const patienceUnitsMax = 0x7ff;
-const marksMax = 4;
+const marksMax = 3;
 const uint32Max = 0xffff_ffff;
 const refusalKinds = [
   'not-voter',
@@ -79,7 +79,8 @@ export function packetBytesMax(nodes: number): number {
   const half = Math.max(listMax.short, Math.ceil(nodes / 2));
   return Math.max(
     heartbeatBytes + 2 * (Math.min(nodes + WORDS_MAX, listMax.any) + marksMax),
-    heartbeatBytes + skippedBytes + 2 * (half + marksMax + WORDS_MAX),
+    // Patience is newer than `skipped`, so it never comes with the longest list.
+    heartbeatBytes + skippedBytes + 2 * (half + marksMax + 1 + WORDS_MAX),
     ackBytes + 7 + votersMax * 65,
   );
 }

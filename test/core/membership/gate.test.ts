@@ -81,6 +81,7 @@ describe('Gate', () => {
     const gate = open();
     gate.shut(instant(0), 500, instant(0));
     gate.progress(7, { left: ['12 nginx'] }, instant(10));
+    play(gate, 499);
     const actions = gate.check(instant(500), longAgo, 500);
     expect(actions[0]).toMatchObject({
       kind: 'reset',
