@@ -64,7 +64,7 @@ export class AgentDialogue {
         guard.removeAddress(message.request, message.held);
         break;
       case 'disarm':
-        guard.disarm(message.on);
+        guard.arming.wantsDisarmed = message.on;
         break;
       case 'put-down':
         guard.stopAll(now, message.sparesPause);

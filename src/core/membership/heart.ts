@@ -135,7 +135,7 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
         guard.addressDone(input.request, input.error);
         break;
       case 'addresses-released':
-        guard.addressesReleased(input.error);
+        guard.arming.released(input.error);
         break;
       case 'hand-over':
         this.#departure.handOver(now);

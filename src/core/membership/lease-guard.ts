@@ -1,9 +1,11 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
-import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { AddressTable } from './address-table.ts';
+import { Arming } from './arming.ts';
 import { Gate, type GateAction, type StopProgress } from './gate.ts';
+import { GateNames } from './gate-names.ts';
 import type { HeartMemory, HeartStart } from './heart-machine.ts';
 import type { HeartOutbox } from './heart-outbox.ts';
 import type {
@@ -53,6 +55,7 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  */
 export class LeaseGuard {
   readonly lease: Lease;
+  readonly arming: Arming;
   readonly #self: HeartStart['self'];
   readonly #out: HeartOutbox;
   readonly #gate: Gate;
@@ -78,18 +81,13 @@ export class LeaseGuard {
   #pauseUntil: Instant = never;
   /** P7: the instances that the join has given back; undefined: the pause began in the present incarnation. */
   #resumed: readonly InstanceId[] | undefined;
-  /** P7: the incarnations whose gates have the number of an earlier one. */
-  readonly #gateNames = new Map<Incarnation, Incarnation>();
+  readonly #names = new GateNames();
   /** The stop plan has arrived; no gate opens before that. */
   #guarded = false;
   /** Counts the connections of the agent: an answer goes only to the connection that asked. */
   #connection = 0;
   #shutGate: ShutGate | undefined;
   #isUnused: boolean;
-  #arming: 'armed' | 'releasing' | 'disarmed' = 'armed';
-  /** What the agent has asked for last, until that is so. */
-  #wantsDisarmed: boolean | undefined;
-  #releaseError: string | undefined;
   #feedAt: Instant;
   /** End of the lease as last saved. */
   #remembered: Instant = longAgo;
@@ -103,6 +101,8 @@ export class LeaseGuard {
     this.#keptGate = new Gate(memory?.retired ?? 0);
     this.#addresses = new AddressTable(memory?.addresses ?? [], now);
     this.#stopPlan = new StopPlan(memory?.guards ?? []);
+    const guarded = { addresses: this.#addresses, stopPlan: this.#stopPlan };
+    this.arming = new Arming({ ...guarded, remember: () => this.remember() }, out);
     this.#canPause = start.cannotPause !== true;
     this.#deadlines = new TicketDeadlines(memory?.deadlines);
     this.#selfStopMs = memory?.selfStopMs ?? defaultSelfStopMs;
@@ -136,7 +136,7 @@ export class LeaseGuard {
   }
 
   get isDisarmed(): boolean {
-    return this.#arming !== 'armed';
+    return this.arming.isDisarmed;
   }
 
   /** The last shutting of the normal gate. */
@@ -188,7 +188,7 @@ export class LeaseGuard {
   /** The agent has a new connection: answers to the previous one are dropped. */
   connected(): void {
     this.#connection += 1;
-    this.#wantsDisarmed = undefined;
+    this.arming.wantsDisarmed = undefined;
   }
 
   /** Reports lease and gate to a new agent. */
@@ -223,7 +223,7 @@ export class LeaseGuard {
   takeOwnFact(fact: MemberFact, firstSequence: number, now: Instant): boolean {
     const { incarnation } = this.lease;
     if (fact.incarnation < incarnation) return false;
-    if (fact.resumes !== undefined) this.#gateNames.set(fact.incarnation, fact.resumes.gate);
+    this.#names.continues(fact.incarnation, fact.resumes?.gate);
     if (fact.incarnation === incarnation) {
       if (fact.lost && !this.#lost) this.#isOver(incarnation, now, true); // R9: it has learned that it is lost.
       return false;
@@ -244,7 +244,7 @@ export class LeaseGuard {
   /** P7: kills the paused instances that the join has not given back. False: none may continue. */
   #passOn({ incarnation, lost, resumes }: MemberFact, now: Instant): boolean {
     const paused = this.#gate.isPaused ? this.#gate.incarnation : undefined;
-    if (lost || paused === undefined || resumes?.gate !== this.#numberOf(paused, false))
+    if (lost || paused === undefined || resumes?.gate !== this.#names.numberOf(paused, false))
       return false;
     this.#shut(true, now, now);
     this.#resumed = resumes.instances;
@@ -253,18 +253,18 @@ export class LeaseGuard {
     return true;
   }
 
-  #numberOf(incarnation: Incarnation, keeps: boolean): GateNumber {
-    return gateNumber(this.#gateNames.get(incarnation) ?? incarnation, keeps);
-  }
-
   /** The incarnation that uses a gate at present. */
   #userOf(gate: GateNumber): Incarnation | undefined {
     const { incarnation } = this.#gateOf(gate < 0);
-    const isMeant = incarnation !== undefined && this.#numberOf(incarnation, gate < 0) === gate;
+    const isMeant =
+      incarnation !== undefined && this.#names.numberOf(incarnation, gate < 0) === gate;
     return isMeant ? incarnation : undefined;
   }
 
-  /** R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. Returns whether that is new. */
+  /**
+   * R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. Returns whether
+   * that is new. `mayRejoin`: the gate is only paused (P7).
+   */
   refused(incarnation: Incarnation, now: Instant, mayRejoin = false): boolean {
     if (incarnation === 0 || incarnation !== this.lease.incarnation || this.#lost) return false;
     this.#isOver(incarnation, now, mayRejoin);
@@ -294,41 +294,6 @@ export class LeaseGuard {
     this.remember(); // Before the agent may begin an operation.
     this.#out.toAgent({ kind: 'guarded', version: message.version });
     this.#tryOpen(now);
-  }
-
-  disarm(on: boolean): void {
-    this.#wantsDisarmed = on;
-  }
-
-  /** A stop, a pause or a release that has begun is finished first. */
-  #followArming(): void {
-    const on = this.#wantsDisarmed;
-    if (on === undefined || this.#arming === 'releasing') return;
-    if (on && (this.isClosing || this.#gate.isInPause || this.#isThawing)) return;
-    if (on && this.#arming === 'armed') return this.#release();
-    this.#wantsDisarmed = undefined;
-    if (!on && this.isDisarmed) {
-      this.#arming = 'armed';
-      this.#releaseError = undefined;
-      this.remember();
-      this.#out.push({ kind: 'use-watchdog', on: true });
-    }
-    this.#out.toAgent({ kind: 'disarmed', on, error: this.#releaseError });
-  }
-
-  #release(): void {
-    this.#arming = 'releasing';
-    for (const keeps of [false, true]) this.#stopPlan.emptied(keeps);
-    this.remember(); // Before an address is permanent: a later run must not renew it.
-    this.#out.push({ kind: 'release-addresses', held: this.#addresses.held });
-    this.#out.push({ kind: 'use-watchdog', on: false });
-  }
-
-  addressesReleased(error: string | undefined): void {
-    this.#arming = 'disarmed';
-    this.#releaseError = error;
-    for (const keeps of [false, true]) this.#addresses.clear(keeps);
-    this.remember();
   }
 
   setDeadlines(deadlines: readonly TicketDeadline[]): void {
@@ -459,11 +424,10 @@ export class LeaseGuard {
     const kept = this.#alone === undefined ? this.#keptGate.incarnation : undefined;
     const voters = this.#voters?.voters ?? [];
     const incarnation = this.#gate.incarnation ?? kept ?? this.lease.incarnation;
-    for (const former of this.#gateNames.keys())
-      if (former < Math.min(incarnation, kept ?? incarnation)) this.#gateNames.delete(former);
+    this.#names.forgetBefore(Math.min(incarnation, kept ?? incarnation));
     const memory: HeartMemory = {
       incarnation,
-      ...(this.#gateNames.has(incarnation) && { gate: this.#gateNames.get(incarnation) }),
+      gate: this.#names.earlierOf(incarnation),
       leaseUntil: this.lease.until === longAgo ? undefined : this.lease.until,
       selfStopMs: this.#selfStopMs,
       gateOpen: this.#gate.incarnation !== undefined,
@@ -487,7 +451,7 @@ export class LeaseGuard {
   /** Work that is due by time: the next stage of a stop, renewals, saving the lease, the watchdog. */
   work(now: Instant): void {
     if (this.#isThawing && !this.#addresses.isBusy) this.#thaw();
-    this.#followArming();
+    this.arming.follow(this.isClosing || this.#gate.isInPause || this.#isThawing);
     for (const keeps of [false, true]) {
       const gate = this.#gateOf(keeps);
       if (now < gate.due()) continue;
@@ -583,7 +547,7 @@ export class LeaseGuard {
   /** P2: under a lease of the incarnation that was paused. */
   #thaw(): void {
     const { incarnation } = this.lease;
-    const gate = this.#numberOf(incarnation, false);
+    const gate = this.#names.numberOf(incarnation, false);
     this.#isThawing = false;
     this.#resumed = undefined;
     this.#out.push({ kind: 'thaw-gate', gate, controlGroups: groupsOf(this.#plan(false)) });
@@ -596,7 +560,8 @@ export class LeaseGuard {
     this.#pauseUntil = addMs(now, this.#configure?.pauseMaxMs ?? 0);
     this.#resumed = undefined;
     // The agent must know the cause before it misses an address.
-    if (!this.#isThawing) this.#reportShut({ pause: 'begins' }, now);
+    if (!this.#isThawing || this.#shutGate === undefined)
+      this.#reportShut({ pause: 'begins' }, now);
     this.#isThawing = false;
     this.#perform(action, false, now);
   }
@@ -617,7 +582,7 @@ export class LeaseGuard {
     const wasPaused = gate.isInPause || this.#isThawing;
     const action = gate.shut(endedAt, this.#selfStopMs, now);
     if (action === undefined) return;
-    // P5: a heart that is killed from here on must not leave half of the processes to a thaw.
+    // P5: the guard must complete the kill if this heart ends.
     if (wasPaused) this.remember();
     this.#perform(action, keeps, now);
     if (!keeps) {
@@ -631,13 +596,16 @@ export class LeaseGuard {
     switch (action.kind) {
       case 'open':
         this.remember(); // Before anything can run in it: a later run must find it.
-        this.#out.push({ kind: 'open-gate', gate: this.#numberOf(action.incarnation, keeps) });
+        this.#out.push({
+          kind: 'open-gate',
+          gate: this.#names.numberOf(action.incarnation, keeps),
+        });
         if (keeps) break;
         this.#out.toAgent({ kind: 'gate', incarnation: action.incarnation, open: true });
         break;
       case 'put-down': {
         const { kind, signal } = action;
-        const gate = this.#numberOf(action.incarnation, keeps);
+        const gate = this.#names.numberOf(action.incarnation, keeps);
         const all = this.isDisarmed ? [] : this.#addresses.held;
         const addresses = all.filter((held) => (held.keeps ?? false) === keeps);
         this.#out.push({
@@ -692,12 +660,11 @@ export class LeaseGuard {
     this.#peerRuns = memory.peerRuns;
     this.lease.begin(memory.incarnation, 1);
     if (memory.leaseUntil !== undefined) this.lease.resume(memory.leaseUntil);
-    if (memory.isDisarmed) this.#arming = 'releasing';
-    if (memory.isDisarmed) this.#out.push({ kind: 'release-addresses', held: memory.addresses });
+    if (memory.isDisarmed) this.arming.resume();
     this.#guarded = memory.gateOpen || memory.keptGateOpen;
     this.#stood = this.lease.standing(now);
     const { incarnation } = memory;
-    if (memory.gate !== undefined) this.#gateNames.set(incarnation, memory.gate);
+    this.#names.continues(incarnation, memory.gate);
     if (memory.keptGateOpen) this.#perform(this.#keptGate.open(incarnation), true, now);
     if (memory.alone !== undefined) {
       this.#alone = memory.alone;
