@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { workOf } from '../../../src/core/node/work/duties.ts';
+import { workOf } from '../../../src/core/node/work/instance-work.ts';
 import { schedule } from '../../../src/core/scheduler/schedule.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { nextOrders } from '../../../src/core/transition/next-orders.ts';

@@ -4,7 +4,7 @@ import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
-import { workOf } from '../work/duties.ts';
+import { workOf } from '../work/instance-work.ts';
 
 /** Takes from the events of an assumed state those that really happen: the actions and failures on this node. */
 export class InterimEvents {

@@ -11,7 +11,7 @@ import { allPrimitives } from '../../../model/resources.ts';
 import type { GuardEntry } from '../../membership/heart-protocol.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
-import { workOf } from '../work/duties.ts';
+import { workOf } from '../work/instance-work.ts';
 
 type Here = Pick<NodeContext, 'state' | 'self'>;
 

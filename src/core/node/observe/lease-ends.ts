@@ -5,7 +5,7 @@ import { isBound } from '../../../model/clone-shape.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
-import { needsLease, workOf } from '../work/duties.ts';
+import { needsLease, workOf } from '../work/instance-work.ts';
 
 interface Ended {
   readonly stopped: readonly InstanceId[];

@@ -17,7 +17,7 @@ import type { HeardPeers } from '../members/heard-peers.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
-import { isPausable } from '../work/duties.ts';
+import { isPausable } from '../work/instance-work.ts';
 import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
 import { OwnResets } from './own-resets.ts';
 import { Survivors } from './survivors.ts';

@@ -8,7 +8,7 @@ import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
-import { workOf } from '../work/duties.ts';
+import { workOf } from '../work/instance-work.ts';
 import type { OwnRuns } from '../work/own-runs.ts';
 
 /** Most nodes have joined again by then, and the cluster has ordered its own probes. */

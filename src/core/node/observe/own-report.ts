@@ -11,7 +11,7 @@ import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { GateWatch } from '../members/gate-watch.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { Requests } from '../requests/requests.ts';
-import { isPausedNow, roleAfter, workOf } from '../work/duties.ts';
+import { isPausedNow, roleAfter, workOf } from '../work/instance-work.ts';
 import type { OwnRun, OwnRuns } from '../work/own-runs.ts';
 import type { OwnWork } from '../work/own-work.ts';
 import { LATE_MS } from './waiting-starts.ts';

@@ -4,7 +4,7 @@ import type { OperationResult } from '../../../model/operation.ts';
 import type { Order } from '../../../model/status.ts';
 import type { ShutGate } from '../../membership/heart-protocol.ts';
 import type { NodeContext } from '../context.ts';
-import { needsLease } from '../work/duties.ts';
+import { needsLease } from '../work/instance-work.ts';
 
 /** The time of an order is that of the leader, whose clock may be this much ahead. */
 const CLOCKS_MS = 2000;

@@ -4,7 +4,7 @@ import type { ClusterEvent, LocalHappening } from '../../../model/event.ts';
 import { works } from '../../../model/status.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import { needsLease } from '../work/duties.ts';
+import { needsLease } from '../work/instance-work.ts';
 
 type FailureCommand = Extract<Command, { readonly kind: 'failure' }>;
 type Failed = Extract<ClusterEvent['what'], { readonly kind: 'failed' }>;

@@ -5,7 +5,7 @@ import { isExclusive } from '../../../model/ids.ts';
 import type { Order } from '../../../model/status.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import { needsLease } from '../work/duties.ts';
+import { needsLease } from '../work/instance-work.ts';
 import type { Kept, Waiting } from './waiting-failures.ts';
 
 /** The log normally shows a result within milliseconds. After this time the node shows and keeps it by itself. */

@@ -1,17 +1,8 @@
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
-import type { PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { kindOf } from '../../../model/kinds/kinds.ts';
-import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease-lost.ts';
 import { nodesThatMayRun } from '../../../model/may-run.ts';
 import { monitorsOf } from '../../../model/monitors.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
-import { isOutside } from '../../../model/runs/run-record.ts';
-import type { InstanceRole, InstanceStatus, Order } from '../../../model/status.ts';
-import { endsWithLease, mayOverlap } from '../../../model/takeover-needs.ts';
-import { unitLimitedActions, WRITTEN_LEVEL } from '../../../model/written.ts';
+import type { InstanceStatus, Order } from '../../../model/status.ts';
 import type {
   AbsentInstance,
   CloneView,
@@ -22,9 +13,8 @@ import type {
 } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
-import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
-import type { Stopped } from '../members/gate-watch.ts';
+import { membersOf, workOf } from './instance-work.ts';
 import { FOUND_LEVEL } from './reports.ts';
 
 /** Operations for each processor that may be starting at the same time, if the configuration sets no number. */
@@ -94,46 +84,6 @@ function absentFrom(
   });
 }
 
-/**
- * A running instance is stopped and monitored with the definition with which it
- * was started; only timing follows the present one.
- */
-export function workOf(state: ClusterState, instance: InstanceId, self: NodeId): Work | undefined {
-  const id = primitiveOf(instance);
-  const present = state.present(instance, self);
-  const started = state.definition(instance, self);
-  const primitive: PrimitiveConfig | undefined =
-    started === undefined || present === undefined
-      ? (started ?? present)
-      : { ...started, operations: present.operations };
-  if (primitive === undefined || state.config === undefined) return undefined;
-  const { former } = state.lastRun(instance, self) ?? {};
-  const shape = former ? former.shape : cloneShapeOf(state.config, id, membersOf(state));
-  const mayContinue = isKept(state.config, id) || isKeptInPair(state, id, self);
-  // The heart holds the addresses of all copies of a clone.
-  const isInGate = isBound(instance, shape) || kindOf(primitive.agent).setsAddresses === true;
-  return {
-    ...{ primitive, shape },
-    isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
-    isOnlyPaused: isInGate && !mayContinue && isOnlyPaused(state.config, id, state.level),
-    isKept: mayContinue,
-    unitLimited: state.level < WRITTEN_LEVEL ? [] : unitLimitedActions(state.config, primitive),
-    stopWithinMs: state.instance(instance, self)?.failed?.stopWithinMs,
-    endsWithLease:
-      isBound(instance, shape) && !mayContinue && endsWithLease(state.config, primitive),
-    mayOverlap: mayOverlap(settingsOf(state.config, id), state.level),
-  };
-}
-
-/**
- * Whether a resource may run on a node that continues alone, because it may overlap. The log allows that as long as the
- * incarnation lasts.
- */
-function isKeptInPair(state: ClusterState, id: ResourceId, self: NodeId): boolean {
-  if (state.config === undefined || state.member(self)?.keeps?.includes(id) !== true) return false;
-  return mayOverlap(settingsOf(state.config, id), state.level);
-}
-
 /** An address that is ordered within this time after its stop on another member is handed over. */
 const HAND_OVER_MS = 3000;
 
@@ -153,15 +103,6 @@ function withHandOver(state: ClusterState, order: Order, work: Work | undefined)
 function withCopies(state: ClusterState, work: Work | undefined): Work | undefined {
   if (work?.shape?.notify !== true) return work;
   return { ...work, copies: cloneView(state, work.primitive.id) };
-}
-
-const names = new WeakMap<object, readonly NodeId[]>();
-
-function membersOf(state: ClusterState): readonly NodeId[] {
-  const { addresses: mark } = state.memberMarks;
-  const nodes = names.get(mark) ?? state.members().map(({ node }) => node);
-  names.set(mark, nodes);
-  return nodes;
 }
 
 /**
@@ -224,48 +165,4 @@ function cloneView(state: ClusterState, id: ResourceId): CloneView {
     available:
       config === undefined || clone === undefined ? nodes : nodesThatMayRun(config, clone, nodes),
   };
-}
-
-/** The role of an instance of this node after the heart has ended that much. */
-export function roleAfter(
-  stopped: Stopped,
-  instance: InstanceId,
-  role: InstanceRole,
-  { state, self }: Pick<NodeContext, 'state' | 'self'>,
-): InstanceRole {
-  if (stopped === 'nothing' || role === 'stopped') return role;
-  if (isReleased(state, instance, self)) return role;
-  if (stopped === 'everything') return 'stopped';
-  const work = workOf(state, instance, self);
-  if (work === undefined || !isBound(instance, work.shape)) return role;
-  if (stopped === 'unpaused' && work.isOnlyPaused) return role;
-  if (beyondLease(work.primitive) !== undefined || (stopped !== 'incarnation' && work.isKept))
-    return role;
-  return work.isOnlyDemoted ? 'started' : 'stopped';
-}
-
-function isReleased(state: ClusterState, instance: InstanceId, self: NodeId): boolean {
-  const status = state.instance(instance, self);
-  if (isOutside(state.lastRun(instance, self))) return true;
-  return status?.outside !== undefined || (!!state.disarmed && status?.assignment === undefined);
-}
-
-/** Whether the end of the lease ends the instance, or its role. */
-export function needsLease(
-  instance: InstanceId,
-  isPromoted: boolean,
-  context: Pick<NodeContext, 'state' | 'self'>,
-): boolean {
-  const role = isPromoted ? 'promoted' : 'started';
-  return roleAfter('gate', instance, role, context) !== role;
-}
-
-/** Whether the heart has frozen the instance at present, if it runs here. */
-export function isPausedNow(instance: InstanceId, context: NodeContext): boolean {
-  return context.isPaused && isPausable(instance, context);
-}
-
-export function isPausable(instance: InstanceId, context: NodeContext): boolean {
-  if (!needsLease(instance, true, context)) return false;
-  return workOf(context.state, instance, context.self)?.isOnlyPaused === true;
 }

@@ -6,7 +6,7 @@ import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
-import { workOf } from './duties.ts';
+import { workOf } from './instance-work.ts';
 
 /** Every node asks for every address of the lost one, so larger clusters do not prepare. */
 const PREPARING_NODES_MAX = 7;

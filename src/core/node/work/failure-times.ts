@@ -5,7 +5,7 @@ import type { HeartToAgent, ShutGate } from '../../membership/heart-protocol.ts'
 import { viewPeriodMs } from '../../membership/view-schedule.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
-import { needsLease, workOf } from './duties.ts';
+import { needsLease, workOf } from './instance-work.ts';
 import type { OwnRuns } from './own-runs.ts';
 
 export type FoundFailure = ExecutorEffect & { readonly kind: 'failure' };

@@ -7,7 +7,7 @@ import type { Operation, OperationResult } from '../../../model/operation.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import { isActive } from '../../executor/role-check.ts';
 import type { NodeContext } from '../context.ts';
-import { workOf } from './duties.ts';
+import { workOf } from './instance-work.ts';
 
 /** An agent that was stalled may learn of the end of a process before it reads that the heart has ended it. */
 const HEART_MS = 100;

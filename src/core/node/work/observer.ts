@@ -21,7 +21,7 @@ import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
-import { workOf } from './duties.ts';
+import { workOf } from './instance-work.ts';
 
 /** Time between two probes of an instance; of an address; and for each address, if there are many. */
 const PROBE_MS = 2000;

@@ -10,7 +10,7 @@ import type { NodeContext } from '../context.ts';
 import type { PartAround } from '../feature-node.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
-import { workOf } from './duties.ts';
+import { workOf } from './instance-work.ts';
 import type { Observer } from './observer.ts';
 
 /** Ids of operations differ from those of other parts. */

@@ -9,7 +9,7 @@ import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { Stopped } from '../members/gate-watch.ts';
 import type { NodePart } from '../node-part.ts';
-import { isPausedNow, roleAfter } from './duties.ts';
+import { isPausedNow, roleAfter } from './instance-work.ts';
 
 /** One instance on this node, as this agent has last seen it. */
 export interface OwnRun {

@@ -14,7 +14,7 @@ import { EVENTS_KEPT } from '../../store/event-log.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import { needsLease, workOf } from './duties.ts';
+import { needsLease, workOf } from './instance-work.ts';
 
 type Fences = { readonly fences?: true };
 

@@ -1,7 +1,7 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import type { Veto } from '../../../core/executor/executor-io.ts';
 import { isBehind, isInterrupted, isSilent, type NodeContext } from '../../../core/node/context.ts';
-import { isPausedNow } from '../../../core/node/work/duties.ts';
+import { isPausedNow } from '../../../core/node/work/instance-work.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
 import {
