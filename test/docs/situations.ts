@@ -20,7 +20,7 @@ export const situations: Readonly<Record<string, () => StatusReport>> = {
   /** A failed start, and a failed stop. */
   trouble: failedResource,
   lost: oneNodeLost,
-  'no-quorum': noQuorum,
+  'no-quorum': () => paused(noQuorum()),
   /** Somebody has started the web server by hand, on a second node. */
   'two-owners': () => withInstance('web', 'charlie', { exitCode: 0 }),
   'stop-failed': stopFailed,
@@ -75,6 +75,22 @@ function withMember(name: string, over: Partial<MemberStatus>, base = calm()): S
     item.node === name ? { ...item, ...over } : item,
   );
   return { ...base, facts: { ...base.facts, members } };
+}
+
+/** The site runs on the node that answers, and has been paused for eight seconds. */
+function paused(base: StatusReport): StatusReport {
+  const instances = base.facts.instances.map((item) =>
+    item.role === 'started' && ['ip', 'web'].includes(item.instance)
+      ? {
+          ...item,
+          node: base.self,
+          role: 'stopped' as const,
+          isPaused: true as const,
+          sinceMs: wallMs - 8000,
+        }
+      : item,
+  );
+  return { ...base, facts: { ...base.facts, instances } };
 }
 
 function changed(name: string, change: (item: InstanceStatus) => InstanceStatus): StatusReport {
