@@ -79,8 +79,8 @@ export const lossBugs: readonly Bug[] = [
     rule: 'R7',
     what: 'the resources of a lost node start elsewhere immediately, without waiting for S',
     seedsMax: 20,
-    firstSeed: 2,
-    kinds: ['isolated'],
+    // A freeze takes no time, so only a process that hangs needs S.
+    kinds: ['isolated and stuck'],
     methods: () => [hurryTakeover(() => true)],
   },
   {
