@@ -624,7 +624,7 @@ export class Agent {
     this.#prepareUnits();
   }
 
-  /** P7: before a gate opens for a later incarnation, no unit or address that has left it may return by itself. */
+  /** H7: before a gate opens for a later incarnation, no unit or address that has left it may return by itself. */
   #prepareResume(message: AgentToHeart): void {
     if (message.kind !== 'applied' || this.#pausedIn === undefined) return;
     const { resumes, incarnation } = message.members.find((fact) => fact.resumes) ?? {};

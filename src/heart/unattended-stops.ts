@@ -40,7 +40,7 @@ export function unattendedEnd(memory: HeartMemory, keeps: boolean, now: Instant)
   if (!(keeps ? memory.keptGateOpen : memory.gateOpen)) return never;
   const ofTickets = new TicketDeadlines(memory.deadlines).due(incarnation);
   const outlivesLease = keeps || configure?.onLeaseLost === 'keep' || isSoleVoter === true;
-  // P4: frozen processes wait for the next heart.
+  // H4: frozen processes wait for the next heart.
   if (!keeps && memory.pausedUntil !== undefined) return sooner(memory.pausedUntil, ofTickets);
   return outlivesLease && incarnation > retired ? ofTickets : sooner(leaseUntil, ofTickets);
 }

@@ -87,7 +87,7 @@ type CoreCommand =
       readonly previous: number;
       /** The incarnation whose resources the heart has stopped on this boot; undefined: the host was off since. */
       readonly putDown?: number;
-      /** The gate of that incarnation is only paused (P7). Since feature level 18. */
+      /** The gate of that incarnation is only paused (H7). Since feature level 18. */
       readonly isPaused?: true | undefined;
       /** No gate has been open since the host booted. Since feature level 17. */
       readonly isAfterBoot?: true | undefined;

@@ -20,7 +20,7 @@ export function gateOf({
   return exclusive ? gateNumber(incarnation, keeps === true) : undefined;
 }
 
-/** The incarnation after which the gates of a given one are named on the host of a member (P7). */
+/** The incarnation after which the gates of a given one are named on the host of a member (H7). */
 export function gateNameOf(member: MemberStatus | undefined, incarnation: number): number {
   return (member?.incarnation === incarnation ? member.gate : undefined) ?? incarnation;
 }

@@ -108,7 +108,7 @@ export interface MemberStatus {
    * certainly stopped, except those in `outlasting`. left: it has stopped everything and left. absent: known, never joined.
    */
   readonly presence: 'absent' | 'joined' | 'lost' | 'down' | 'left';
-  /** P7: the earlier incarnation whose gate this one continues; undefined: it has its own. Since feature level 18. */
+  /** H7: the earlier incarnation whose gate this one continues; undefined: it has its own. Since feature level 18. */
   readonly gate?: number | undefined;
   /** S of this incarnation (R7). */
   readonly selfStopMs: number;
@@ -193,7 +193,7 @@ export interface InstanceStatus {
   readonly outside?: Outside | undefined;
   /** Its processes are frozen. Only a node without a lease says that, of its own instances. */
   readonly isPaused?: true;
-  /** P7: its node is lost, and nothing has happened since that would keep its paused processes from continuing. Since feature level 18. */
+  /** H7: its node is lost, and nothing has happened since that would keep its paused processes from continuing. Since feature level 18. */
   readonly isResumable?: true | undefined;
   /** It may overlap, and does not wait for its silent node: it may start on another one. Since feature level 18. */
   readonly isGivenUp?: true | undefined;

@@ -297,7 +297,7 @@ export class InstanceQueue {
     if (this.#isPaused) return [];
     const effects: ExecutorEffect[] = [];
     this.#planDemotion(gateShut);
-    // P7: its gate may be open again. A stop is completed in any case.
+    // H7: its gate may be open again. A stop is completed in any case.
     const { order } = this.#next ?? {};
     if (order?.action !== 'stop' && order?.incarnation !== incarnation) this.#next = undefined;
     if (this.#running !== undefined) {

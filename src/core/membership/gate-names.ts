@@ -1,7 +1,7 @@
 import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { Incarnation } from './packet.ts';
 
-/** P7: on its host, the gates of an incarnation may have the number of an earlier one. */
+/** H7: on its host, the gates of an incarnation may have the number of an earlier one. */
 export class GateNames {
   readonly #earlier = new Map<Incarnation, Incarnation>();
 

@@ -132,7 +132,7 @@ export class Gate {
   /**
    * R10: shuts an open gate, whose lease ended at `endedAt`; everything must have stopped S
    * later. If that is noticed late, for instance after a stall, the processes are killed
-   * immediately, and half of S remains to see that it worked. Frozen processes are killed without running again (P3).
+   * immediately, and half of S remains to see that it worked. Frozen processes are killed without running again (H3).
    */
   shut(endedAt: Instant, selfStopMs: number, now: Instant): GateAction | undefined {
     const state = this.#state;
@@ -143,14 +143,14 @@ export class Gate {
     return this.#ask(next, selfStopMs, now);
   }
 
-  /** P1: the same for a gate whose processes may continue later. */
+  /** H1: the same for a gate whose processes may continue later. */
   pause(endedAt: Instant, selfStopMs: number, now: Instant): GateAction | undefined {
     if (this.#state.kind !== 'open') return undefined;
     const state = closing(this.#state.incarnation, endedAt, selfStopMs, now);
     return this.#ask({ ...state, isPause: true }, selfStopMs, now);
   }
 
-  /** P7: a paused gate passes to the next incarnation. The pause must be confirmed again, because it spares less. */
+  /** H7: a paused gate passes to the next incarnation. The pause must be confirmed again, because it spares less. */
   passOn(incarnation: Incarnation, selfStopMs: number, now: Instant): GateAction {
     const state = closing(incarnation, now, selfStopMs, now);
     return this.#ask({ ...state, killAt: now, isPause: true }, selfStopMs, now);

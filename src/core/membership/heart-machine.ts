@@ -57,7 +57,7 @@ export interface Pause {
   /** Those outside the gate that are frozen with it. */
   readonly controlGroups: readonly string[];
   readonly except: readonly InstanceId[];
-  /** P7: all other instances are excepted too. */
+  /** H7: all other instances are excepted too. */
   readonly only?: readonly InstanceId[] | undefined;
   /** Processes that may still act are killed. */
   readonly kills: boolean;
@@ -143,7 +143,7 @@ export interface HeartMemory {
   /** End of the lease as last known. A later run may rely on it, because a lease once gained lasts to its end (R2). */
   readonly leaseUntil: Instant | undefined;
   readonly selfStopMs: number;
-  /** P7: the earlier incarnation after which its gates are named. */
+  /** H7: the earlier incarnation after which its gates are named. */
   readonly gate?: Incarnation | undefined;
   readonly gateOpen: boolean;
   /** Everything in that gate is frozen, and may stay so until then. An older heart kills it. */

@@ -52,7 +52,7 @@ export interface MemberFact {
   readonly lost: boolean;
   /** R20: the incarnation gets no grant any more. An older heart ignores this. */
   readonly evicted?: true | undefined;
-  /** P7, only about this node: the incarnation continues that earlier gate, with these instances of it. */
+  /** H7, only about this node: the incarnation continues that earlier gate, with these instances of it. */
   readonly resumes?: { readonly gate: Incarnation; readonly instances: readonly InstanceId[] };
 }
 
@@ -184,7 +184,7 @@ export type AgentToHeart =
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
   /** A2, A3: the heart releases its addresses and stop plan, or ends that. Answered by `disarmed`. Since feature level 16. */
   | { readonly kind: 'disarm'; readonly on: boolean }
-  /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. `sparesPause`: P7. */
+  /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. `sparesPause`: H7. */
   | { readonly kind: 'put-down'; readonly sparesPause?: true }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
@@ -266,7 +266,7 @@ export type HeartToAgent =
       readonly retired: Incarnation;
       /** Since its boot the node has neither been a member nor continued alone. Older hearts do not say. */
       readonly isUnused?: true;
-      /** P7: the processes of the normal gate are frozen, and still exist. */
+      /** H7: the processes of the normal gate are frozen, and still exist. */
       readonly isPaused?: true;
     }
   | { readonly kind: 'ping'; readonly ping: number };

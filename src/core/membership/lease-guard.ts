@@ -24,7 +24,7 @@ import { TicketDeadlines } from './ticket-deadlines.ts';
 
 /** Watchdog devices count in seconds. */
 const feedMs = 250;
-/** P7: a node that knows of its loss keeps its frozen processes this long, in which it may join again. */
+/** H7: a node that knows of its loss keeps its frozen processes this long, in which it may join again. */
 const rejoinMs = 10_000;
 const defaultSelfStopMs = 500;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
@@ -37,7 +37,7 @@ const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
  * shut, everything inside it stops within S, or the host resets itself.
  *
  * - The normal gate is paused or shut when the lease ends (unless `onLeaseLost` is `keep`), and opens again with the lease.
- *   A pause (P1 to P7) ends in a kill at its limit, or when the incarnation is over and the next one does not resume it.
+ *   A pause (H1 to H7) ends in a kill at its limit, or when the incarnation is over and the next one does not resume it.
  * - The kept gate is for resources that continue without a lease. It is shut only when the incarnation is over.
  *
  *   shut --lease valid, stop plan known, nothing left from before--> open
@@ -79,7 +79,7 @@ export class LeaseGuard {
   /** The gate is open again after a pause, and its processes wait for their addresses. */
   #isThawing = false;
   #pauseUntil: Instant = never;
-  /** P7: the instances that the join has given back; undefined: the pause began in the present incarnation. */
+  /** H7: the instances that the join has given back; undefined: the pause began in the present incarnation. */
   #resumed: readonly InstanceId[] | undefined;
   readonly #names = new GateNames();
   /** The stop plan has arrived; no gate opens before that. */
@@ -154,7 +154,7 @@ export class LeaseGuard {
     return this.#gate.isOpen && !this.#isThawing;
   }
 
-  /** P4: when the frozen processes are killed. */
+  /** H4: when the frozen processes are killed. */
   get #pauseEnd(): Instant {
     return this.#gate.isInPause ? this.#pauseUntil : never;
   }
@@ -241,7 +241,7 @@ export class LeaseGuard {
     return true;
   }
 
-  /** P7: kills the paused instances that the join has not given back. False: none may continue. */
+  /** H7: kills the paused instances that the join has not given back. False: none may continue. */
   #passOn({ incarnation, lost, resumes }: MemberFact, now: Instant): boolean {
     const paused = this.#gate.isPaused ? this.#gate.incarnation : undefined;
     if (lost || paused === undefined || resumes?.gate !== this.#names.numberOf(paused, false))
@@ -263,7 +263,7 @@ export class LeaseGuard {
 
   /**
    * R9: a voter has applied that this incarnation is over. Its answer may come long before the log does. Returns whether
-   * that is new. `mayRejoin`: the gate is only paused (P7).
+   * that is new. `mayRejoin`: the gate is only paused (H7).
    */
   refused(incarnation: Incarnation, now: Instant, mayRejoin = false): boolean {
     if (incarnation === 0 || incarnation !== this.lease.incarnation || this.#lost) return false;
@@ -540,11 +540,11 @@ export class LeaseGuard {
     this.#isThawing = this.#gate.isPaused;
     const action = this.#gate.open(incarnation);
     if (!this.#isThawing) return this.#perform(action, false, now);
-    this.remember(); // P5: from here on the next heart must not rely on the pause.
+    this.remember(); // H5: from here on the next heart must not rely on the pause.
     for (const effect of this.#addresses.restore()) this.#out.push(effect);
   }
 
-  /** P2: under a lease of the incarnation that was paused. */
+  /** H2: under a lease of the incarnation that was paused. */
   #thaw(): void {
     const { incarnation } = this.lease;
     const gate = this.#names.numberOf(incarnation, false);
@@ -582,7 +582,7 @@ export class LeaseGuard {
     const wasPaused = gate.isInPause || this.#isThawing;
     const action = gate.shut(endedAt, this.#selfStopMs, now);
     if (action === undefined) return;
-    // P5: the guard must complete the kill if this heart ends.
+    // H5: the guard must complete the kill if this heart ends.
     if (wasPaused) this.remember();
     this.#perform(action, keeps, now);
     if (!keeps) {
@@ -625,7 +625,7 @@ export class LeaseGuard {
         this.#out.toAgent({ kind: 'paused' });
         if (action.incarnation <= this.#gate.retired && this.#isAllQuiet)
           this.#reportAllDown(action.incarnation);
-        this.#tryOpen(now); // P2: the lease may be back.
+        this.#tryOpen(now); // H2: the lease may be back.
         break;
       }
       case 'all-down': {
@@ -675,7 +675,7 @@ export class LeaseGuard {
     const endedAt = sooner(memory.leaseUntil ?? now, now);
     if (!retired && now < (memory.pausedUntil ?? now)) {
       this.#gate.open(incarnation);
-      this.#pause(now); // P5: it is confirmed again.
+      this.#pause(now); // H5: it is confirmed again.
       this.#pauseUntil = memory.pausedUntil ?? now;
       this.remember();
       return;

@@ -7,7 +7,7 @@ const RETURN_MAX_MS = 1500;
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
 
 /**
- * P6: how long a voter waits with a promise beyond the end of its grants. That only delays a loss, so safety does not
+ * H6: how long a voter waits with a promise beyond the end of its grants. That only delays a loss, so safety does not
  * depend on it. The silence of another node counts only while this voter runs and hears a majority.
  */
 export class VoterPatience {

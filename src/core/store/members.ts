@@ -124,7 +124,7 @@ function forgetFindings(state: State, node: NodeId): void {
 
 /**
  * R12: gives the node its next incarnation, and ends the previous one together with its orders, and with the statuses
- * that do not continue (P7).
+ * that do not continue (H7).
  */
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);

@@ -1,5 +1,5 @@
 /**
- * P7: a lost node may have only paused its resources. Those that no other node has been given continue when it joins again
+ * H7: a lost node may have only paused its resources. Those that no other node has been given continue when it joins again
  * (docs/dev/model/pause.md). The mark `isResumable` is set at the loss, and nothing sets it again once it has been dropped.
  */
 

@@ -26,7 +26,7 @@ import { putDownProcess } from './put-down-process.ts';
 type Pass = Pick<HeartEffect & { kind: 'put-down' }, 'gate' | 'signal' | 'controlGroups'>;
 
 /**
- * Freezes and thaws gates (P1, P2). A paused gate still takes new cells, whose launchers stand still as soon as they enter. Only
+ * Freezes and thaws gates (H1, H2). A paused gate still takes new cells, whose launchers stand still as soon as they enter. Only
  * what others would start is refused, by `pathWhileOpen`.
  */
 export class GatePauses {

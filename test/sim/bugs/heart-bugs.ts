@@ -100,7 +100,7 @@ export const heartBugs: readonly Bug[] = [
   },
   {
     name: 'thaw-before-kill',
-    rule: 'P3',
+    rule: 'H3',
     what: 'frozen processes run once more before they are killed',
     seedsMax: 8,
     kinds: ['isolated'],
@@ -113,7 +113,7 @@ export const heartBugs: readonly Bug[] = [
   },
   {
     name: 'lost-as-the-network-returns',
-    rule: 'P6',
+    rule: 'H6',
     what: 'a voter counts the time in which it was cut off as silence of the others',
     seedsMax: 20,
     kinds: ['hiccup'],
@@ -136,7 +136,7 @@ export const heartBugs: readonly Bug[] = [
   },
   {
     name: 'one-link-only',
-    rule: 'P3',
+    rule: 'H3',
     what: 'heartbeats of the second link are ignored',
     seedsMax: 20,
     firstSeed: 4,

@@ -226,7 +226,7 @@ export class TakeoverChecker extends Observer {
   }
 }
 
-/** The number of the gate of an incarnation; 0: a later one has taken it over (P7), which `OwnershipJudge` checks. */
+/** The number of the gate of an incarnation; 0: a later one has taken it over (H7), which `OwnershipJudge` checks. */
 function gateName(simulation: Simulation, node: NodeId, incarnation: number): number {
   const { memory } = simulation.host(simulation.names.indexOf(node));
   if (memory?.gate === undefined || memory.incarnation < incarnation) return incarnation;

@@ -87,7 +87,7 @@ export class GateWatch {
     return incarnation !== 0 && this.#open === incarnation;
   }
 
-  /** P7: processes from before the join of this incarnation may still exist, and a probe must not find them. */
+  /** H7: processes from before the join of this incarnation may still exist, and a probe must not find them. */
   hasFormer(incarnation: number): boolean {
     return this.#shut !== incarnation && (this.#pausedAt !== undefined || this.#isClosing);
   }

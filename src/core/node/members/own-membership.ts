@@ -66,7 +66,7 @@ export class OwnMembership {
   #sawHalt: boolean;
   /** The last incarnation that the heart has stopped on this boot; 0: none. */
   #putDownLast = 0;
-  /** P7: the heart was asked to keep its frozen processes, and has not reported their end. */
+  /** H7: the heart was asked to keep its frozen processes, and has not reported their end. */
   #sparesPause = false;
   /** No incarnation has ended on this boot. */
   #isAfterBoot = false;

@@ -76,7 +76,7 @@ export class OwnRuns implements NodePart {
     else if (this.#unlisted === 'nothing') this.#unlisted = 'gate';
   }
 
-  /** P7: after a join, the heart has also killed what the log has not given back. */
+  /** H7: after a join, the heart has also killed what the log has not given back. */
   #paused(at: Instant, context: NodeContext): void {
     this.#sweep('unpaused', at, context);
     this.#sweep('gate', at, context, (id) => !context.state.instance(id, context.self));

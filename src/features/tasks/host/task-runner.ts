@@ -223,7 +223,7 @@ export class TaskRunner {
   ): Promise<Pick<TaskRunEnd, 'outcome' | 'reason'> | undefined> {
     const { run, files } = followed;
     const { gate, launcher } = this.#options;
-    // The cell comes first: a gate that a later incarnation continues has lost it (P7).
+    // The cell comes first: a gate that a later incarnation continues has lost it (H7).
     const cell = gate.makeCell(
       run.isLocal ? undefined : gateNumber(run.incarnation, false),
       placeOf(followed),
