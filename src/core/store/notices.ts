@@ -2,7 +2,7 @@ import { sortedTexts } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { primitivesOf } from '../../model/resources.ts';
-import type { NoticeType, Order, OrderAction } from '../../model/status.ts';
+import { isAlive, type NoticeType, type Order, type OrderAction } from '../../model/status.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import type { State } from './state.ts';
 
@@ -11,7 +11,6 @@ const notifiedActions: readonly OrderAction[] = ['start', 'stop', 'promote', 'de
 
 /** From this feature level on, a copy that is known to be dead is not notified: its agent may wait for its server. */
 const DEAD_COPIES_LEVEL = 18;
-const NOT_RUNNING = 7;
 
 /** The nodes whose copies are notified before or after an order; undefined if the clone wants no notifications. */
 export function listenersTo(
@@ -26,7 +25,7 @@ export function listenersTo(
   const active = new Map<string, NodeId>();
   for (const [key, { instance, node, role, assignment, blocked, failed }] of state.instances) {
     if (primitiveOf(instance) !== resource || assignment === undefined) continue;
-    if (failed?.exitCode === NOT_RUNNING && state.level >= DEAD_COPIES_LEVEL) continue;
+    if (!isAlive({ role, failed }) && state.level >= DEAD_COPIES_LEVEL) continue;
     if (role !== 'stopped' && blocked === undefined) active.set(key, node);
   }
   const own = instanceKey(order.instance, order.node);

@@ -10,12 +10,13 @@ export const replaceCodes = { notExchangeable: 10, running: 11, conflict: 12 } a
  *   keep the new data as the former one.
  * - timeout(1) passes the death of the script on to both processes of pg_basebackup.
  */
-const script = `data=$(realpath -m "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
+const script = `data=$(readlink -f "$1" || echo "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
 fresh=$data.holdfast-new former=$data.$6
 fail() { echo "$2" >&2; exit "$1"; }
 as_owner() { HOME= setpriv --reuid="$owner" --regid="$(id -g "$owner")" --init-groups --pdeathsig TERM timeout 0 "$@" 9<&-; }
 is_complete() { [ -d "$1" ] && [ "$(stat -c %i "$1")" = "$(cat "$lock")" ]; }
 megabytes() { if [ -e "$1" ]; then du -smx "$1" | cut -f1; else echo 0; fi; }
+remove() { [ ! -e "$1" ] || find "$1" -xdev -delete; }
 check_stopped() {
   ! as_owner "$programs/pg_ctl" -D "$data" status >/dev/null 2>&1 || fail ${replaceCodes.running} "PostgreSQL is running in $data on this node"
   [ -e "$lock" ] || fail ${replaceCodes.conflict} "the copy was unlocked in the meantime"
@@ -28,18 +29,19 @@ flock -n 9 || fail ${replaceCodes.conflict} "the data of the primary is already 
 if [ ! -e "$data" ] && is_complete "$fresh"; then mv -T "$fresh" "$data"; fi
 if ! is_complete "$data"; then
   [ -d "$data" ] && ! mountpoint -q "$data" || fail ${replaceCodes.notExchangeable} "$data is missing or a mount point, so it cannot be exchanged"
-  rm -rf --one-file-system "$fresh"
+  remove "$fresh"
   if [ -n "$needs_room" ]; then
     needed=$(($(megabytes "$data") * 11 / 10))
-    free=$(($(df -m --output=avail "$data" | tail -n 1) + $(megabytes "$former")))
+    free=$(($(df -Pk "$data" | awk 'END { print int($4 / 1024) }') + $(megabytes "$former")))
     [ "$free" -ge "$needed" ] || fail 1 "a copy beside $data needs $needed MB, and $free MB are free"
   fi
-  rm -rf --one-file-system "$former"
-  trap 'rm -rf --one-file-system "$fresh"' EXIT
+  remove "$former"
+  trap 'remove "$fresh"' EXIT
   install -d -m 700 -o "$owner" "$fresh"
   as_owner "$programs/pg_basebackup" -d "$connection" -D "$fresh" --wal-method=stream --checkpoint=fast --no-password
   check_stopped
-  stat -c %i "$fresh" | dd of="$lock" oflag=nofollow conv=fsync status=none
+  stat -c %i "$fresh" >"$lock"
+  sync "$lock"
   mv -T "$data" "$former"
   trap - EXIT
   mv -T "$fresh" "$data"
