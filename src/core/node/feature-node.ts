@@ -4,7 +4,7 @@ import type { ApiResponse, StatusReport } from '../../api/requests.ts';
 import { inRankOrder, type Ranked } from '../../base/ranked.ts';
 import * as features from '../../features/node-parts.ts';
 import type { Command } from '../../model/command.ts';
-import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import type { Order } from '../../model/status.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
@@ -30,6 +30,8 @@ export interface FeatureNode extends Ranked {
   givesWork?(command: Command, node: NodeId): boolean;
   /** How long each order for a node waits before it begins, in ms; undefined: none waits. */
   delays?(state: ClusterState, node: NodeId): ((order: Order) => number) | undefined;
+  /** Places of this feature in the gate that end with the lease, also if the gate is only paused. */
+  unpaused?(state: Pick<ClusterState, 'config'>): readonly InstanceId[];
   /** What the leader does about a request of this feature that becomes a command of its `FeatureStore`. */
   planned?(request: RequestOf<typeof featureRequests>, context: NodeContext): Next | undefined;
   /** The answer of `why` for a name of this feature; undefined for other names. */

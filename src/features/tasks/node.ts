@@ -6,7 +6,9 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { Command } from '../../model/command.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import { localTasksOf } from './model/local-run.ts';
 import { taskProtocol } from './model/protocol.ts';
+import { taskPlace } from './model/task-place.ts';
 import {
   type ArrayRun,
   type TaskOrder,
@@ -32,6 +34,8 @@ export const featureNode: FeatureNode = {
   report: taskReport,
   hasWork: hasRuns,
   givesWork: beginsRun,
+  // A frozen run would hold up those that are due without a quorum.
+  unpaused: ({ config }) => localTasksOf(config).map(({ id }) => taskPlace(id, undefined)),
   why: whyTask,
 };
 

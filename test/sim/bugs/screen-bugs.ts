@@ -108,7 +108,9 @@ export const screenBugs: readonly Bug[] = [
     methods: () => [
       replaceMethod(OwnRuns, 'fromHeart', (fromHeart, [message, context]) =>
         fromHeart(
-          message.kind === 'all-down' ? { ...message, retired: message.incarnation } : message,
+          message.kind === 'all-down' || message.kind === 'paused'
+            ? { kind: 'all-down', incarnation: context.incarnation, retired: context.incarnation }
+            : message,
           context,
         ),
       ),

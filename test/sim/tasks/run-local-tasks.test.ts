@@ -44,6 +44,10 @@ describe('tasks that also run without a quorum, under faults', () => {
     }
   });
 
+  test('begin beside no run that the end of the lease has frozen', () => {
+    expect(runLocalTasks(7).failure).toBeUndefined();
+  });
+
   test.each(bugs)('find $what', ({ rule, begin }) => {
     const repair = begin();
     try {

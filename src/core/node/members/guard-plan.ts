@@ -11,6 +11,7 @@ import { allPrimitives } from '../../../model/resources.ts';
 import type { GuardEntry } from '../../membership/heart-protocol.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
+import { featureNodes } from '../feature-node.ts';
 import { workOf } from '../work/instance-work.ts';
 
 type Here = Pick<NodeContext, 'state' | 'self'>;
@@ -43,10 +44,11 @@ export class GuardPlan {
     const { state, self } = here;
     if (!pausesAny(state)) return entries;
     if (this.#stopsBasis.isNew(state, state.changed, state.config)) {
-      this.#stops = heldInstances(here).filter((instance) => {
+      const instances = heldInstances(here).filter((instance) => {
         const work = workOf(state, instance, self);
         return work && isBound(instance, work.shape) && !work.isKept && !work.isOnlyPaused;
       });
+      this.#stops = [...instances, ...featureNodes.flatMap((it) => it.unpaused?.(state) ?? [])];
     }
     const all = new Map(entries.map((entry) => [entry.instance, entry]));
     for (const instance of this.#stops)

@@ -1,15 +1,10 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type InstanceId, instanceId, type ResourceId, resourceId } from '../../../model/ids.ts';
+import { type ResourceId, resourceId } from '../../../model/ids.ts';
 import type { Gate } from '../../../runtime/gate/gate.ts';
 
 /** Runs without a quorum have their files in this folder of the node's directories. */
 export const LOCAL_FOLDER = 'without-quorum';
-
-/** The place of a task or part among the instances of resources. No resource can have this name. */
-export function taskPlace(task: ResourceId, part: number | undefined): InstanceId {
-  return instanceId(part === undefined ? `.task-${task}` : `.task-${task}+${part}`);
-}
 
 export function outputDirectory(stateDirectory: string): string {
   return join(stateDirectory, 'tasks');

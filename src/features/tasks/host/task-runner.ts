@@ -13,6 +13,7 @@ import { leaseEnded } from '../../../runtime/resources/result.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
 import { Clock } from '../../../runtime/time/clock.ts';
 import { EndedRuns } from '../model/ended-runs.ts';
+import { taskPlace } from '../model/task-place.ts';
 import {
   type PartEnd,
   type PartId,
@@ -25,7 +26,7 @@ import {
 import { OutputStore } from './output-store.ts';
 import { PartMemory } from './part-memory.ts';
 import { forgetRuns, partLimits, RunFiles } from './run-files.ts';
-import { outputDirectory, taskPlace } from './task-places.ts';
+import { outputDirectory } from './task-places.ts';
 import { taskProcess } from './task-process.ts';
 
 const REASON_MAX = 200;
