@@ -52,10 +52,17 @@ export const taskBugs: readonly Bug[] = [
     name: 'killed-part-is-done',
     rule: 'P2',
     what: 'a part of a run whose processes were killed counts as done',
-    firstSeed: 42,
+    firstSeed: 9,
     seedsMax: 40,
     hasTasks: true,
-    kinds: ['isolated'],
+    kinds: ['flapping', 'heavy loss', 'partition'],
+    // With a short pause, parts are killed on nodes that are not lost.
+    heart: () => (input, step) =>
+      step(
+        input.kind === 'agent' && input.message.kind === 'configure'
+          ? { ...input, message: { ...input.message, pauseMaxMs: 1 } }
+          : input,
+      ),
     node: () => (input, step) => {
       const answer = taskProtocol.answerIn(input);
       if (answer?.kind !== 'ended' || answer.end.outcome !== 'interrupted') return step(input);
