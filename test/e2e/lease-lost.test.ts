@@ -30,9 +30,9 @@ esac
 exit 0
 `;
 
-const config = `cluster: lab
-options: { on-lease-lost: demote, self-stop: 4s }
-resources:
+/** A longer self-stop applies only to nodes that join after it was set. */
+const head = 'cluster: lab\noptions: { on-lease-lost: demote, self-stop: 4s }\n';
+const config = `${head}resources:
   db: { agent: "ocf:lab:db" }
 clones:
   dbs: { of: db, promotable: true }
@@ -42,7 +42,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.up({
     name: `demote-${process.pid % 100_000}`,
-    config: 'cluster: lab\n',
+    config: head,
     prepare: installAgent,
   });
   await cluster.configure(config);
