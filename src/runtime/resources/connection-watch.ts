@@ -23,6 +23,11 @@ export class ConnectionWatch {
   readonly #options: ConnectionWatchOptions;
   readonly #reach: ReachWatch;
   #needs: ConnectionNeeds = { addresses: [], reach: [] };
+  /**
+   * The last known places of each address. systemd-networkd and NetworkManager remove the host's own addresses from a device without a
+   * carrier, and then nothing else shows that a floating address belongs there.
+   */
+  #places: ReadonlyMap<string, readonly HeldAddress[]> = new Map();
   #reported = '';
   #isLooking = false;
   #isStale = false;
@@ -76,12 +81,17 @@ export class ConnectionWatch {
   #devicesOf(devices: readonly Device[]): ConnectionFacts['devices'] {
     const held = Map.groupBy(this.#options.held(), ({ instance }) => instance);
     const resources = new Map<string, ResourceId[]>();
+    const known = new Map<string, readonly HeldAddress[]>();
     for (const { resource, parameters } of this.#needs.addresses) {
-      const places = held.get(instanceId(resource)) ?? placesFor(resource, parameters, devices);
+      const key = JSON.stringify(parameters);
+      const found = held.get(instanceId(resource)) ?? placesFor(resource, parameters, devices);
+      const places = found.length > 0 ? found : (this.#places.get(key) ?? []);
+      known.set(key, places);
       for (const device of new Set(places.map((place) => onParent(place).device))) {
         resources.set(device, [...(resources.get(device) ?? []), resource]);
       }
     }
+    this.#places = known;
     return devices.flatMap(({ name: device, hasCarrier }) => {
       const own = resources.get(device);
       return own === undefined ? [] : [{ device, hasCarrier, resources: own }];

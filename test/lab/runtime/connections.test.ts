@@ -62,6 +62,17 @@ describe('the connections of a host that holds no address', () => {
     );
   });
 
+  test('a device that loses its own address with its carrier, as under systemd-networkd', async () => {
+    const reports = follow({ addresses: [vip], reach: [] });
+    await until(() => reports.length > 0);
+    networks.ip(networks.right, 'link', 'set', 'net0', 'down');
+    networks.ip(networks.left, 'addr', 'flush', 'dev', 'net0');
+    await until(() => reports.length > 1);
+    expect(reports[1]?.devices).toEqual([
+      { device: 'net0', hasCarrier: false, resources: ['vip'] },
+    ]);
+  });
+
   test('a cable that is plugged in after the start', async () => {
     networks.ip(networks.right, 'link', 'set', 'net0', 'down');
     const reports = follow({ addresses: [vip], reach: [] });
