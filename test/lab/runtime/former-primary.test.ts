@@ -6,6 +6,7 @@ import {
   readdirSync,
   renameSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -214,6 +215,14 @@ describe('the exchange of the data', { timeout: 120_000 }, () => {
     })
       .flatMap(([name, path]) => (existsSync(path) ? name : []))
       .join(' ');
+
+  test('writes through no link in the place of the lock', () => {
+    const { lockFile: target, ...copy } = locked(started(copyOf(template)));
+    const lockFile = `${target}.link`;
+    symlinkSync(target, lockFile);
+    expect(replace({ ...copy, lockFile }).stderr).toMatch(/must not be a symbolic link/);
+    expect(statSync(target).size).toBe(0);
+  });
 
   test.each(['script', 'primary'])(
     'changes nothing if the %s dies, and works the next time',

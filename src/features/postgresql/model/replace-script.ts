@@ -8,6 +8,7 @@ export const replaceCodes = { notExchangeable: 10, running: 11, conflict: 12 } a
  * - The lock keeps the cluster from starting the server. It is removed last.
  * - The lock gets the inode of the new directory when that is complete. So the next run finishes the exchange, and does not
  *   keep the new data as the former one.
+ *   The owner of the database may replace the lock by a link, so root writes only to the file that it has opened and checked.
  * - timeout(1) passes the death of the script on to both processes of pg_basebackup.
  */
 const script = `data=$(readlink -f "$1" || echo "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
@@ -25,6 +26,7 @@ set -e
 cd /
 check_stopped
 exec 9<"$lock"
+[ "$(stat -c %d:%i "$lock")" = "$(stat -L -c %d:%i /proc/self/fd/9)" ] || fail 1 "$lock must not be a symbolic link"
 flock -n 9 || fail ${replaceCodes.conflict} "the data of the primary is already being copied to this node"
 if [ ! -e "$data" ] && is_complete "$fresh"; then mv -T "$fresh" "$data"; fi
 if ! is_complete "$data"; then
@@ -40,7 +42,7 @@ if ! is_complete "$data"; then
   install -d -m 700 -o "$owner" "$fresh"
   as_owner "$programs/pg_basebackup" -d "$connection" -D "$fresh" --wal-method=stream --checkpoint=fast --no-password
   check_stopped
-  stat -c %i "$fresh" >"$lock"
+  stat -c %i "$fresh" >/proc/self/fd/9
   sync "$lock"
   mv -T "$data" "$former"
   trap - EXIT
