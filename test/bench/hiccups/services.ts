@@ -101,7 +101,9 @@ export const nginx: Service = {
     const twin = `daemon off; pid /run/twin.pid; events {} http { include conf.d/*.conf; ${site(81)} }`;
     await host.writeFile('/etc/nginx/sites-enabled/default', site(80));
     await host.writeFile('/etc/nginx/twin.conf', twin);
-    await writeUnit(host, 'twin-nginx', 'nginx -c /etc/nginx/twin.conf');
+    // Like Debian's unit, a stop waits up to 5 s for open requests.
+    const stop = 'KillSignal=QUIT\nKillMode=mixed\nTimeoutStopSec=5';
+    await writeUnit(host, 'twin-nginx', 'nginx -c /etc/nginx/twin.conf', stop);
   },
 };
 

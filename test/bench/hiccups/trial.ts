@@ -20,7 +20,7 @@ export interface Outcome {
   readonly silence: Silence;
   /** Undefined: the twin has ended with its host. */
   readonly twinMs: number | undefined;
-  /** It answers again, and the cluster has nothing left to do. */
+  /** It answers again, and no order is under way. */
   readonly hasRecovered: boolean;
   /** The same main process on the same host has the clients. */
   readonly isSameProcess: boolean;
@@ -94,11 +94,11 @@ function twinOf({ name, protocol, port, everyMs }: Service, host: Host): Endpoin
   return { name: `twin-${name}`, protocol, address: host.address(), port: port + 1, everyMs };
 }
 
-async function recovers({ api, lab }: TwinCluster, answers: () => Promise<void>): Promise<boolean> {
+async function recovers({ api }: TwinCluster, answers: () => Promise<void>): Promise<boolean> {
   try {
     await answers();
     await pause(aftermathMs);
-    if (api.running.length === lab.hosts.length) await api.untilCalm(recoveryMaxMs);
+    await api.until('no order is under way', ({ facts }) => facts.orders.length === 0);
     await answers();
     return true;
   } catch (error) {

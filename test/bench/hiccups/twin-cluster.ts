@@ -88,10 +88,9 @@ export class TwinCluster {
   /** Repairs all, lets the cluster forget former events, and returns the host on which all services and their twins listen. */
   async steady(): Promise<Host> {
     const { services, isWhole } = this.setUp;
+    await this.api.post('/v1/cleanup', {});
     await untilSteady(this.api);
     await this.onAll(hideLoad);
-    await this.api.post('/v1/cleanup', {});
-    await this.api.untilCalm();
     await until('each address has an owner', async () => services.every((it) => this.ownerOf(it)));
     const [owner] = services.map((service) => this.ownerOf(service));
     if (owner === undefined) throw new Error('the address has left its owner');
