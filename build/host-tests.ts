@@ -19,6 +19,10 @@ export const aloneInSoak: readonly string[] = [
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/many-nodes.test.ts',
   'test/machines/former-releases.test.ts',
+  'test/machines/hiccups-application.test.ts',
+  'test/machines/hiccups-cheap.test.ts',
+  'test/machines/hiccups-postgresql.test.ts',
+  'test/machines/hiccups-redis.test.ts',
   'test/machines/patch.test.ts',
   'test/machines/restart.test.ts',
 ];

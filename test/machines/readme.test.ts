@@ -158,6 +158,17 @@ describe(headings.webServer, () => {
 
   test('the section has no other command', () => expect(reader.left).toEqual([]));
 
+  test('a network that fails for a second restarts no nginx', async () => {
+    const before = await reader.onServers('pgrep -x nginx');
+    await reader.watching(async () => {
+      await reader.lab.partition([['alpha'], ['bravo'], ['client']]);
+      await reader.type('sleep 1');
+      await reader.lab.heal();
+    });
+    await untilWhole();
+    expect(await reader.onServers('pgrep -x nginx')).toEqual(before);
+  });
+
   test('the address moves if nginx hangs, and that nginx answers again', async () => {
     await expectTakeover((host) =>
       host.execOrThrow(['systemctl', 'kill', '--signal=STOP', 'nginx']),
