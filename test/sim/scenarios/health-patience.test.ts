@@ -256,6 +256,17 @@ describe.each([1, 2, 3])(
   },
 );
 
+it('a fault of all copies that comes in waves never restarts the one with the address', () => {
+  const { cluster, owner, front, everywhere } = start(warm(), 0, { nodes: 2 });
+  for (let gapMs = 1500; gapMs < 4500; gapMs += 170) {
+    everywhere({ hasErrors: true });
+    cluster.run(3000);
+    everywhere({});
+    cluster.run(gapMs);
+    expect(front.starts('web'), `before the gap of ${gapMs} ms`).not.toContain(owner.id);
+  }
+});
+
 it('copies that all hang are repaired one after the other', () => {
   const { cluster, owner, front } = start(warm(), 0, { nodes: 2 });
   for (const host of front.hosts) host.hang();

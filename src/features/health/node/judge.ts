@@ -152,13 +152,11 @@ export class Judge {
   }
 
   /** Whether the other nodes have had the time for a whole series of checks. */
-  #isWaitOver({ check, doubtedAt, now }: Case, askedAt: Instant): boolean {
+  #isWaitOver({ check, doubtedAt, now, series: { seen } }: Case, askedAt: Instant): boolean {
     if (doubtedAt === undefined) return false;
-    return this.#hasLasted(
-      latest(doubtedAt, askedAt),
-      check.fall * roundMs(check) + REPORT_MS,
-      now,
-    );
+    // Their reports are withdrawn between two waves of one outage, so each wave has its own wait.
+    const since = seen?.kind === 'failing' ? latest(askedAt, seen.since) : askedAt;
+    return this.#hasLasted(latest(doubtedAt, since), check.fall * roundMs(check) + REPORT_MS, now);
   }
 
   #down(
@@ -252,9 +250,10 @@ export class Judge {
       return this.#hasLasted(since, 2 * roundMs(check), now) ? refuge : undefined;
     }
     if (passed.length > 0) return refuge;
-    if (isDown || !reports.includes(undefined)) return 'silent-standbys';
+    if (!reports.includes(undefined)) return 'silent-standbys';
+    if (!this.#isWaitOver(known, seenAt)) return undefined;
     // A standby that has not reported a failure by then answers, or is too busy to report.
-    return this.#isWaitOver(known, seenAt) ? refuge : undefined;
+    return isDown ? 'silent-standbys' : refuge;
   }
 
   #hasLasted(since: Instant, ms: number, now: Instant): boolean {
