@@ -136,7 +136,7 @@ export const heartBugs: readonly Bug[] = [
   },
   {
     name: 'one-link-only',
-    rule: 'H3',
+    rule: 'P3',
     what: 'heartbeats of the second link are ignored',
     seedsMax: 20,
     firstSeed: 4,
