@@ -8,7 +8,7 @@
  *   4. an order, after its delay
  *   5. a monitor that is due, or one because the instance may have ended unnoticed
  *
- * So an order that may not begin yet holds back the monitors. Items 2 to 4 cancel a running monitor; nothing else is
+ * So an order that may not begin yet holds back the monitors. Items 2 and 4 cancel a running monitor; nothing else is
  * cancelled. An operation without a result `ANSWER_GRACE_MS` after its timeout counts as timed out.
  *
  * After the result of an order the queue waits until the log has no order for the instance (`#awaitsLog`). Until then
@@ -324,12 +324,15 @@ export class InstanceQueue {
     return this.finish(result, now);
   }
 
-  /** Cancels a running monitor if something more important waits. */
+  /**
+   * Cancels a running monitor if the instance itself is to change. A notification waits: some monitors reconfigure their
+   * server, and the next one does not complete what a killed one has begun.
+   */
   #makeWay(): ExecutorEffect[] {
     const running = this.#running;
     assert(running !== undefined, 'executor: something runs');
     const isCheck = running.task === undefined;
-    const isAsked = this.#waiting !== undefined || this.#notices.length > 0 || this.#isToDemote;
+    const isAsked = this.#waiting !== undefined || this.#isToDemote;
     const isBound = running.operation.action === 'notify' || running.demotion !== undefined;
     if (!isCheck || isBound || running.cancelled || !isAsked) return [];
     running.cancelled = true;

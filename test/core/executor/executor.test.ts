@@ -439,6 +439,12 @@ describe('a copy of a promotable clone', () => {
     expect(after.meta).toMatchObject({ 'notify-type': 'post', 'notify-operation': 'stop' });
   });
 
+  it('finishes its monitor before it is notified', () => {
+    const monitor = begun(give({ shape, owned }));
+    expect(give({ shape, owned, notices: [due('pre', [other])] })).toEqual([]);
+    expect(begun(done(monitor, result(0))).action).toBe('notify');
+  });
+
   it('is told together with the others on this node: one word for all, or immediately where none is', () => {
     const second = instanceId('web:2');
     const notices = [due('pre', [other], [copy, second])];
