@@ -48,7 +48,7 @@ export const heartBugs: readonly Bug[] = [
     rule: 'R8',
     what: 'a voter that has just started counts the time before its start as silence',
     seedsMax: 200,
-    firstSeed: 64,
+    firstSeed: 74,
     nodes: 3,
     kinds: ['flapping', 'heart killed elsewhere at a round'],
     machines: (machines) => ({

@@ -216,7 +216,7 @@ export const nodeBugs: readonly Bug[] = [
     rule: 'P2',
     what: 'a node does not recognize its own request in the log, and sends it again to the next leader',
     seedsMax: 300,
-    firstSeed: 168,
+    firstSeed: 198,
     methods: () => [
       replaceMethod(Requests, 'applied', (applied, [item, context]) => {
         const command = item.done && { ...item.done.command, passedOn: undefined };
