@@ -345,7 +345,7 @@ export interface StatusReport {
   readonly facts: ClusterStatus;
   /** Set while the asked node knows more about its own resources than the facts (`seenStatus`). */
   readonly own?: OwnReport | undefined;
-  /** Other members that may run copies from before their last join, which the facts lack until they are probed. */
+  /** Other members that may run instances from before their last join, which the facts lack until they are probed. */
   readonly unprobed?: readonly NodeId[];
   /**
    * Members that are leaving and still move their resources away. Undefined: an older agent, which does not report it.

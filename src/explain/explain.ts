@@ -184,6 +184,11 @@ function explainAll(
     return running(input, resource, nodes[0], first.reason, own);
   }
   if (nodes.length === 0) return explainNoCopy(resource, own);
+  if (nodes.length > 1 && own.every(({ instance }) => isExclusive(instance))) {
+    const places = own.flatMap(({ instance, node }) => (node ? `${instance} on ${node}` : []));
+    const text = `the members of ${resource} are apart: ${listText(places)}`;
+    return explained('running', first?.reason, text, undefined);
+  }
   const text = `no rule excludes these nodes, so ${resource} runs on ${listText(nodes)}`;
   return explained(
     'running',

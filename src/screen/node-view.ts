@@ -27,7 +27,7 @@ export interface NodeView {
   readonly state: NodeState;
   readonly vote: 'leader' | 'voter' | 'learner' | 'witness' | '-';
   readonly runs: readonly string[];
-  /** It may run more than `runs`: the asked node has no news of it, or its copies have not been probed since its join. */
+  /** It may run more than `runs`: the asked node has no news of it, or it has not been probed since its join. */
   readonly runsUnknown?: true;
   /** `runs` was complete this long ago, in ms. Undefined: this is the asked node, no member, or one that has not stated that. */
   readonly ageMs?: number | undefined;

@@ -7,7 +7,7 @@ import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
 import { concernedBy } from '../model/runs/rivals.ts';
-import { unreportedRuns } from '../model/runs/run-record.ts';
+import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, type MemberStatus, type Order, works } from '../model/status.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../model/warm-standby.ts';
 
@@ -55,7 +55,7 @@ export interface ResourceView {
 interface Seen extends StatusReport {
   readonly sights: ReadonlyMap<NodeId, Sight>;
   readonly isOld: boolean;
-  /** The primitives that may run outside the lease on a node that is away, also under a former name. */
+  /** The primitives that may run outside the lease on a node that is away or not probed, also under a former name. */
   readonly unreported: ReadonlySet<string>;
   readonly members: ReadonlyMap<NodeId, MemberStatus>;
   readonly instancesOf: ReadonlyMap<string, readonly InstanceStatus[]>;
@@ -64,11 +64,13 @@ interface Seen extends StatusReport {
 /** The resources of a cluster with their state, in the order of the configuration. */
 export function resourceViews(report: StatusReport): readonly ResourceView[] {
   const seen = seenStatus(report);
+  const unprobed = seen.facts.runs?.filter((run) => run.isUnprobed && isOutside(run)) ?? [];
+  const unreported = [...unreportedRuns(seen.facts), ...unprobed];
   const status = {
     ...seen,
     sights: sightsOf(report),
     isOld: isOutdated(report),
-    unreported: new Set(unreportedRuns(seen.facts).flatMap((run) => [...concernedBy(run)])),
+    unreported: new Set(unreported.flatMap((run) => [...concernedBy(run)])),
     members: new Map(seen.facts.members.map((member) => [member.node, member])),
     instancesOf: Map.groupBy(seen.facts.instances, ({ instance }) => primitiveOf(instance)),
   };

@@ -125,7 +125,9 @@ function unprobedReport(
   { state, self }: NodeContext,
   isPlanned: boolean,
 ): Pick<StatusReport, 'unprobed'> {
-  const unprobed = [...new Set(state.unprobedCopies().map(({ node }) => node))].filter((node) => {
+  const { runs = [] } = state.facts();
+  const places = [...state.unprobedCopies(), ...runs.filter(({ isUnprobed }) => isUnprobed)];
+  const unprobed = [...new Set(places.map(({ node }) => node))].filter((node) => {
     const { presence, behind } = state.member(node) ?? {};
     return node !== self && presence === 'joined' && (isPlanned || behind !== undefined);
   });
