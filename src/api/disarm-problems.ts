@@ -1,10 +1,11 @@
 import type { Disarmed } from '../model/disarmed.ts';
 import { spanText } from '../model/duration.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
 import { mayRunTwice } from '../model/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { primitivesOf } from '../model/resources.ts';
+import { isLeftRunning } from '../model/runs/rivals.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -65,9 +66,12 @@ function armingProblems({ facts }: StatusReport, { unarmed }: Disarmed): readonl
 
 /** Nodes that have gone away from an armed cluster before they had taken over what they run. */
 export function outsideProblems(status: StatusReport): readonly StatusProblem[] {
-  const left = unreportedRuns(status.facts).filter(
-    ({ instance }) => !mayRunTwice(status, primitiveOf(instance), status.facts.level),
-  );
+  const { members, level } = status.facts;
+  const left = unreportedRuns(status.facts).filter((run) => {
+    const member = members.find(({ node }) => node === run.node);
+    if (isExclusive(run.instance) && isLeftRunning(run, member, level)) return true;
+    return !mayRunTwice(status, primitiveOf(run.instance), level);
+  });
   return [...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => {
     const names = listText(own.map(({ instance }) => instance));
     const text = `${node} is away, and may run ${names} outside the lease: no other node takes over until it is back, or known to be off`;

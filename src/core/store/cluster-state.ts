@@ -35,7 +35,7 @@ import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { cost } from './costs.ts';
 import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
-import { arm, armed, disarm, followDisarmed, isUnarmed, released } from './disarming.ts';
+import { arm, armed, disarm, followDisarmed, leavesAllRunning, released } from './disarming.ts';
 import { keepEarlier } from './earlier-events.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature } from './feature-store.ts';
@@ -381,8 +381,7 @@ export class ClusterState {
   schedulerInput(wallMs: number): Snapshot | undefined {
     const { actingConfig: config, wishes } = this;
     if (config === undefined) return undefined;
-    // The resources of an unarmed node stay when it leaves.
-    const leaving = this.leaving.filter((node) => !isUnarmed(this.#state, node));
+    const leaving = this.leaving.filter((node) => !leavesAllRunning(this.#state, node));
     const instances = { ...this.changes(), ...unconfirmedOf(this.#state) };
     const added = this.newcomers.size > 0 && { newcomers: sortedTexts(this.newcomers) };
     const input = { config, status: this.facts(), wallMs, wishes, leaving, ...instances, ...added };

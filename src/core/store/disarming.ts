@@ -123,6 +123,13 @@ export function isUnarmed({ disarmed }: Pick<State, 'disarmed'>, node: NodeId): 
   return disarmed?.unarmed.includes(node) === true;
 }
 
+/** Whether the resources of a node stay when it leaves. No other node could start them before the whole cluster is armed. */
+export function leavesAllRunning(state: State, node: NodeId): boolean {
+  if (state.disarmed === undefined) return false;
+  const ownsNothing = state.instances.on(node).every(({ assignment }) => assignment === undefined);
+  return ownsNothing || isUnarmed(state, node);
+}
+
 /** Removes the mark of a node that is confirmed to be off. Returns whether it had one. */
 export function confirmUnarmed(state: State, node: NodeId): boolean {
   const { disarmed } = state;

@@ -134,6 +134,7 @@ function whyNotAlone({ state, pending }: Guarded, wanted: NewOrder): string | un
   if (!keepsRuns(state)) return rivalByStatus(state, wanted, pending.of(wanted.instance));
   const rivals = rivalsOf(wanted, {
     config,
+    level: state.level,
     member: (node) => members.get(node),
     concerning: (resource) => runs.concerning(resource),
   });

@@ -10,8 +10,12 @@ import type { MemberStatus, Order } from '../status.ts';
 import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../takeover-needs.ts';
 import { isOutside, RUNS_LEVEL, type RunRecord } from './run-record.ts';
 
+/** From this feature level on, a resource with `overlap` also waits for a node that has left it running. */
+const LEFT_RUNNING_LEVEL = 19;
+
 export interface RunFacts {
   readonly config: ClusterConfig;
+  readonly level: number;
   member(node: NodeId): MemberStatus | undefined;
   /** The runs of a primitive, and those that have it as a successor. */
   concerning(resource: ResourceId): readonly RunRecord[];
@@ -54,10 +58,20 @@ function isBinding(run: RunRecord, resource: ResourceId, facts: RunFacts): boole
   if (member === undefined) return false;
   const isJoined = member.presence === 'joined';
   if (isJoined && !run.isUnprobed && !run.isGivenUp) return true;
+  if (isLeftRunning(run, member, facts.level)) return true;
   const settings = settingsOf(facts.config, resource);
   if (mayOverlap(settings, RUNS_LEVEL)) return false;
   if ((isJoined || isOutside(run)) && settings.acceptSplitBrain !== true) return true;
   return mayStillRun(member, primitiveOf(run.instance), awaitsProof(facts.config, resource, run));
+}
+
+/** A node that has left is still in the network, and nothing would end an overlap with this run. */
+export function isLeftRunning(
+  run: RunRecord,
+  member: MemberStatus | undefined,
+  level = 1,
+): boolean {
+  return member?.presence === 'left' && run.custody === 'released' && level >= LEFT_RUNNING_LEVEL;
 }
 
 /** Whether the settings of a resource ask for the proof that the node of a run is off. */

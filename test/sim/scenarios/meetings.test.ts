@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
+import { nodeViews } from '../../../src/screen/node-view.ts';
+import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { runCommand } from '../../cli/support/run-command.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
 import { grayFaults } from '../gray-faults.ts';
@@ -31,10 +33,12 @@ afterEach(async () => {
   served = undefined;
 });
 
-async function begin(text: string, ...onBravo: string[]) {
+const begin = (text: string, ...onBravo: string[]) => beginWith(3, text, ...onBravo);
+
+async function beginWith(nodes: number, text: string, ...onBravo: string[]) {
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   changes = new Changes();
-  served = await ServedCluster.start({ resources: [], hasNtp: true, observers: [changes] });
+  served = await ServedCluster.start({ nodes, resources: [], hasNtp: true, observers: [changes] });
   cluster = served.cluster;
   await type(apply(text, '--wait'));
   for (const id of onBravo) await type(`resource move ${id} bravo --wait`);
@@ -211,6 +215,37 @@ describe('a disarmed time', () => {
     until(() => things().length === 1, 3000);
   });
 
+  it('starts nothing beside a node that has left it running at its end, also if it may overlap', async () => {
+    await beginWith(5, resources(db.replace(' }', ', overlap: allowed }')), 'db');
+    await type('maintenance on --disarm --for 5s');
+    const heal = cut(CHARLIE);
+    until(() => status().facts.disarmed?.unarmed.join() === 'charlie');
+    cluster.askAndWait(BRAVO, { kind: 'leave', by: 'test' } as never, 5000);
+    until(() => member(BRAVO)?.presence === 'left');
+    heal();
+    until(() => status().facts.disarmed === undefined);
+    cluster.run(3000);
+    // A simulated host is switched off when it has left, which the cluster cannot know.
+    expect(changes.inWorld).toEqual(['db on 1: power-off']);
+    expect(problems()).toContain('holdfast fence confirm bravo');
+    await type('fence confirm bravo --typed bravo');
+    until(() => things().length === 1, 3000);
+  });
+
+  it('does not call a node empty that has returned and is behind', async () => {
+    await begin(resources(db), 'db');
+    await type('maintenance on --disarm');
+    const repair = block(BRAVO);
+    until(() => member(BRAVO)?.behind);
+    const heal = cut(BRAVO);
+    repair();
+    heal();
+    cluster.run(500);
+    expect(member(BRAVO)?.behind).toBeDefined();
+    expect(nodeViews(status())[BRAVO]).toMatchObject({ runsUnknown: true });
+    expect(resourceViews(status())).toMatchObject([{ name: 'db', state: 'unknown' }]);
+  });
+
   it('leaves the lease to a node that fell behind before it could release its service', async () => {
     await begin(resources(db), 'db');
     block(BRAVO);
@@ -236,6 +271,15 @@ describe('a rename', () => {
 });
 
 describe('a take-over', () => {
+  it('names the node of each member of a group that it has found apart', async () => {
+    await begin(resources(db), 'db');
+    startLedger(CHARLIE);
+    await type('maintenance on');
+    await type(apply(`${resources(db, ledger)}groups: { books: { members: [db, ledger] } }`));
+    cluster.run(3000);
+    expect(await type('why books')).toContain('are apart: db on bravo and ledger on charlie');
+  });
+
   it('waits for a node that is behind, and says so', async () => {
     await begin(resources(db), 'db');
     startLedger(BRAVO);

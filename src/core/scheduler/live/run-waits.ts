@@ -179,6 +179,7 @@ function factsOf({ config, facts }: Situation, runs: readonly RunRecord[]): RunF
   let byResource: ReadonlyMap<ResourceId, readonly { readonly run: RunRecord }[]> | undefined;
   return {
     config,
+    level: facts.level ?? 1,
     member: (node) => facts.members.find((member) => member.node === node),
     concerning(resource: ResourceId): readonly RunRecord[] {
       // Most plans start nothing.
