@@ -1,6 +1,7 @@
 import type { ClusterConfig } from './config.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { Reason, ReasonOf } from './reason.ts';
+import type { NodeFault } from './standing/fault-kinds.ts';
 import type { ClusterStatus, OrderAction } from './status.ts';
 import type { InstanceRevision, UpdateCommand, UpdateProgress } from './updates/update-status.ts';
 
@@ -103,6 +104,8 @@ export interface Candidate {
   readonly reasons: readonly Reason[];
   /** The arithmetic, where it was asked for: their sum, capped at ±1000000, is the score. */
   readonly terms?: readonly Contribution[];
+  /** Its faults for this resource, the worst first. They count before the score. Absent: it has none. */
+  readonly faults?: readonly NodeFault[];
 }
 
 /** What one cause adds to the score of a node. */

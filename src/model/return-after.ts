@@ -2,8 +2,6 @@ import type { ClusterConfig, Settings } from './config.ts';
 import { settingsOf } from './resource-settings.ts';
 import { allPrimitives } from './resources.ts';
 
-/** Stronger than usual preferences, and weaker than every fault of the node that has the resource. */
-export const RETURN_SCORE = 4000;
 /** In this time a node that returns gets the connections from the other one. */
 const CONNECTIONS_MS = 10_000;
 

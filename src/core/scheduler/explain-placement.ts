@@ -1,11 +1,13 @@
-import type { ResourceId } from '../../model/ids.ts';
-import type { Candidate, Placement, Snapshot } from '../../model/plan.ts';
+import { defined } from '../../base/assert.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { Candidate, Contribution, Placement, Snapshot } from '../../model/plan.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
-import type { Answer } from './live/ask-policy.ts';
+import { faultKinds } from '../../model/standing/fault-kinds.ts';
+import { rankOf } from './faults/fault-table.ts';
 import { type Considered, consider } from './live/consider.ts';
 import type { Verdict } from './live/verdict.ts';
 import { INFINITE } from './policy/scores.ts';
-import { nodeAt, partOf, type Situation } from './situation.ts';
+import { nodeAt, partOf } from './situation.ts';
 import type { Instance } from './units.ts';
 
 /** The candidates for each instance of one resource and its parts, with their scores. */
@@ -26,12 +28,12 @@ export function placementsOf(snapshot: Snapshot): (resource: ResourceId) => read
 }
 
 function weighed(considered: Considered, parts: ReadonlySet<ResourceId>): readonly Placement[] {
-  const { situation, answer } = considered;
+  const { situation } = considered;
   return situation.instances.flatMap((instance): readonly Placement[] => {
     const part = partOf(situation, instance);
     const verdict = considered.verdicts[instance.index];
     if (verdict === undefined || !parts.has(part.primitive.id)) return [];
-    const candidates = considered.written(candidatesOf(situation, answer, verdict, instance));
+    const candidates = considered.written(candidatesOf(considered, verdict, instance));
     const node = verdict.node === undefined ? undefined : nodeAt(situation, verdict.node).id;
     return [{ instance: instance.id, resource: part.primitive.id, node, candidates }];
   });
@@ -39,13 +41,26 @@ function weighed(considered: Considered, parts: ReadonlySet<ResourceId>): readon
 
 /** The nodes for an instance, best first, with all terms of their scores. */
 function candidatesOf(
-  situation: Situation,
-  answer: Answer,
+  { situation, answer, faults }: Considered,
   verdict: Verdict,
   instance: Instance,
 ): readonly Candidate[] {
   const placement = answer.placements[instance.index];
-  const all = answer.decision.candidates(placement?.instance ?? instance.id).map(withoutHabits);
+  const unit = defined(situation.units[partOf(situation, instance).unit], 'the unit of a part');
+  const avoided = answer.avoided.filter((fault) => fault.unit === unit);
+  const rankAt = ({ node, score }: Candidate): number => {
+    const fault = avoided.find((it) => it.node === node);
+    return score <= -INFINITE ? -1 : fault ? rankOf(fault) : faultKinds.length;
+  };
+  const all = answer.decision
+    .candidates(placement?.instance ?? instance.id)
+    .map(({ node, terms = [] }): Candidate => {
+      const own = faults.of(unit, node).map(({ kind, reason }) => ({ kind, node, reason }));
+      // A node that is only avoided remains possible, with the scores of the user.
+      const scored = terms.filter((term) => avoided.every(({ reason }) => reason !== term.reason));
+      return { ...withoutHabits(node, scored), ...(own.length > 0 && { faults: own }) };
+    })
+    .toSorted((a, b) => (avoided.length === 0 ? 0 : rankAt(b) - rankAt(a)));
   if (instance.home === undefined) return all;
   const { id: node } = nodeAt(situation, instance.home);
   const own = all.filter((candidate) => candidate.node === node);
@@ -54,7 +69,7 @@ function candidatesOf(
 }
 
 /** The preference of copies for their present node is tiny, so that it only decides between equal scores. */
-function withoutHabits({ node, terms = [] }: Candidate): Candidate {
+function withoutHabits(node: NodeId, terms: readonly Contribution[]): Candidate {
   const own = terms
     .filter(({ score }) => Math.abs(score) >= 1)
     .map(({ score, reason }) => ({ score: Math.round(score), reason }));

@@ -124,7 +124,7 @@ function termsAt(
 
 function leavingRule({ reason }: PolicyPlacement): Reason | undefined {
   const because = reason.rule === 'better-node' ? reason.because?.rule : undefined;
-  return because === 'location' || because === 'not-connected' ? reason : undefined;
+  return because === 'location' ? reason : undefined;
 }
 
 /** The cluster after everything has moved to where the policy wants it, without any requests of users. */

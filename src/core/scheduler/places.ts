@@ -1,5 +1,9 @@
+import { INFINITY_SCORE } from '../../model/config.ts';
 import { isActive } from './facts.ts';
 import type { Instance } from './units.ts';
+
+/** Keeps a unit where it is, unless the node is banned or a person moves it. */
+export const HOLD_SCORE: number = INFINITY_SCORE - 1;
 
 /** The nodes on which it runs, otherwise its last ones, so that it keeps its place during a restart. */
 export function currentPlaces(instance: Instance): readonly number[] {

@@ -7,6 +7,8 @@ export interface Tie {
   readonly dependent: Span;
   readonly primary: Span;
   readonly score: number;
+  /** It is about the promoted copy of the primary. */
+  readonly isWithPromoted: boolean;
   readonly reason: Reason;
 }
 
@@ -27,7 +29,8 @@ export function readTies(situation: Situation): Ties {
     if (dependent.unit === primary.unit) return [];
     const { id, score } = rule;
     const names = { dependent: rule.dependent, primary: rule.primary };
-    return [{ dependent, primary, score, reason: { rule: 'colocation', id, ...names, score } }];
+    const reason: Reason = { rule: 'colocation', id, ...names, score };
+    return [{ dependent, primary, score, isWithPromoted: rule.primaryRole === 'promoted', reason }];
   });
   return {
     all,

@@ -3,16 +3,14 @@ import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
 import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { fieldOf, readFields } from '../../model/config-file/fields.ts';
-import type { Findings, Place } from '../../model/config-file/findings.ts';
+import type { Place } from '../../model/config-file/findings.ts';
 import { serviceBody } from '../../model/config-file/listening-service.ts';
 import { nodesRuleId, resourceBodies, withMadeClone } from '../../model/config-file/made-clone.ts';
 import { checkName } from '../../model/config-file/texts.ts';
 import { placedWith } from '../../model/health/health-checks.ts';
 import { isName } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { chainTo, settingsOf } from '../../model/resource-settings.ts';
-import { allPrimitives, primitivesOf } from '../../model/resources.ts';
-import { RETURN_SCORE, returnAfterMs } from '../../model/return-after.ts';
+import { primitivesOf } from '../../model/resources.ts';
 import { complete } from '../../model/settings/setting.ts';
 import { virtualMacOf } from '../../model/virtual-mac.ts';
 import {
@@ -58,7 +56,6 @@ export const featureConfig: FeatureConfig = {
     checkMacs(config, root);
     checkKeepers(config, root);
   },
-  remark: noteStrongRules,
   write: ({ conntrackd }) => serviceBody('conntrackd', syncSettings, conntrackd),
   nodePlaces: [['conntrackd', 'nodes']],
 };
@@ -124,18 +121,5 @@ function checkKeepers(config: ClusterConfig, root: Place): void {
   if (config.defaults?.resources.some(({ meta }) => meta.keepConnections === true)) {
     const hint = 'set it on the address or its group';
     root.in('defaults').addKey('cannot have `keep-connections`', hint);
-  }
-}
-
-function noteStrongRules(config: ClusterConfig, findings: Findings): void {
-  for (const rule of config.rules) {
-    if (rule.kind !== 'location' || rule.score < RETURN_SCORE) continue;
-    const top = chainTo(config.resources, rule.resource).at(-1);
-    const delayed = allPrimitives({ resources: top === undefined ? [] : [top] }).find(
-      ({ id }) => returnAfterMs(settingsOf(config, id)) > 0,
-    );
-    if (top === undefined || delayed === undefined) continue;
-    const message = `the rule ${rule.id} is too strong for \`return-after\`: ${top.id} returns to ${rule.node} without a delay`;
-    findings.add([sectionOf[top.kind], top.id], message, `use a score below ${RETURN_SCORE}`);
   }
 }

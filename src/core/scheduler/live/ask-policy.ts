@@ -5,37 +5,26 @@ import { devicesToUnfence } from '../../../model/unfencing.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
 import { isUp, localAt } from '../facts.ts';
+import { type Avoiding, avoidFaults } from '../faults/avoid-faults.ts';
+import { FaultTable } from '../faults/fault-table.ts';
 import { withLeadsFirst } from '../group-leads.ts';
 import { canBeOrdered } from '../links.ts';
-import { judgeMoves, type MoveVerdict } from '../moves.ts';
+import { type GrantedMove, judgeMoves, type MoveVerdict } from '../moves.ts';
 import { currentPlaces, placesOf } from '../places.ts';
 import { decide } from '../policy/decide.ts';
 import type { Decision, PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../policy/input.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
-import { type Ties, tiedUnits } from '../ties.ts';
+import { readTies, type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
-import { switchoverBars } from '../updates/switchovers.ts';
-import {
-  behindBans,
-  behindCopies,
-  calmerOf,
-  isProbeDeferred,
-  staysWishes,
-} from './behind-nodes.ts';
-import { connectionWishes } from './connection-wishes.ts';
+import { behindBans, calmerOf, isProbeDeferred, staysWishes } from './behind-nodes.ts';
 import { dataBans } from './data-bans.ts';
-import { healthWishes } from './health-wishes.ts';
 import { Names } from './names.ts';
-import { readinessWishes } from './readiness-wishes.ts';
-import { returnWishes } from './return-wishes.ts';
 import { statusPart } from './status-part.ts';
-import { unpromotableCopies } from './unfit-copies.ts';
-import { warmWishes } from './warm-addresses.ts';
+import { stickinessOfServers, warmUnits } from './warm-addresses.ts';
 
 /** The decision of the policy about a live cluster, with the cluster's own names. */
-export interface Answer {
-  readonly decision: Decision;
+export interface Answer extends Avoiding {
   readonly names: Names;
   /** The node and role that the policy gives to each instance, by its index. */
   readonly placements: readonly (PolicyPlacement | undefined)[];
@@ -52,71 +41,62 @@ export interface Answer {
  * probed everywhere. If the answer would move others, the policy is asked again with those held in place. The same
  * goes for resources on a node that is behind.
  */
-export function askPolicy(
-  snapshot: Snapshot,
-  situation: Situation,
-  ties: Ties,
-  copies: DesiredCopies,
-): Answer {
+export function askPolicy(snapshot: Snapshot, faults: FaultTable, copies: DesiredCopies): Answer {
+  const { situation, ties } = faults;
   const config = configInput(snapshot.config, snapshot.wallMs);
-  const askOnce = (now: Snapshot, seen: Situation, wanted: Wanted): Asked => {
+  const askOnce = (now: Snapshot, table: FaultTable, wanted: Wanted): Asked => {
+    const seen = table.situation;
     const names = new Names(seen);
     const input = inputFor(now, seen, config.input, names, wanted);
-    const bans = [...input.bans, ...copies.bans];
-    return { names, decision: decide(withLeadsFirst(seen, { ...input, bans })) };
+    const avoiding = avoidFaults(table, wanted, (bars) => {
+      const bans = [...bars.bans, ...input.bans, ...copies.bans];
+      const unpromotable = [...input.unpromotable, ...bars.unpromotable];
+      return decide(withLeadsFirst(seen, { ...input, bans, unpromotable }));
+    });
+    return { names, ...avoiding };
   };
-  const askWithout = (excluded: Wanted['unpromotable']): Decision =>
-    askOnce(snapshot, situation, { moves: [], held: new Set(), unpromotable: excluded }).decision;
-  const unfit = unpromotableCopies(snapshot, askWithout);
-  const switched = switchoverBars(situation, (bars) => askWithout([...unfit, ...bars]));
-  const unpromotable = [...unfit, ...switched];
   const moves = judgeMoves(snapshot, situation, (other, granted) => {
-    const seen = other === snapshot ? situation : readSituation(other);
-    return askOnce(other, seen, { moves: granted, held: new Set(), unpromotable }).decision;
+    const seen = other === snapshot ? undefined : readSituation(other);
+    const table = seen ? new FaultTable(seen, readTies(seen), faults.soft) : faults;
+    return askOnce(other, table, { moves: granted, held: new Set() }).decision;
   });
+  const granted = moves.filter((move) => move.kind === 'granted');
+  const moved = new Set(granted.flatMap(({ unit }) => [...tiedUnits(ties, unit)]));
   const waiting = new Map<number, readonly NodeId[]>();
   const stays = new Map<string, BanInput>();
   const place = (wanted: Wanted): Asked & Pick<Answer, 'placements'> => {
-    const { names, decision } = askOnce(snapshot, situation, wanted);
-    return { names, decision, placements: placementsByInstance(situation, decision, names) };
+    const asked = askOnce(snapshot, faults, wanted);
+    return { ...asked, placements: placementsByInstance(situation, asked.decision, asked.names) };
   };
   for (;;) {
     const held = new Set(waiting.keys());
-    const wanted = { moves, held, unpromotable, stays: [...stays.values()] };
+    const wanted = { moves: granted, held, stays: [...stays.values()] };
     const marked = place(wanted);
-    for (const wish of staysWishes(situation, marked.placements)) {
+    for (const wish of staysWishes(situation, marked.placements, moved)) {
       stays.set(`${wish.resource} ${wish.node}`, wish);
     }
     if (stays.size > wanted.stays.length) continue;
-    const { names, decision, placements } = calmerOf(situation, marked, () =>
-      place({ moves, held, unpromotable, isUnmarked: true }),
+    const calmer = calmerOf(situation, marked, () =>
+      place({ moves: granted, held, isUnmarked: true }),
     );
-    const early = movesTooEarly(situation, ties, placements, held);
+    const early = movesTooEarly(situation, ties, calmer.placements, held);
     if (early.size === 0) {
-      const times = [
-        config,
-        connectionWishes(situation),
-        warmWishes(situation),
-        healthWishes(situation),
-        returnWishes(situation),
-      ].flatMap(({ recheckAtMs }) => recheckAtMs ?? []);
+      const times = [config, faults].flatMap(({ recheckAtMs }) => recheckAtMs ?? []);
       const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
-      return { decision, names, placements, moves, waiting, copies, recheckAtMs };
+      return { ...calmer, moves, waiting, copies, recheckAtMs };
     }
     for (const [unit, nodes] of early) waiting.set(unit, nodes);
   }
 }
 
-interface Asked {
+interface Asked extends Avoiding {
   readonly names: Names;
-  readonly decision: Decision;
 }
 
 interface Wanted {
-  readonly moves: readonly MoveVerdict[];
+  readonly moves: readonly GrantedMove[];
   /** Units that must not move now. */
   readonly held: ReadonlySet<number>;
-  readonly unpromotable: NonNullable<PolicyInput['unpromotable']>;
   /** Preferences that keep resources on nodes that are behind. */
   readonly stays?: readonly BanInput[] | undefined;
   /** Nothing is banned from nodes that are behind. */
@@ -129,7 +109,7 @@ function inputFor(
   config: ConfigInput['input'],
   names: Names,
   wanted: Wanted,
-): PolicyInput & Required<Pick<PolicyInput, 'bans'>> {
+): PolicyInput & Required<Pick<PolicyInput, 'bans' | 'unpromotable'>> {
   const { tickets = [], kept } = snapshot.status;
   const { nodes, resources } = config;
   const source = { situation, names, tickets, kept, ...wanted, nodes };
@@ -149,36 +129,17 @@ function inputFor(
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known),
     constraints: own.toSorted(byStrength),
-    unpromotable: [
-      ...featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
-      ...behindCopies(situation),
-      ...wanted.unpromotable,
-    ],
+    unpromotable: featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
     bans: [
-      ...failureBans(situation),
       ...copyBans(situation),
       ...dataBans(situation),
       ...unfencingBans(situation),
       ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),
-      ...connectionWishes(situation).bans,
-      ...readinessWishes(situation),
-      ...warmWishes(situation).bans,
-      ...healthWishes(situation).bans,
-      ...returnWishes(situation).bans,
+      ...warmUnits(situation).flatMap((units) => stickinessOfServers(situation, units)),
       ...wishes,
     ],
   };
-}
-
-/** Bans because of failures. A copy of a cloned group runs completely or not at all. */
-function failureBans({ limits, spans }: Situation): readonly BanInput[] {
-  return limits.flatMap(({ kind, primitive, node, reason }) => {
-    if (kind !== 'ban') return [];
-    const unit = spans.get(primitive)?.unit;
-    const parts = unit?.clone === undefined ? [primitive] : unit.parts.map((it) => it.primitive.id);
-    return parts.map((resource): BanInput => ({ resource, node, reason }));
-  });
 }
 
 /** Copies of clones that a failure has stopped until a cleanup, each with all other parts of its copy. */

@@ -8,16 +8,14 @@ import { type ColocationRule, INFINITY_SCORE, type Rule } from '../../../model/c
 import type { NodeId } from '../../../model/ids.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
+import { aboveAllScores } from '../faults/fault.ts';
 import type { NodeView } from '../nodes.ts';
-import { allPlaces } from '../places.ts';
+import { allPlaces, HOLD_SCORE } from '../places.ts';
 import type { PolicyPlacement } from '../policy/decision.ts';
-import type { BanInput, PolicyInput } from '../policy/input.ts';
+import type { BanInput } from '../policy/input.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance, Unit } from '../units.ts';
 import type { Names } from './names.ts';
-
-/** Stronger than usual preferences and readiness, and weaker than working servers and connections. */
-const STAYS_SCORE = 20_000;
 
 /** By the index of the instance. */
 type Placements = readonly (PolicyPlacement | undefined)[];
@@ -64,20 +62,33 @@ function otherCopies(
 }
 
 /**
- * Preferences for the units that these placements would take from such a member. Others get none, because a score also
- * moves colocated resources.
+ * Holds the units that these placements would take from such a member, except those that are `moved` on request. Others are not
+ * held, because a score also moves colocated resources.
  */
-export function staysWishes(situation: Situation, placements: Placements): readonly BanInput[] {
+export function staysWishes(
+  situation: Situation,
+  placements: Placements,
+  moved: ReadonlySet<Unit>,
+): readonly BanInput[] {
   return behindNodes(situation).flatMap(({ node, index, reason }) =>
-    situation.units.flatMap(({ parts }): readonly BanInput[] => {
-      const leaves = (instance: Instance): boolean =>
-        allPlaces(instance).includes(index) && placements[instance.index]?.node !== node;
-      const resource = parts[0]?.primitive.id;
-      if (resource === undefined) return [];
-      if (!parts.some(({ instances }) => instances.some(leaves))) return [];
-      const score = STAYS_SCORE;
-      return [{ resource, node, score, reason: { ...reason, score }, isHabit: true }];
-    }),
+    situation.units
+      .filter((unit) => !moved.has(unit))
+      .flatMap(({ parts }): readonly BanInput[] => {
+        const leaves = (instance: Instance): boolean =>
+          allPlaces(instance).includes(index) && placements[instance.index]?.node !== node;
+        const resource = parts[0]?.primitive.id;
+        if (resource === undefined) return [];
+        if (!parts.some(({ instances }) => instances.some(leaves))) return [];
+        return [
+          {
+            resource,
+            node,
+            score: HOLD_SCORE,
+            reason: { ...reason, ...aboveAllScores },
+            isHabit: true,
+          },
+        ];
+      }),
   );
 }
 
@@ -122,21 +133,7 @@ function placedOn(placements: Placements, { index }: Instance): string | undefin
 
 /** Why a resource stays on its node, if that is behind. */
 export function staysReason({ behind }: NodeView): Reason | undefined {
-  return behind && { ...behind, score: STAYS_SCORE };
-}
-
-/** Copies on such members are not promoted. One that is promoted keeps its role. */
-export function behindCopies({
-  nodes,
-  units,
-}: Situation): NonNullable<PolicyInput['unpromotable']> {
-  return nodes.flatMap(({ id: node, index, behind: reason }) => {
-    if (reason === undefined) return [];
-    return units
-      .filter((unit) => unit.clone?.promotable !== undefined && !isPromotedAt(unit, index))
-      .flatMap(({ parts }) => parts)
-      .map(({ primitive }) => ({ resource: primitive.id, node, reason }));
-  });
+  return behind && { ...behind, ...aboveAllScores };
 }
 
 /**

@@ -2,20 +2,14 @@ import { withMeasuredUses } from '../../../model/feature-model.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { desiredCopies } from '../desired-copies.ts';
+import { FaultTable } from '../faults/fault-table.ts';
 import { readLinks } from '../links.ts';
 import { readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties } from '../ties.ts';
-import { switchoverWishes } from '../updates/switchovers.ts';
 import { asWritten, splitWarmGroups } from '../warm-split.ts';
 import { type Answer, askPolicy } from './ask-policy.ts';
 import { indexSteps, type JudgeInput, reachVerdicts } from './judge.ts';
-import {
-  otherNodeWishes,
-  servesMore,
-  softStandbys,
-  withoutChecks,
-  withoutStandby,
-} from './soft-standby.ts';
+import { servesMore, softStandbys, withoutChecks, withoutStandby } from './soft-standby.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Everything that a plan and its explanations are made from. */
@@ -23,6 +17,7 @@ export interface Considered extends JudgeInput {
   readonly situation: Situation;
   readonly answer: Answer;
   readonly ties: Ties;
+  readonly faults: FaultTable;
   /** Gives reasons the names of the configuration, before they leave the scheduler. */
   readonly written: <T>(value: T) => T;
   /** The verdicts by instance. */
@@ -51,14 +46,10 @@ function considerOnce(given: Snapshot, avoided: ReadonlySet<NodeId>): Considered
   const situation = readSituation(snapshot);
   const ties = readTies(situation);
   const links = readLinks(situation);
-  const bans = [
-    ...copies.bans,
-    ...otherNodeWishes(situation, avoided),
-    ...switchoverWishes(situation, ties),
-  ];
-  const answer = askPolicy(snapshot, situation, ties, { ...copies, bans });
+  const faults = new FaultTable(situation, ties, avoided);
+  const answer = askPolicy(snapshot, faults, copies);
   const steps = indexSteps(situation, answer);
   const input = { situation, links, answer, steps };
   const written = split === whole ? <T>(value: T): T => value : asWritten;
-  return { ...input, ties, written, verdicts: reachVerdicts(input) };
+  return { ...input, ties, faults, written, verdicts: reachVerdicts(input) };
 }

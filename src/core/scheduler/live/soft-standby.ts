@@ -5,22 +5,17 @@
  */
 
 import { conditionNames } from '../../../model/condition.ts';
-import { missingConnections, missingWays } from '../../../model/connections.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
-import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../../model/plan.ts';
-import type { Reason } from '../../../model/reason.ts';
 import { localAt } from '../facts.ts';
-import type { BanInput } from '../policy/input.ts';
+import type { FaultTable } from '../faults/fault-table.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Part } from '../units.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Stronger than usual preferences, and weaker than readiness, working servers and connections. */
-const OTHER_NODE_SCORE = 5000;
-
 interface Decided {
   readonly situation: Situation;
+  readonly faults: FaultTable;
   readonly verdicts: readonly Verdict[];
 }
 
@@ -40,25 +35,6 @@ export function withoutStandby(snapshot: Snapshot, soft: ReadonlySet<NodeId>): S
   return { ...snapshot, config: { ...snapshot.config, nodes: Object.fromEntries(nodes) } };
 }
 
-/** Preferences that keep the resources with another node away from the nodes whose standby is suspended. */
-export function otherNodeWishes(
-  { units, nodes }: Situation,
-  soft: ReadonlySet<NodeId>,
-): readonly BanInput[] {
-  const [avoided] = soft;
-  if (avoided === undefined) return [];
-  const reason: Reason = { rule: 'node-standby', node: avoided };
-  const others = nodes.filter(({ id, refusal }) => refusal === undefined && !soft.has(id));
-  return units.flatMap(({ clone, parts: [first] }) =>
-    clone !== undefined || first === undefined
-      ? []
-      : others.map(({ id: node }): BanInput => {
-          const resource = first.primitive.id;
-          return { resource, node, score: OTHER_NODE_SCORE, reason, isHabit: true };
-        }),
-  );
-}
-
 /**
  * The snapshot without the rules about attributes that agents set; undefined: it has none. A node on standby runs no
  * checks, so only the end of its standby shows whether it passes them.
@@ -76,8 +52,8 @@ export function withoutChecks(snapshot: Snapshot): Snapshot | undefined {
 
 /** Whether `suspended` runs or promotes a resource, and `kept`, which was decided with the standby, does not. */
 export function servesMore(suspended: Decided, kept: Decided): boolean {
-  const before = served(kept, suspended.situation);
-  return [...served(suspended, suspended.situation)].some(
+  const before = served(kept, suspended.faults);
+  return [...served(suspended, suspended.faults)].some(
     ([id, isPromoted]) => !before.has(id) || (isPromoted && before.get(id) === false),
   );
 }
@@ -85,7 +61,7 @@ export function servesMore(suspended: Decided, kept: Decided): boolean {
 /** The resources that get a usable node, and whether a copy of each is promoted. */
 function served(
   { situation, verdicts }: Decided,
-  suspended: Situation,
+  suspended: FaultTable,
 ): ReadonlyMap<ResourceId, boolean> {
   const found = new Map<ResourceId, boolean>();
   for (const instance of situation.instances) {
@@ -100,14 +76,9 @@ function served(
   return found;
 }
 
-/** The node gets the resource only while no other node is left: failures have banned it, or an address has no connection. */
-function isLastResort(situation: Situation, { primitive }: Part, index: number): boolean {
-  const { id, attributes } = nodeAt(situation, index);
-  const isBanned = situation.limits.some(
-    (limit) => limit.kind === 'ban' && limit.primitive === primitive.id && limit.node === id,
-  );
-  if (isBanned || !kindOf(primitive.agent).setsAddresses) return isBanned;
-  return [...missingConnections(attributes), ...missingWays([primitive], attributes)].some(
-    ({ state, resources }) => state === 'down' && (resources?.includes(primitive.id) ?? true),
-  );
+/** The node gets the resource only while no other node is left. The turn of an update passes by itself. */
+function isLastResort(table: FaultTable, { primitive }: Part, index: number): boolean {
+  const unit = table.situation.spans.get(primitive.id)?.unit;
+  const faults = unit && table.hindrances(unit, nodeAt(table.situation, index).id);
+  return faults?.some(({ kind, effect }) => effect !== 'none' && kind !== 'update') === true;
 }

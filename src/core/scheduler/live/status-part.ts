@@ -6,7 +6,7 @@ import type { ClusterStatus, TicketStatus } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
 import type { MoveVerdict } from '../moves.ts';
 import type { NodeView } from '../nodes.ts';
-import { currentPlaces, placesOf } from '../places.ts';
+import { currentPlaces, HOLD_SCORE, placesOf } from '../places.ts';
 import type {
   BanInput,
   FailedInput,
@@ -253,7 +253,7 @@ function wishedPlaces(source: StatusSource): readonly BanInput[] {
       if ((phase !== 'sending' && phase !== 'arrived') || resource === undefined) continue;
       const ends = { from: from.id, to: target.id };
       const reason: Reason = { rule: 'migrates', resource: part.primitive.id, ...ends };
-      places.push({ resource, node: target.id, score: INFINITY_SCORE - 1, reason, isHabit: true });
+      places.push({ resource, node: target.id, score: HOLD_SCORE, reason, isHabit: true });
     }
     for (const index of resource === undefined ? [] : currentPlaces(instance)) {
       const score = wishFor(source, part, instance, index);
@@ -269,7 +269,7 @@ function wishedPlaces(source: StatusSource): readonly BanInput[] {
 }
 
 function wishFor({ held }: StatusSource, part: Part, instance: Instance, node: number): number {
-  if (held.has(part.unit)) return INFINITY_SCORE - 1;
+  if (held.has(part.unit)) return HOLD_SCORE;
   if (countsForItself(instance, node)) return 0;
   if (instance.home === undefined) return part.stickiness;
   // A preference for a copy applies to the whole clone, so all of them together must count less than a running copy.

@@ -7,25 +7,24 @@
  */
 
 import { copyKey, leftOutCopies } from '../../../model/fitness.ts';
-import { unansweringCopies } from '../../../model/health/health-status.ts';
-import { primitiveOf } from '../../../model/ids.ts';
+import { incidentOf, unansweringCopies } from '../../../model/health/health-status.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isWarm } from '../../../model/warm-standby.ts';
 import { localAt } from '../facts.ts';
+import { aboveAllScores, type Fault } from '../faults/fault.ts';
 import type { NodeView } from '../nodes.ts';
 import { currentPlaces, placesOf } from '../places.ts';
 import type { BanInput } from '../policy/input.ts';
 import type { Situation } from '../situation.ts';
+import type { Ties } from '../ties.ts';
 import type { Instance, Part, Unit } from '../units.ts';
 import { copiesName } from '../warm-split.ts';
-import { isRestartedAfterMove, unansweredOn } from './health-wishes.ts';
 
 /** Time for the restart of a failed server: a move would not bring clients back sooner. */
 export const RESTART_GRACE_MS = 250;
 /** Servers that start simultaneously do not race for the address: the preferred node may be this much slower. */
 export const START_GRACE_MS = 2000;
-/** Stronger than usual preferences and readiness, and weaker than a missing connection. */
-const WORKING_SCORE = 50_000;
 
 /** The two units of a group with a warm standby. */
 export interface WarmUnits {
@@ -33,17 +32,27 @@ export interface WarmUnits {
   readonly servers: Unit;
 }
 
-export interface WarmWishes {
-  readonly bans: readonly BanInput[];
-  /** When a node has had its time; wall clock, ms. */
-  readonly recheckAtMs: number | undefined;
-}
-
 export function warmUnits({ config, spans }: Situation): readonly WarmUnits[] {
   return config.resources.filter(isWarm).flatMap(({ id }) => {
     const [addresses, servers] = [spans.get(id)?.unit, spans.get(copiesName(id))?.unit];
     return addresses === undefined || servers === undefined ? [] : [{ addresses, servers }];
   });
+}
+
+/** The single units that belong on a node with a copy of a clone: as its warm standby, or by a rule with at least this score. */
+export function followersOf(
+  situation: Situation,
+  ties: Ties,
+  copies: Unit,
+  scoreMin: number,
+): readonly Unit[] {
+  if (copies.clone === undefined) return [];
+  const warm = warmUnits(situation).filter(({ servers }) => servers === copies);
+  const tied = (ties.ofPrimary.get(copies.index) ?? []).filter(({ score }) => score >= scoreMin);
+  return [
+    ...warm.map(({ addresses }) => addresses),
+    ...tied.map(({ dependent }) => dependent.unit),
+  ].filter(({ clone }) => clone === undefined);
 }
 
 /** The copies of the servers that belong to a node, without those that are stopped on request. */
@@ -65,13 +74,8 @@ export function notWarm(
   return { rule: 'warm-standby', group: addresses.id, member, node };
 }
 
-export function warmWishes(situation: Situation): WarmWishes {
-  const all = warmUnits(situation).map((units) => wishesOf(situation, units));
-  const times = all.flatMap(({ recheckAtMs }) => recheckAtMs ?? []);
-  return {
-    bans: all.flatMap(({ bans }) => bans),
-    recheckAtMs: times.length === 0 ? undefined : Math.min(...times),
-  };
+export function warmFaults(situation: Situation): readonly Fault[] {
+  return warmUnits(situation).flatMap((units) => faultsOf(situation, units));
 }
 
 /** The servers of one node. */
@@ -87,43 +91,35 @@ interface Standby {
   readonly isDelayed: boolean;
 }
 
-function wishesOf(situation: Situation, units: WarmUnits): WarmWishes {
+function faultsOf(situation: Situation, units: WarmUnits): readonly Fault[] {
   const { wallMs } = situation;
-  const { parts } = units.addresses;
-  const resource = parts[0]?.primitive.id ?? units.addresses.id;
-  const holders = new Set(parts.flatMap(({ instances }) => instances.flatMap(placesOf)));
+  const { addresses: unit } = units;
+  const holders = new Set(unit.parts.flatMap(({ instances }) => instances.flatMap(placesOf)));
   const standbys = standbysOf(situation, units, holders).filter(
     ({ node }) => node.behind === undefined || holders.has(node.index),
   );
   const working = standbys.filter(({ missing }) => missing === undefined);
   const firstMs = Math.min(...working.map(({ sinceMs }) => sinceMs));
-  const bans = [...stickinessOfServers(situation, units)];
-  const times: number[] = [];
-  for (const { node, missing, failedMs, isDelayed } of standbys) {
-    if (missing === undefined) continue;
+  return standbys.flatMap(({ node, missing, failedMs, isDelayed }): readonly Fault[] => {
+    if (missing === undefined) return [];
     const isHolder = holders.has(node.index);
+    const own = notWarm(situation, units, missing);
+    const reason = isHolder
+      ? { ...own, ...aboveAllScores }
+      : (unansweredOn(situation, own.member, node.id) ?? own);
+    const fault = { kind: 'no-server', unit, node: node.id, reason } as const;
     const isUnprobed = localAt(missing.locals, node.index).state === 'unknown';
     if (isHolder ? working.length === 0 || isUnprobed : working.length + holders.size === 0) {
-      if (isHolder || !isBanned(situation, units, node)) continue;
+      if (isHolder || !isBanned(situation, units, node)) return [{ ...fault, effect: 'none' }];
     }
     const restartedMs = isHolder ? failedMs + RESTART_GRACE_MS : 0;
     const untilMs = Math.max(restartedMs, firstMs + START_GRACE_MS);
     // A time far ahead comes from a wall clock that was set back.
     const hasTime = wallMs < untilMs && untilMs <= wallMs + START_GRACE_MS;
-    if (hasTime && !isDelayed && (isHolder || holders.size === 0)) {
-      times.push(untilMs);
-      continue;
-    }
-    const reason = notWarm(situation, units, missing);
-    // Only a preference: if other rules keep the address from the nodes that work, it stays.
-    const score = WORKING_SCORE;
-    const better = working.map(({ node: { id } }): BanInput => {
-      return { resource, node: id, score, reason: { ...reason, score }, isHabit: true };
-    });
-    const cause = unansweredOn(situation, primitiveOf(missing.id), node.id) ?? reason;
-    bans.push(...(isHolder ? better : [{ resource, node: node.id, reason: cause }]));
-  }
-  return { bans, recheckAtMs: times.length === 0 ? undefined : Math.min(...times) };
+    if (hasTime && !isDelayed && (isHolder || holders.size === 0))
+      return [{ ...fault, effect: 'none', untilMs }];
+    return [{ ...fault, effect: isHolder ? 'avoids' : 'excludes' }];
+  });
 }
 
 function standbysOf(
@@ -159,6 +155,30 @@ function standbysOf(
   });
 }
 
+/** Whether a server is restarted for its check on the node to which its address has moved. The address waits for that. */
+function isRestartedAfterMove({ facts }: Situation, server: ResourceId, node: NodeId): boolean {
+  return (facts.health ?? []).some((status) => {
+    const incident = status.server === server ? incidentOf(status) : undefined;
+    if (incident?.node !== node || incident.firstNode === node) return false;
+    const hasFailed = facts.failures.some(
+      (it) =>
+        it.node === node && primitiveOf(it.instance) === server && it.atMs >= incident.sinceMs,
+    );
+    return incident.isDown && incident.step === 'restart' && !hasFailed;
+  });
+}
+
+/** The reason of an address that is kept from a copy which does not answer; undefined: it answers. */
+function unansweredOn({ facts }: Situation, server: ResourceId, node: NodeId): Reason | undefined {
+  const copy = unansweringCopies(facts).find(
+    (it) => primitiveOf(it.instance) === server && it.node === node,
+  );
+  const resource = facts.health?.find((status) => status.server === server)?.resource;
+  return (
+    copy && resource && { rule: 'unanswered', resource, node, text: copy.text, ...aboveAllScores }
+  );
+}
+
 function isBanned({ limits }: Situation, units: WarmUnits, { id }: NodeView): boolean {
   return limits.some(
     ({ kind, node, primitive }) => kind === 'ban' && node === id && isServer(units, primitive),
@@ -170,7 +190,7 @@ function isServer({ servers }: WarmUnits, id: string): boolean {
 }
 
 /** A group stays on its node with the stickiness of all members, so `warm-standby` does not change what `prefer` does. */
-function stickinessOfServers({ nodes }: Situation, units: WarmUnits): readonly BanInput[] {
+export function stickinessOfServers({ nodes }: Situation, units: WarmUnits): readonly BanInput[] {
   const [first] = units.addresses.parts;
   const score = units.servers.parts.reduce((sum: number, part: Part) => sum + part.stickiness, 0);
   if (first === undefined || score <= 0) return [];

@@ -16,6 +16,7 @@ import { staysReason } from './behind-nodes.ts';
 export class WhyPlaced {
   readonly #situation: Situation;
   readonly #answer: Answer;
+  #avoided: ReadonlyMap<Unit, Answer['avoided']> | undefined;
 
   constructor(situation: Situation, answer: Answer) {
     this.#situation = situation;
@@ -37,9 +38,18 @@ export class WhyPlaced {
     if (nodes !== undefined) return { rule: 'waits-for-probe', resource, nodes };
     const from = formerNode(this.#situation, unit, instance);
     const isKnown = from === undefined || from === node || placement.places.length > 0;
-    const reason = isKnown ? placement.reason : this.#whyMoved(placement, from, node);
+    const reason = isKnown
+      ? this.#whyChosen(unit, placement)
+      : this.#whyMoved(placement, from, node);
     const before = reason.rule === 'group' ? this.#memberBefore(unit, instance) : undefined;
     return before === undefined ? reason : this.here(unit, before, node);
+  }
+
+  /** The policy does not know that the choice among equal scores was narrowed by a fault. */
+  #whyChosen(unit: Unit, { reason }: PolicyPlacement): Reason {
+    if (reason.rule !== 'balance' && reason.rule !== 'stickiness') return reason;
+    this.#avoided ??= Map.groupBy(this.#answer.avoided, (fault) => fault.unit);
+    return this.#avoided.get(unit)?.[0]?.reason ?? reason;
   }
 
   /** The policy does not know that it was somewhere: there nothing runs any more. */
@@ -48,15 +58,7 @@ export class WhyPlaced {
     if (cause !== undefined) return cause;
     const { reason } = placement;
     if (reason.rule === 'moved-by-hand') return reason;
-    const isRule = [
-      'location',
-      'colocation',
-      'not-connected',
-      'unanswered',
-      'not-ready',
-      'warm-standby',
-      'update',
-    ].includes(reason.rule);
+    const isRule = reason.rule === 'location' || reason.rule === 'colocation';
     const from = nodeAt(this.#situation, former).id;
     const to = nodeAt(this.#situation, node).id;
     return { rule: 'better-node', from, to, because: isRule ? reason : undefined };

@@ -142,14 +142,7 @@ function strengthOf(reason: Reason): number {
     case 'location':
     case 'colocation':
     case 'promotion':
-    case 'not-connected':
-    case 'unanswered':
-    case 'not-ready':
-    case 'return-after':
-    case 'update':
       return reason.score;
-    case 'warm-standby':
-      return reason.score ?? 0;
     case 'group':
       return INFINITE;
     default:

@@ -1,0 +1,39 @@
+import { fitResources, unfitText } from '../../../model/fitness.ts';
+import { primitiveOf } from '../../../model/ids.ts';
+import type { Situation } from '../situation.ts';
+import type { Ties } from '../ties.ts';
+import { addressUnits, movesInstantly, unitOf } from '../updates/switchovers.ts';
+import { aboveAllScores, type Fault } from './fault.ts';
+
+/** Copies that are not fit. A primary on a disk that is nearly full is better than none, but one with old data would lose commits. */
+export function fitFaults({ config, facts, spans }: Situation): readonly Fault[] {
+  return facts.instances.flatMap(({ instance, node, role, unfit }): readonly Fault[] => {
+    if (unfit === undefined || role === 'stopped') return [];
+    const unit = spans.get(primitiveOf(instance))?.unit;
+    if (unit?.clone === undefined) return [];
+    const reason = { rule: 'unfit', instance, node, text: unfitText(unfit) } as const;
+    const fault = { kind: 'unfit', unit, node, reason } as const;
+    if (role !== 'promoted') return [{ ...fault, effect: unfit.isBehind ? 'excludes' : 'avoids' }];
+    const stays = fitResources(config).get(primitiveOf(instance))?.fit.demote === false;
+    return [{ ...fault, effect: stays ? 'none' : 'avoids' }];
+  });
+}
+
+/** Copies in their turn of an update. If it is a switchover, the addresses and the promoted role go to another copy. */
+export function updateFaults(situation: Situation, ties: Ties): readonly Fault[] {
+  return (situation.facts.updates ?? []).flatMap((update) => {
+    const copies = unitOf(situation, update);
+    if (copies?.clone === undefined) return [];
+    const units = [copies, ...addressUnits(situation, ties, copies).filter(movesInstantly)];
+    return update.turns.flatMap(({ node, isSwitched }) => {
+      const reason = {
+        rule: 'update',
+        resource: update.resource,
+        node,
+        ...aboveAllScores,
+      } as const;
+      const effect = isSwitched ? 'avoids' : 'none';
+      return units.map((unit): Fault => ({ kind: 'update', unit, node, reason, effect }));
+    });
+  });
+}

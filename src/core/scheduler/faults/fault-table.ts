@@ -1,0 +1,150 @@
+import type { NodeId } from '../../../model/ids.ts';
+import { faultKinds, faultRules } from '../../../model/standing/fault-kinds.ts';
+import { isUp, localAt } from '../facts.ts';
+import { isLeftOut } from '../group-leads.ts';
+import { warmFaults } from '../live/warm-addresses.ts';
+import type { Situation } from '../situation.ts';
+import { type Ties, tiedUnits } from '../ties.ts';
+import type { Unit } from '../units.ts';
+import { connectionFaults } from './connection-faults.ts';
+import { fitFaults, updateFaults } from './copy-faults.ts';
+import { type Fault, holdersOf, promotedOn } from './fault.ts';
+import { healthFaults } from './health-faults.ts';
+import { readinessFaults } from './readiness-faults.ts';
+import { returnFaults } from './return-faults.ts';
+
+/** All faults of the nodes that accept resources. Placement, the guard and the screens know faults only from here. */
+export class FaultTable {
+  readonly situation: Situation;
+  readonly ties: Ties;
+  /** The nodes whose soft standby is suspended. */
+  readonly soft: ReadonlySet<NodeId>;
+  /** The worst comes first. */
+  readonly all: readonly Fault[];
+  readonly #byUnit: ReadonlyMap<Unit, readonly Fault[]>;
+  readonly #homes = new Map<Unit, ReadonlySet<NodeId>>();
+
+  constructor(situation: Situation, ties: Ties, soft: ReadonlySet<NodeId>) {
+    this.situation = situation;
+    this.ties = ties;
+    this.soft = soft;
+    const reported = [
+      ...failureFaults(situation),
+      ...connectionFaults(situation),
+      ...warmFaults(situation),
+      ...healthFaults(situation),
+      ...fitFaults(situation),
+      ...readinessFaults(situation, ties),
+      ...updateFaults(situation, ties),
+      ...returnFaults(situation),
+      ...nodeFaults(situation, soft),
+    ];
+    const open = new Set(situation.nodes.flatMap(({ id, refusal }) => (refusal ? [] : id)));
+    this.all = reported
+      .filter(({ node, effect }) => open.has(node) || effect === 'excludes')
+      .map((fault): Fault => (this.#isIdle(fault) ? { ...fault, effect: 'none' } : fault))
+      .toSorted((a, b) => rankOf(a) - rankOf(b));
+    this.#byUnit = Map.groupBy(this.all, ({ unit }) => unit);
+  }
+
+  /** When the table changes by time alone; wall clock, ms. */
+  get recheckAtMs(): number | undefined {
+    const next = this.all.reduce(
+      (ms, { untilMs = 0 }) => (untilMs > this.situation.wallMs ? Math.min(ms, untilMs) : ms),
+      Number.POSITIVE_INFINITY,
+    );
+    return Number.isFinite(next) ? next : undefined;
+  }
+
+  of(unit: Unit, node: NodeId): readonly Fault[] {
+    return this.#byUnit.get(unit)?.filter((fault) => fault.node === node) ?? [];
+  }
+
+  /** Why clients would get nothing from a unit on a node. Without any it *serves* if it runs there, and otherwise it *can start*. */
+  hindrances(
+    unit: Unit,
+    node: NodeId,
+    needsStart: boolean = !this.runs(unit, node),
+  ): readonly Fault[] {
+    const { situation } = this;
+    return this.of(unit, node).filter(({ kind, primitives }) => {
+      const parts = unit.parts.filter(
+        ({ primitive }) => primitives?.includes(primitive.id) ?? true,
+      );
+      if (parts.every((part) => isLeftOut(situation, part))) return false;
+      const { prevents } = faultRules[kind];
+      return prevents === 'service' || (prevents === 'start' && needsStart);
+    });
+  }
+
+  /** Whether all parts of a unit that should run do so on a node. */
+  runs({ parts }: Unit, node: NodeId): boolean {
+    const at = this.situation.nodeIndex.get(node) ?? -1;
+    const end = parts.findIndex(({ intended, settings }) => intended && !settings.independent);
+    const wanted = (end < 0 ? parts : parts.slice(0, end)).filter(
+      (it) => !isLeftOut(this.situation, it),
+    );
+    return (
+      wanted.length > 0 &&
+      wanted.every(({ instances }) => instances.some(({ locals }) => isUp(localAt(locals, at))))
+    );
+  }
+
+  #isIdle(fault: Fault): boolean {
+    const { kind, unit, node, effect, primitives } = fault;
+    if (unit.clone !== undefined && primitives === undefined && !unit.clone.promotable) return true;
+    if (effect !== 'avoids') return false;
+    // A node that is behind would not carry out the stop, and be evicted. A mild fault is not worth that.
+    const { behind } = this.situation.nodes[this.situation.nodeIndex.get(node) ?? -1] ?? {};
+    const isTooMild = behind !== undefined && rankOf(fault) > rankOf({ kind: 'behind' });
+    return (isTooMild || !faultRules[kind].drivesAway) && this.#homesOf(unit).has(node);
+  }
+
+  /** The nodes of a unit and of all that would move with it. A plain clone runs on every node, and moves with nothing. */
+  #homesOf(unit: Unit): ReadonlySet<NodeId> {
+    const known = this.#homes.get(unit);
+    if (known !== undefined) return known;
+    const tied = [...tiedUnits(this.ties, unit)];
+    const homes = new Set(
+      tied.flatMap((it) => {
+        if (it.clone?.promotable !== undefined) return [...promotedOn(this.situation, it)];
+        return it.clone && it.clone.max === undefined ? [] : [...holdersOf(this.situation, it)];
+      }),
+    );
+    for (const item of tied) this.#homes.set(item, homes);
+    return homes;
+  }
+}
+
+/** 0 is the worst. */
+export function rankOf({ kind }: Pick<Fault, 'kind'>): number {
+  return faultKinds.indexOf(kind);
+}
+
+/** Bans and pauses after failures. A copy of a cloned group runs completely or not at all. */
+function failureFaults({ limits, spans }: Situation): readonly Fault[] {
+  return limits.flatMap(({ kind, primitive, node, reason }): readonly Fault[] => {
+    const unit = spans.get(primitive)?.unit;
+    if (unit === undefined) return [];
+    const primitives = unit.clone ? unit.parts.map((it) => it.primitive.id) : [primitive];
+    const effect = kind === 'ban' ? 'excludes' : 'none';
+    return [{ kind: 'failures', unit, node, reason, effect, primitives }];
+  });
+}
+
+/** Faults of a node for all units. `behind-nodes.ts` keeps resources from a node that is behind, copy by copy. */
+function nodeFaults(situation: Situation, soft: ReadonlySet<NodeId>): readonly Fault[] {
+  return situation.nodes.flatMap(({ id: node, behind }) => {
+    if (behind === undefined && !soft.has(node)) return [];
+    return situation.units.flatMap((unit): readonly Fault[] => {
+      if (behind === undefined) {
+        const reason = { rule: 'node-standby', node } as const;
+        return unit.clone ? [] : [{ kind: 'soft-standby', unit, node, reason, effect: 'avoids' }];
+      }
+      const isReplica = unit.clone !== undefined && !promotedOn(situation, unit).has(node);
+      return [
+        { kind: 'behind', unit, node, reason: behind, effect: isReplica ? 'excludes' : 'none' },
+      ];
+    });
+  });
+}

@@ -1,0 +1,62 @@
+import {
+  type HealthStatus,
+  incidentOf,
+  ofMembers,
+  unansweringCopies,
+} from '../../../model/health/health-status.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { Situation } from '../situation.ts';
+import type { Unit } from '../units.ts';
+import { aboveAllScores, type Fault, holdersOf, promotedOn } from './fault.ts';
+
+/** The nodes on which a check fails, or has failed. Only a verdict takes a service from its node (docs/dev/adr/0110). */
+export function healthFaults(situation: Situation): readonly Fault[] {
+  return (situation.facts.health ?? []).flatMap((status) => {
+    const [server, placed] = [status.server, status.address ?? status.server].map(
+      (id) => situation.spans.get(id)?.unit,
+    );
+    const units = [...new Set([server, placed])].flatMap((unit) => unit ?? []);
+    return [
+      ...units.flatMap((unit) => ofCopies(situation, status, unit)),
+      ...(placed === undefined || placed.clone ? [] : ofVerdicts(situation, status, placed)),
+    ];
+  });
+}
+
+function ofCopies(situation: Situation, status: HealthStatus, unit: Unit): readonly Fault[] {
+  return unansweringCopies(situation.facts)
+    .filter(({ instance }) => primitiveOf(instance) === status.server)
+    .map((copy) => {
+      const holders = unit.clone ? promotedOn(situation, unit) : holdersOf(situation, unit);
+      return { ...faultOf(status, unit, copy), effect: holders.has(copy.node) ? 'none' : 'avoids' };
+    });
+}
+
+function ofVerdicts(
+  { facts, wallMs }: Situation,
+  status: HealthStatus,
+  unit: Unit,
+): readonly Fault[] {
+  const incident = incidentOf(status);
+  const leaving = incident?.isDown && incident.isMoveTried ? incident.node : undefined;
+  // A failback during the incident would be a second move.
+  const forMs = incident
+    ? Number.POSITIVE_INFINITY
+    : (unit.parts[0]?.settings.failureWindowMs ?? 0);
+  return ofMembers(status.avoided, ({ node }) => node, facts)
+    .filter(({ sinceMs }) => sinceMs + forMs > wallMs)
+    .map((left) => ({
+      ...faultOf(status, unit, left),
+      kind: left.node === leaving ? 'no-answer' : 'past-no-answer',
+      untilMs: left.sinceMs + forMs,
+    }));
+}
+
+function faultOf(
+  { resource }: HealthStatus,
+  unit: Unit,
+  { node, text }: { readonly node: NodeId; readonly text: string },
+): Fault {
+  const reason = { rule: 'unanswered', resource, node, text, ...aboveAllScores } as const;
+  return { kind: 'no-answer', unit, node, reason, effect: 'avoids' };
+}

@@ -1,0 +1,52 @@
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
+import { lacksIn, READINESS_LEVEL } from '../../../model/readiness/lacks.ts';
+import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
+import { followersOf } from '../live/warm-addresses.ts';
+import type { Situation } from '../situation.ts';
+import type { Ties } from '../ties.ts';
+import type { Unit } from '../units.ts';
+import { aboveAllScores, type Fault } from './fault.ts';
+
+interface Report {
+  readonly node: NodeId;
+  readonly resource: ResourceId;
+  readonly text: string;
+}
+
+/** What nodes lack, and their `files`. A report may be wrong, so it excludes no node (docs/dev/adr/0066). */
+export function readinessFaults(situation: Situation, ties: Ties): readonly Fault[] {
+  const { config, nodes, spans, facts } = situation;
+  if ((facts.level ?? 1) < READINESS_LEVEL) return [];
+  const ofOwnUnit = (kind: FaultKind, report: Report): readonly Fault[] => {
+    const span = spans.get(report.resource);
+    const isWanted = span !== undefined && span.unit.parts[span.from]?.intended === undefined;
+    return isWanted ? [faultOf(kind, span.unit, report)] : [];
+  };
+  // Copies run on every node anyway, so their files count for the address. Only its data may choose the replica that is promoted.
+  const ofFollowers = (kind: FaultKind, report: Report): readonly Fault[] => {
+    const own = spans.get(report.resource)?.unit;
+    if (own === undefined || own.clone?.promotable !== undefined) return [];
+    return followersOf(situation, ties, own, 1).map((unit) => faultOf(kind, unit, report));
+  };
+  return nodes.flatMap(({ id: node, attributes }) => [
+    ...lacksIn(attributes).flatMap(({ resources, text }) =>
+      resources.flatMap((resource) => ofOwnUnit('cannot-start', { node, resource, text })),
+    ),
+    ...[...fileResources(config).keys()].flatMap((resource) => {
+      const verdict = fileVerdictIn(attributes, resource);
+      if (verdict === undefined) return [];
+      const report = { node, resource, text: verdict.text };
+      const fails = verdict.grade === 'fails';
+      return [
+        ...ofOwnUnit(fails ? 'cannot-start' : 'other-files', report),
+        ...ofFollowers(fails ? 'bad-files' : 'other-files', report),
+      ];
+    }),
+  ]);
+}
+
+function faultOf(kind: FaultKind, unit: Unit, report: Report): Fault {
+  const reason = { rule: 'not-ready', ...report, ...aboveAllScores } as const;
+  return { kind, unit, node: report.node, reason, effect: unit.clone ? 'none' : 'avoids' };
+}
