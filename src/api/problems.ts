@@ -17,6 +17,7 @@ import { clockProblems } from './clock-problems.ts';
 import { disarmProblems, outsideProblems } from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
+import { guardProblems } from './guard-problems.ts';
 import { resetProblems, weaknessProblems } from './host-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { abstentionProblem, logProblems } from './log-problems.ts';
@@ -104,6 +105,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...clockProblems(status),
     ...resetProblems(status),
     ...modeProblems(status),
+    ...guardProblems(status),
     ...protectionProblems(status),
     ...weaknessProblems(status),
     ...timeProblems(status),

@@ -13,6 +13,7 @@ import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { LastReset } from '../model/self-reset.ts';
+import type { LastNode } from '../model/standing/harm.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
 import type { UpdateProgress } from '../model/updates/update-status.ts';
 import type { DeclaredRequest } from './declared/declared.ts';
@@ -345,6 +346,8 @@ export interface StatusReport {
   readonly facts: ClusterStatus;
   /** Set while the asked node knows more about its own resources than the facts (`seenStatus`). */
   readonly own?: OwnReport | undefined;
+  /** The resources that no other node could take over because of its faults; absent: none. */
+  readonly lastNodes?: readonly LastNode[];
   /** Other members that may run instances from before their last join, which the facts lack until they are probed. */
   readonly unprobed?: readonly NodeId[];
   /**

@@ -57,6 +57,8 @@ export type CoreProblemCode =
   | 'link-down'
   | 'not-connected'
   | 'node-not-ready'
+  | 'last-node'
+  | 'guard-held'
   | 'disarmed'
   | 'node-unarmed'
   | 'maintenance'

@@ -11,6 +11,8 @@ export interface ChangeOptions {
   readonly dryRun: boolean;
   /** Looks at the new text of the configuration, and throws where it is not to be taken. */
   readonly check?: (text: string) => Promise<void>;
+  /** Calls `write` for this new text, or throws. The wait for the result comes afterwards. */
+  readonly around?: (text: string, write: () => Promise<Done>) => Promise<Done>;
   /** With --wait: a resource that must run afterwards, also if it was broken before. */
   readonly mustRun?: string;
   /** The change applies a whole file. */
@@ -103,7 +105,7 @@ export function writeText(
     const { previewText } = await import('./preview.ts');
     return previewText(client, change.text);
   };
-  return makeChange(client, write, options);
+  return makeChange(client, () => options.around?.(change.text, write) ?? write(), options);
 }
 
 /** The result of a request, or of a simulated one, which has no entry in the log. */

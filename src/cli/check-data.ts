@@ -9,7 +9,7 @@ import { switchFlag } from './flags.ts';
 import { UserError } from './user-error.ts';
 
 export function allowStopFlag(): BooleanFlag<boolean> {
-  return switchFlag('also if a resource has its data only there, and stops meanwhile');
+  return switchFlag('also if a resource has no other node, and stops meanwhile');
 }
 
 export function refuseForData(refusal: DataRefusal | undefined): void {

@@ -113,6 +113,8 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
     'a node lacks a connection that floating addresses need; they run on other nodes if these have it.',
   'node-not-ready':
     'a node lacks something that a resource needs: a program, unit, port, path or device.',
+  'last-node': 'all other nodes of a resource have a fault, so none could take it over.',
+  'guard-held': 'a command is beginning a voluntary stop, and others wait for it.',
   'links-differ': 'a node has other addresses than the configuration.',
   'node-unsteady': 'a node was lost several times and gets no resources for a while.',
   'node-reset': 'a host has reset itself within the last day.',

@@ -5,8 +5,9 @@ import { allowStopFlag, checkDataOn } from './check-data.ts';
 import { checkReconnect } from './check-reconnect.ts';
 import { ClusterCommand } from './cluster-command.ts';
 import { confirm } from './confirm.ts';
-import { durationFlag, yesFlag } from './flags.ts';
-import { checkPower, powerNode } from './power-node.ts';
+import { dryRunFlag, durationFlag, yesFlag } from './flags.ts';
+import { askGuard } from './guarded.ts';
+import { checkPower, powerAsked, powerNode, powerObstacle } from './power-node.ts';
 
 /** A reboot with a slow firmware check takes its time. */
 const TIMEOUT_MS = 900_000;
@@ -14,6 +15,7 @@ const TIMEOUT_MS = 900_000;
 interface PowerReport {
   readonly node: string;
   readonly changed: true;
+  readonly dryRun?: true;
 }
 
 /** `node reboot` and `node poweroff`. */
@@ -25,10 +27,12 @@ export abstract class PowerCommand extends ClusterCommand {
     timeout: number | undefined;
     'allow-stop': boolean;
     yes: boolean;
+    'dry-run': boolean;
   }> = {
     timeout: durationFlag('timeout', 'maximum time (15min)'),
     'allow-stop': allowStopFlag(),
     yes: yesFlag(),
+    'dry-run': dryRunFlag(),
   };
 
   protected abstract readonly action: 'reboot' | 'poweroff';
@@ -38,14 +42,22 @@ export abstract class PowerCommand extends ClusterCommand {
     const { node } = args;
     const { action } = this;
     const status = await this.client.status();
-    checkPower(status, node, action);
+    const isRefusedAnyway = powerObstacle(status, node, action) !== undefined;
     this.doubt(checkDataOn(status, [node], flags['allow-stop']));
+    const work = { node, action, isStopAllowed: flags['allow-stop'] };
+    await askGuard(this.client, {
+      ...powerAsked(work),
+      ...(isRefusedAnyway && { anyway: undefined }),
+    });
+    checkPower(status, node, action);
     if (action === 'reboot') await checkReconnect(this.client, status, [nodeId(node)]);
+    if (flags['dry-run']) {
+      this.log(`would ${action} the host of ${node}, after its resources have moved away`);
+      return { node, changed: true, dryRun: true };
+    }
     await confirm(`${action} the host of ${node}`, node, flags.yes);
-    // Another node may have failed during the check, or while the question was open.
-    checkPower(await this.client.status(), node, action);
     const report = (line: string): void => this.logToStderr(line);
-    await powerNode(this.client, { node, action, waitMs: flags.timeout ?? TIMEOUT_MS, report });
+    await powerNode(this.client, { ...work, waitMs: flags.timeout ?? TIMEOUT_MS, report });
     // No agent is left there to say when the host is off.
     const end = action === 'reboot' ? 'is back' : 'has left the cluster and is shutting down';
     this.log(`${node} ${end}`);

@@ -3,25 +3,35 @@ import { problemsOf } from '../api/problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { nodeId } from '../model/ids.ts';
+import { type Asked, guarded, withoutNode } from './guarded.ts';
 import { checkKnown, nodeNames } from './known-names.ts';
 import { upgradeObstacle } from './upgrade-plan.ts';
 import { UserError } from './user-error.ts';
 import { waitUntil } from './wait-until-settled.ts';
 
-type Client = Pick<ControlClient, 'status' | 'ask'>;
+type Client = Pick<ControlClient, 'status' | 'state' | 'ask'>;
 
 export interface PowerWork {
   readonly node: string;
   readonly action: PowerAction;
+  readonly isStopAllowed: boolean;
   readonly waitMs: number;
   readonly report: (line: string) => void;
 }
 
-/**
- * Refuses while the cluster could not do without the node, as in a loop over all nodes while the one before is not back. Its
- * own problems do not count: it may be rebooted or taken away because of them.
- */
+/** Refuses while the cluster could not do without the node, as in a loop over all nodes while the one before is not back. */
 export function checkPower(status: StatusReport, node: string, action: PowerAction): void {
+  const obstacle = powerObstacle(status, node, action);
+  if (obstacle !== undefined)
+    throw new UserError('unsafe', `not possible now: ${obstacle}`, 'holdfast status');
+}
+
+/** The problems of the node itself do not count: it may be rebooted because of them. Throws if it is not another node that is online. */
+export function powerObstacle(
+  status: StatusReport,
+  node: string,
+  action: PowerAction,
+): string | undefined {
   checkKnown('node', node, nodeNames(status));
   const member = status.facts.members.find((item) => item.node === node);
   if (member?.presence !== 'joined') {
@@ -35,13 +45,11 @@ export function checkPower(status: StatusReport, node: string, action: PowerActi
   }
   const going = status.leaving?.[0];
   const problems = problemsOf(status).filter(({ about }) => about !== node);
-  const obstacle =
-    going === undefined
-      ? (upgradeObstacle(status, problems, nodeId(node)) ??
-        (action === 'reboot' ? leftObstacle(status) : undefined))
-      : `${going} is still shutting down`;
-  if (obstacle !== undefined)
-    throw new UserError('unsafe', `not possible now: ${obstacle}`, 'holdfast status');
+  if (going !== undefined) return `${going} is still shutting down`;
+  return (
+    upgradeObstacle(status, problems, nodeId(node)) ??
+    (action === 'reboot' ? leftObstacle(status) : undefined)
+  );
 }
 
 /** A node that has left may be in the middle of its own reboot. */
@@ -49,6 +57,15 @@ function leftObstacle({ facts }: StatusReport): string | undefined {
   const left = facts.members.find(({ presence }) => presence === 'left')?.node;
   if (left === undefined) return undefined;
   return `${left} has left the cluster: start it with "systemctl start holdfast" there, or remove it with "holdfast node remove ${left}"`;
+}
+
+export function powerAsked({
+  node,
+  action,
+  isStopAllowed,
+}: Pick<PowerWork, 'node' | 'action' | 'isStopAllowed'>): Asked {
+  const stop = isStopAllowed ? undefined : withoutNode(node, 'off');
+  return { what: `node ${action} ${node}`, stop, anyway: 'add --allow-stop' };
 }
 
 /**
@@ -59,12 +76,19 @@ export async function powerNode(client: Client, work: PowerWork): Promise<Status
   const { node, action, waitMs, report } = work;
   const endsAt = performance.now() + waitMs;
   const before = memberOf(await client.status(), node);
-  await client.ask('power', { node, action });
-  report(`${node}: its resources move away`);
   const hasLeft = (status: StatusReport): boolean => {
     const member = memberOf(status, node);
     return member?.presence !== 'joined' || member.incarnation !== before?.incarnation;
   };
+  await guarded(client, powerAsked(work), async () => {
+    // Another node may have failed or begun to leave since the first check.
+    checkPower(await client.status(), node, action);
+    await client.ask('power', { node, action });
+    report(`${node}: its resources move away`);
+    const hasBegun = (status: StatusReport): boolean =>
+      hasLeft(status) || status.leaving?.includes(nodeId(node)) === true;
+    await waitUntil(client, endsAt - performance.now(), hasBegun);
+  });
   const left = await waitUntil(client, endsAt - performance.now(), hasLeft);
   if (memberOf(left, node)?.presence === 'lost') {
     throw new UserError(

@@ -41,8 +41,9 @@ export async function explainNode(
   return { verdicts, lines: [stateLine(view), ...resets, ...rows, ...rest] };
 }
 
-export function verdictText({ possible, chosen, text, command }: NodeVerdict): string {
-  const head = chosen ? 'is chosen' : possible ? 'could run it' : 'cannot run it';
+export function verdictText({ possible, chosen, fault, text, command }: NodeVerdict): string {
+  const open = fault === undefined ? 'could run it' : `has a fault (${fault})`;
+  const head = chosen ? 'is chosen' : possible ? open : 'cannot run it';
   const next = command === undefined ? '' : `; next: ${command}`;
   return `${head}${text === '' ? '' : `: ${text}`}${next}`;
 }

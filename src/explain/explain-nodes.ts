@@ -6,6 +6,7 @@ import type { Placement } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainTo } from '../model/resource-settings.ts';
+import type { FaultKind } from '../model/standing/fault-kinds.ts';
 import { barsOf } from './obstacles.ts';
 
 /** Whether a node could run something, and what keeps it from there. */
@@ -14,6 +15,8 @@ export interface NodeVerdict {
   readonly score: number;
   readonly possible: boolean;
   readonly chosen: boolean;
+  /** The kind of its worst fault; absent: it has none. */
+  readonly fault?: FaultKind;
   /** The reasons that exclude it, in the fixed order; for a possible node the reasons for and against it. */
   readonly causes: readonly Reason[];
   readonly text: string;
@@ -30,12 +33,23 @@ export function explainNodes(
   return placement.candidates.map((candidate): NodeVerdict => {
     const { node, score } = candidate;
     const bars = inCauseOrder(barsOf(candidate).filter((reason) => isOwnBar(chain, reason)));
-    const causes = bars.length > 0 ? bars : candidate.reasons;
+    const [fault] = candidate.faults ?? [];
+    const chosen = node === placement.node;
+    const against = chosen ? undefined : candidate.faults?.map(({ reason }) => reason);
+    const causes = bars.length > 0 ? bars : (against ?? candidate.reasons);
     const text = [...new Set(causes.map(reasonText))].join(', and ');
     const command = firstCommand(bars, placement.resource);
-    const chosen = node === placement.node;
     const possible = chosen || bars.length === 0;
-    return { node, score, possible, chosen, causes, text, command };
+    return {
+      node,
+      score,
+      possible,
+      chosen,
+      causes,
+      text,
+      command,
+      ...(fault && { fault: fault.kind }),
+    };
   });
 }
 

@@ -40,40 +40,16 @@ export function previewOf(
   return { steps, unfulfilled: unfulfilled.filter(({ instance }) => !known.has(instance)) };
 }
 
-/** What a change would end: it runs, or has a promoted copy, without the change and nowhere with it. */
-export interface Harm {
-  readonly resource: ResourceId;
-  readonly loses: 'all' | 'promoted';
-}
-
-/** Compares how it would end with a change and without. */
-export function harmOf(saved: SavedState, change: Partial<Question>): readonly Harm[] {
-  const without = rolesIn(forecast(saved, noQuestion).after);
-  const along = rolesIn(forecast(saved, { ...noQuestion, ...change }).after);
-  return [...without].flatMap(([resource, isPromoted]): readonly Harm[] => {
-    const left = along.get(resource);
-    if (left === undefined) return [{ resource, loses: 'all' }];
-    return isPromoted && !left ? [{ resource, loses: 'promoted' }] : [];
-  });
-}
-
 /** What runs now and would run nowhere once a change has been carried out. */
 export function endedBy(saved: SavedState, change: Partial<Question>): readonly ResourceId[] {
-  const now = rolesIn(placesOf(ClusterState.fromImage(saved.image)));
+  const now = runningIn(placesOf(ClusterState.fromImage(saved.image)));
   if (now.size === 0) return [];
   const { after, changes } = forecast(saved, { ...noQuestion, ...change });
-  const [left, changed] = [rolesIn(after), new Set(changes.map(({ resource }) => resource))];
-  return [...now.keys()].filter((resource) => changed.has(resource) && !left.has(resource));
+  const [left, changed] = [runningIn(after), new Set(changes.map(({ resource }) => resource))];
+  return [...now].filter((resource) => changed.has(resource) && !left.has(resource));
 }
 
-/** What runs at all, and whether some copy of it is promoted. */
-function rolesIn(running: InstancePlaces): ReadonlyMap<ResourceId, boolean> {
-  const found = new Map<ResourceId, boolean>();
-  for (const [instance, places] of Object.entries(running)) {
-    if (places.length === 0) continue;
-    const resource = primitiveOf(instanceId(instance));
-    const isPromoted = places.some(({ role }) => role === 'promoted');
-    found.set(resource, isPromoted || found.get(resource) === true);
-  }
-  return found;
+function runningIn(places: InstancePlaces): ReadonlySet<ResourceId> {
+  const running = Object.entries(places).filter(([, own]) => own.length > 0);
+  return new Set(running.map(([instance]) => primitiveOf(instanceId(instance))));
 }

@@ -3,10 +3,11 @@ import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../model/resources.ts';
 import type { SavedState } from '../model/saved-state.ts';
+import { endOf, guardOf } from './ask-guard.ts';
 import type { Change } from './changes.ts';
 import { type Forecast, forecast } from './forecast.ts';
 import { type InstancePlaces, placesIn } from './instance-places.ts';
-import { noQuestion } from './question.ts';
+import { noQuestion, type Question } from './question.ts';
 
 export interface RebalanceMove {
   readonly resource: ResourceId;
@@ -33,6 +34,7 @@ export function rebalanceMoves(saved: SavedState): readonly RebalanceMove[] {
   if (config === undefined) return [];
   const moves: RebalanceMove[] = [];
   const untouched = forecast(saved, noQuestion);
+  const guard = guardOf(saved);
   let places = untouched.after;
   const left = new Set(candidates(saved, config, places));
   while (moves.length < REBALANCE_MOVES_MAX) {
@@ -46,10 +48,12 @@ export function rebalanceMoves(saved: SavedState): readonly RebalanceMove[] {
     if (best === undefined) break;
     left.delete(best);
     const move = { resource: best.resource, from: best.from, to: best.to };
-    const tried = forecastOf(saved, [...moves, move]);
+    const tried = forecast(saved, { ...noQuestion, ...withMoves([...moves, move]) });
     const isBetter = best.isWanted || unevenness(loadsOf(config, tried.after)) < unevenness(loads);
     const hasArrived = nodeOf(config, tried.after, move.resource) === move.to;
-    if (!isBetter || !hasArrived || harms(tried, untouched)) continue;
+    if (!isBetter || !hasArrived || disturbs(tried, untouched)) continue;
+    if (guard.againstShift({ before: endOf(untouched), after: endOf(tried), isOfNode: false }))
+      continue;
     moves.push(move);
     places = tried.after;
   }
@@ -78,18 +82,18 @@ function isByRule({ reason }: Change): boolean {
   return reason?.rule === 'better-node' && reason.because?.rule === 'location';
 }
 
-function forecastOf(saved: SavedState, moves: readonly RebalanceMove[]): Forecast {
+export function withMoves(moves: readonly RebalanceMove[]): Partial<Question> {
   const commands = moves.map(
     ({ resource, to }) => ({ kind: 'wish', wish: { kind: 'move', resource, to }, by: '' }) as const,
   );
-  return forecast(saved, { ...noQuestion, commands });
+  return { commands };
 }
 
-/** Something would not run afterwards, a start would probably fail, or another copy would become the primary. */
-function harms(tried: Forecast, untouched: Forecast): boolean {
-  const harm = ({ unfulfilled, lacks = [], steps }: Forecast): number =>
-    unfulfilled.length + lacks.length + steps.filter(({ action }) => action === 'demote').length;
-  return tried.end.kind !== 'rest' || harm(tried) > harm(untouched);
+/** The cluster would not come to rest, would lose a copy, or make another copy the primary. An even load is not worth that. */
+function disturbs(tried: Forecast, untouched: Forecast): boolean {
+  const unrest = ({ unfulfilled, steps }: Forecast): number =>
+    unfulfilled.length + steps.filter(({ action }) => action === 'demote').length;
+  return tried.end.kind !== 'rest' || unrest(tried) > unrest(untouched);
 }
 
 /** Undefined for what has copies, or does not run. */

@@ -41,6 +41,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'not-connected': 'mode',
   'not-ready': 'mode',
   'return-after': 'none',
+  disruption: 'none',
   'not-joined': 'mode',
   'remote-offline': 'mode',
   witness: 'mode',

@@ -10,6 +10,7 @@ import type { AgentAction } from './operation.ts';
 import type { CostCommand } from './patience/restart-cost.ts';
 import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
+import type { DisruptionCommand } from './standing/disruption.ts';
 import type {
   FailedMonitor,
   MemberAddress,
@@ -150,6 +151,8 @@ type CoreCommand =
       readonly until: 'boot' | 'start';
       readonly by: string;
     }
+  /** Since feature level 19. */
+  | DisruptionCommand
   /** The first entry of a new leader, which shows the leader in the history. */
   | { readonly kind: 'lead'; readonly node: NodeId; readonly term: number }
   /**

@@ -62,6 +62,7 @@ const steps: Steps = {
   unanswered: ({ resource }) => look(`logs --resource=${resource}`),
   'not-ready': nodeStatus,
   'return-after': nodeStatus,
+  disruption: () => look('status'),
   'not-joined': nodeStatus,
   'remote-offline': ({ connection }) => look(`why ${connection}`),
   witness: nodeStatus,

@@ -66,6 +66,7 @@ const texts: Texts = {
       ? `${node} does not reach the addresses in reach`
       : `no carrier on ${device} of ${node}`;
   },
+  disruption: ({ what, by }) => `${by} has just begun "${what}"`,
   'return-after': ({ node, afterMs }) =>
     `${node} has not been back for ${durationText(afterMs)} yet (return-after)`,
   unanswered: ({ resource, node, text }) => `${resource} did not answer on ${node} (${text})`,

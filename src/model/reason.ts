@@ -28,7 +28,7 @@ export type Reason =
       readonly group: ResourceId;
       readonly member: ResourceId;
       readonly node: NodeId;
-      /** By how much other nodes are preferred; undefined: the node is excluded. */
+      /** Set if the node is still better than none; undefined: it is excluded. */
       readonly score?: number;
     }
   | { readonly rule: 'node-lost'; readonly node: NodeId }
@@ -41,7 +41,7 @@ export type Reason =
       readonly node: NodeId;
       /** `silent`: it has none either, and is not lost yet. */
       readonly cause: BehindCause | 'silent';
-      /** By how much a resource that is there prefers to stay; undefined: the node is excluded. */
+      /** Set for a resource that is there, and stays; undefined: the node is excluded. */
       readonly score?: number | undefined;
     }
   /** Lost so often recently that it gets no resources for a while. */
@@ -264,14 +264,16 @@ export type Reason =
       readonly what?: string | undefined;
       readonly score: number;
     }
-  /** The node has not been back for `return-after`. The other nodes have the score. Since feature level 16. */
+  /** Another command holds the guard of voluntary stops. It is in no entry of the log. */
+  | { readonly rule: 'disruption'; readonly what: string; readonly by: string }
+  /** The node has not been back for `return-after`. Since feature level 16. */
   | {
       readonly rule: 'return-after';
       readonly node: NodeId;
       readonly afterMs: number;
       readonly score: number;
     }
-  /** The service, or its copy, did not answer its check on the node. The other nodes have the score. */
+  /** The service, or its copy, did not answer its check on the node. */
   | {
       readonly rule: 'unanswered';
       readonly resource: ResourceId;

@@ -12,6 +12,7 @@ import type { RestartCost } from './patience/restart-cost.ts';
 import type { Reason } from './reason.ts';
 import type { RunRecord } from './runs/run-record.ts';
 import type { LastReset } from './self-reset.ts';
+import type { Disruption } from './standing/disruption.ts';
 import type { UpdateStatus } from './updates/update-status.ts';
 
 /** What happened: facts of the committed log, the same on every node. Wall-clock times are for display. */
@@ -44,6 +45,8 @@ export interface ClusterStatus {
   readonly data?: DataStatus | undefined;
   /** Changes that reach the copies of a resource one after the other. Since feature level 16. */
   readonly updates?: readonly UpdateStatus[] | undefined;
+  /** The last command that has taken the guard and not given it back. Since feature level 19. */
+  readonly disruption?: Disruption | undefined;
   /** The cluster's feature level: a program that knows less cannot take part. Undefined: 1. */
   readonly level?: number;
   /** Set from `cluster stop` until the cluster starts again. */

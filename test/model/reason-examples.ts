@@ -43,6 +43,10 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     { rule: 'not-connected', node: alpha, device: 'eth1', score: 100_000 },
     'no carrier on eth1 of alpha',
   ],
+  disruption: [
+    { rule: 'disruption', what: 'node reboot alpha', by: 'root' },
+    'root has just begun "node reboot alpha"',
+  ],
   'return-after': [
     { rule: 'return-after', node: alpha, afterMs: 30_000, score: 4000 },
     'alpha has not been back for 30s yet (return-after)',

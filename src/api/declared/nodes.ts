@@ -14,6 +14,17 @@ export const nodeRequests = {
     text: ({ on }: Values): string =>
       on === true ? 'stop the whole cluster' : 'start the cluster',
   },
+  disruption: {
+    route: 'POST /v1/disruption',
+    role: 'operate',
+    args: {
+      id: { type: 'change', means: 'chosen by the caller' },
+      what: { type: 'change', optional: true, means: 'without it, the hold ends' },
+    },
+    text: ({ what }: Values): string =>
+      what === undefined ? 'free the guard' : `hold the guard for ${what}`,
+    means: '`done`: for 60 s no other [voluntary stop](placement.md#the-guard) begins',
+  },
   /** Moves everything away from the asked node, then ends its membership. */
   leave: {
     route: 'POST /v1/leave',

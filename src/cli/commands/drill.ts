@@ -5,8 +5,9 @@ import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { Forecast } from '../../forecast/forecast.ts';
+import type { Question } from '../../forecast/question.ts';
 import { readAddressList } from '../../model/address-list.ts';
-import { isExclusive, nodeId } from '../../model/ids.ts';
+import { nodeId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
@@ -18,6 +19,7 @@ import { confirm } from '../confirm.ts';
 import type { ClientGap, WatchTarget } from '../drill/client-watch.ts';
 import { type DrillReport, drill } from '../drill/drill.ts';
 import { dryRunFlag, switchFlag, waitFlag, yesFlag } from '../flags.ts';
+import { type Asked, askGuard, withoutNode } from '../guarded.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { forecastLines } from '../render/forecast-text.ts';
 import { upgradeObstacle } from '../upgrade-plan.ts';
@@ -31,7 +33,7 @@ const TARGETS_MAX = 8;
 export default class Drill extends ClusterCommand {
   static override summary = 'Rehearse the failover of a node and measure the downtime.';
   static override description =
-    'Afterwards everything goes back. Refused while the cluster has problems. Run it on a node that will not take over, to measure what remote clients see.';
+    'Afterwards everything goes back. Refused if a resource would work on no other node. Run it on a node that will not take over, to measure what remote clients see.';
   static override examples: string[] = [
     'drill alpha --dry-run',
     'drill alpha --watch=10.77.0.100:80',
@@ -69,10 +71,14 @@ export default class Drill extends ClusterCommand {
     const powerOff = flags['power-off'];
     const status = await this.client.status();
     checkKnown('node', node, nodeNames(status));
-    const resources = drillResources(status, node, powerOff);
     const targets = watchTargets(status, node, flags.watch ?? []);
-    const forecast = await this.#forecast(node, powerOff);
-    checkForecast(forecast, node, powerOff ? 'fail' : 'standby');
+    const change = powerOff ? { fail: [nodeId(node)] } : { standby: [nodeId(node)] };
+    const asked: Asked = { what: `drill ${node}`, stop: { kind: 'shift', change } };
+    await askGuard(this.client, { ...asked, stop: withoutNode(node, 'standby') });
+    const resources = drillResources(status, node, powerOff);
+    const forecast = await this.#forecast(change);
+    checkEnd(forecast, node, powerOff ? 'fail' : 'standby');
+    if (powerOff) await askGuard(this.client, asked);
     const how = powerOff ? 'is powered off' : 'is put on standby';
     if (flags['dry-run']) {
       this.log(`${node} ${how}, then brought back:`);
@@ -84,7 +90,7 @@ export default class Drill extends ClusterCommand {
     // Another node may have failed while the question was open.
     if (!flags.yes) drillResources(await this.client.status(), node, powerOff);
     const waitMs = flags.wait ?? WAIT_MS;
-    const plan = { node, powerOff, resources, targets, stay: flags.stay, waitMs };
+    const plan = { node, powerOff, resources, targets, stay: flags.stay, waitMs, asked };
     const report = await drill(this.client, plan, (text) => this.log(text));
     this.log(drillLines(report, status.self, this.screen).join('\n'));
     const lost = report.resources.filter(({ went }) => went.length === 0).map(({ name }) => name);
@@ -95,12 +101,10 @@ export default class Drill extends ClusterCommand {
     return report;
   }
 
-  async #forecast(node: string, powerOff: boolean): Promise<Forecast> {
+  async #forecast(change: Partial<Question>): Promise<Forecast> {
     const { forecast } = await import('../../forecast/forecast.ts');
-    const none = { config: undefined, fail: [], failResources: [], standby: [], tickets: [] };
-    const nodes = [nodeId(node)];
-    const assumed = powerOff ? { fail: nodes } : { standby: nodes };
-    return forecast(await this.client.state(), { ...none, ...assumed, atMs: undefined });
+    const { noQuestion } = await import('../../forecast/question.ts');
+    return forecast(await this.client.state(), { ...noQuestion, ...change });
   }
 }
 
@@ -184,15 +188,8 @@ function drillResources(status: StatusReport, node: string, powerOff: boolean): 
   return resources;
 }
 
-/** Refuses a drill after which a resource would run nowhere. */
-function checkForecast(found: Forecast, node: string, flag: 'fail' | 'standby'): void {
-  const names = found.changes
-    .filter(({ instance, to }) => to.length === 0 && isExclusive(instance))
-    .map(({ instance }) => instance);
-  if (names.length === 0 && found.end.kind === 'rest') return;
-  const end = found.end.kind === 'no-quorum' ? 'lose its quorum' : 'not settle';
-  const why =
-    names.length > 0 ? `${names.join(', ')} would not run on any node` : `the cluster would ${end}`;
-  const hint = `holdfast simulate --${flag} ${node}`;
-  throw new UserError('unsafe', `no drill now: ${why}`, hint);
+function checkEnd({ end }: Forecast, node: string, flag: 'fail' | 'standby'): void {
+  if (end.kind === 'rest') return;
+  const why = `the cluster would ${end.kind === 'no-quorum' ? 'lose its quorum' : 'not settle'}`;
+  throw new UserError('unsafe', `no drill now: ${why}`, `holdfast simulate --${flag} ${node}`);
 }

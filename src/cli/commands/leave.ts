@@ -1,7 +1,8 @@
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { checkDataOn } from '../check-data.ts';
+import { harmWarnings, withoutNode } from '../guarded.ts';
 import { previewCommand } from '../preview.ts';
-import { waitUntilLeft } from '../wait-until-settled.ts';
+import { ignorePassing, waitUntilLeft } from '../wait-until-settled.ts';
 
 export default class Leave extends ChangeCommand {
   static override summary = 'Shut this node down in the cluster: its resources move away first.';
@@ -16,6 +17,10 @@ export default class Leave extends ChangeCommand {
     this.doubt(checkDataOn(status, [node], true));
     const member = facts.members.find((item) => item.node === node);
     const changed = member?.presence === 'joined';
+    // A disarmed cluster leaves its services running.
+    const stops = changed && facts.disarmed === undefined;
+    const harm = stops ? harmWarnings(this.client, withoutNode(node, 'off')) : undefined;
+    this.doubt((await harm?.catch(ignorePassing)) ?? []);
     const { index = 0, steps = [] } = !changed
       ? {}
       : dryRun

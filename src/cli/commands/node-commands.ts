@@ -13,12 +13,12 @@ import { type ChangeOptions, changeConfig, type Done, finish, makeChange } from 
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { parseSettings } from '../change-settings.ts';
 import { allowStopFlag, checkDataOn, refuseForData } from '../check-data.ts';
-import { checkHarm } from '../check-harm.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { confirm } from '../confirm.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import { durationFlag, safeFlag, switchFlag, yesFlag } from '../flags.ts';
+import { stopGuard, withoutNode } from '../guarded.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
 import { PowerCommand } from '../power-command.ts';
@@ -79,8 +79,9 @@ class NodeStandby extends NodeCommand {
     const { node } = args;
     const { deadline: withinMs } = flags;
     this.doubt(checkDataOn(await this.client.status(), [node], flags['allow-stop']));
-    const check = (text: string) => checkHarm(this.client, text, undefined);
-    const options: ChangeOptions = { ...changeOptions(flags), ...(flags.safe ? { check } : {}) };
+    const stop = { what: `node standby ${node}`, stopBy: () => withoutNode(node, 'standby') };
+    const around = stopGuard(this.client, stop, flags, (lines) => this.doubt(lines));
+    const options: ChangeOptions = { ...changeOptions(flags), around };
     const asked = withinMs === undefined ? options : { ...options, waitMs: undefined };
     const result = await switchNode(this.client, node, 'standby', { standby: true }, asked);
     if (withinMs === undefined || options.dryRun) {
@@ -149,7 +150,7 @@ class NodeMaintenance extends NodeCommand {
 class NodeReboot extends PowerCommand {
   static override summary = 'Reboot the host of a node, and wait until it is back.';
   static override description =
-    'Its resources move away first. Refused while the cluster has problems or another node is missing, so that a loop over all nodes is safe.';
+    'Its resources move away first. Refused if one of them would work on no other node, or while another node is missing, so that a loop over all nodes is safe.';
   static override examples = ['node reboot bravo --yes'];
   protected override readonly action = 'reboot';
 }
@@ -325,7 +326,13 @@ class NodeRemove extends NodeCommand {
         for (const feature of commandFeatures) {
           await feature.releaseNode?.(this.client, status, node, report);
         }
-        await powerNode(this.client, { node, action: 'leave', waitMs, report });
+        await powerNode(this.client, {
+          node,
+          action: 'leave',
+          isStopAllowed: true,
+          waitMs,
+          report,
+        });
         await waitUntil(this.client, waitMs, (now) => !stillNeeds(now, nodeId(node)));
       }
       const done = await this.client.removeNode(node);

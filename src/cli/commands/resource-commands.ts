@@ -12,10 +12,10 @@ import { askResource } from '../ask-resource.ts';
 import { changeConfig, type Done } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { checkDataOf } from '../check-data.ts';
-import { checkHarm } from '../check-harm.ts';
 import { CleanupCommand } from '../cleanup-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { durationFlag, safeFlag, switchFlag } from '../flags.ts';
+import { stopGuard, withoutResource } from '../guarded.ts';
 import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
 import { previewCommand } from '../preview.ts';
 import { ResourceCommand } from '../resource-command.ts';
@@ -42,8 +42,9 @@ class ResourceStop extends ResourceCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceStop);
     const { resource } = args;
-    const check = (text: string) => checkHarm(this.client, text, resource);
-    const options = { ...changeOptions(flags), ...(flags.safe ? { check } : {}) };
+    const stop = { what: `resource stop ${resource}`, stopBy: withoutResource(resource) };
+    const around = stopGuard(this.client, stop, flags, (lines) => this.doubt(lines));
+    const options = { ...changeOptions(flags), around };
     const result = await switchResource(this.client, resource, true, options);
     return this.report(result, `${resource} is set to stopped`);
   }
@@ -73,6 +74,7 @@ class ResourceRestart extends ResourceCommand {
           })
         : this.client.ask('restart', { resource, ...(together && { together }) });
     const result = await askResource(this.client, resource, ask, options);
+    if (flags.together) this.doubt([`no copy of ${resource} works during this restart`]);
     return this.report(result, `${resource} is restarted`);
   }
 }

@@ -140,7 +140,7 @@ export function whyLines(
     ...(command === undefined ? [] : [`  ${safeText(command)}`]),
     ...notices.flatMap(({ text, next }) => [...wrap(safeText(text), width), `  ${safeText(next)}`]),
     ...waitsTexts(answer.patience ?? {}).flatMap((text) => wrap(safeText(text), width)),
-    ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources, lacks)) : []),
+    ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources)) : []),
     ...(scores ? titled(placements, scoreLines) : []),
   ];
 }
@@ -164,25 +164,18 @@ function titled(
   ]);
 }
 
-function nodeLines(
-  placement: Placement,
-  resources: readonly ResourceConfig[],
-  lacks: readonly NodeLack[],
-): readonly string[] {
+function nodeLines(placement: Placement, resources: readonly ResourceConfig[]): readonly string[] {
   const verdicts = explainNodes(placement, resources);
   const width = Math.max(0, ...verdicts.map(({ node }) => node.length));
-  return verdicts.map((verdict) => {
-    const lack = lacks.find(({ node }) => node === verdict.node);
-    const isDoubted = lack !== undefined && verdict.possible && !verdict.chosen;
-    return `${verdict.node.padEnd(width)}  ${isDoubted ? `is not ready: ${lack.text}` : verdictText(verdict)}`;
-  });
+  return verdicts.map((verdict) => `${verdict.node.padEnd(width)}  ${verdictText(verdict)}`);
 }
 
 function scoreLines({ candidates }: Placement): readonly string[] {
   const width = Math.max(0, ...candidates.map(({ node }) => node.length));
   return candidates.map((candidate) => {
     const score = scoreText(candidate.score).padStart(9);
-    return `${candidate.node.padEnd(width)}  ${score}${sumText(candidate)}`;
+    const faults = candidate.faults?.map(({ kind }) => `; fault: ${kind}`).join('') ?? '';
+    return `${candidate.node.padEnd(width)}  ${score}${sumText(candidate)}${faults}`;
   });
 }
 

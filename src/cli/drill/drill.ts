@@ -2,6 +2,8 @@ import type { StatusReport } from '../../api/requests.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
+import type { ChangeOptions } from '../change.ts';
+import { type Asked, guarded } from '../guarded.ts';
 import { showError } from '../process-end.ts';
 import { switchNode } from '../switch-node.ts';
 import { UserError } from '../user-error.ts';
@@ -20,6 +22,7 @@ export interface DrillPlan {
   readonly stay: boolean;
   /** The time for each part of the drill. */
   readonly waitMs: number;
+  readonly asked: Asked;
 }
 
 export interface DrillReport {
@@ -91,10 +94,14 @@ class Undo {
   }
 
   async standby(): Promise<StatusReport> {
-    const { node, waitMs } = this.#plan;
+    const { node, waitMs, asked } = this.#plan;
     this.#isOut = true;
     for (const signal of signals) process.on(signal, this.#interrupted);
-    const options = { waitMs, dryRun: false };
+    const options: ChangeOptions = {
+      waitMs,
+      dryRun: false,
+      around: (_, write) => guarded(this.#client, asked, write),
+    };
     const done = await switchNode(this.#client, node, 'drill', { standby: 'soft' }, options);
     return done.status ?? (await this.#client.status());
   }
@@ -140,11 +147,13 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 async function loseNode(
   client: ControlClient,
-  { node, waitMs, resources }: DrillPlan,
+  { node, waitMs, resources, asked }: DrillPlan,
   report: (text: string) => void,
 ): Promise<StatusReport> {
-  await client.ask('fence', { node, action: 'reboot' });
-  await waitUntilFenced(client, node, waitMs, report);
+  await guarded(client, asked, async () => {
+    await client.ask('fence', { node, action: 'reboot' });
+    await waitUntilFenced(client, node, waitMs, report);
+  });
   return await waitUntil(client, waitMs, (status) => {
     const isBack = resources.every((name) => {
       const places = placesOf(status, name);

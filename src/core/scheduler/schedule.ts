@@ -9,6 +9,7 @@ import type {
   Wish,
 } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
+import { DISRUPTION_MS, presentDisruption } from '../../model/standing/disruption.ts';
 import { isUp, localAt } from './facts.ts';
 import { type Considered, consider } from './live/consider.ts';
 import type { Draft } from './live/draft.ts';
@@ -33,7 +34,10 @@ type WishDone = Plan['wishesDone'][number];
  * decides about placement and order. Orders in progress, unprobed instances and lost nodes are handled in `live/`.
  */
 export function schedule(snapshot: Snapshot): Plan {
-  const considered = consider(snapshot);
+  return planOf(consider(snapshot), snapshot);
+}
+
+export function planOf(considered: Considered, snapshot: Snapshot): Plan {
   const { situation, written } = considered;
   const { notes } = considered.answer.copies;
   const actions = sequenceActions(planActions(considered)).map((action) =>
@@ -86,6 +90,8 @@ function recheckAt(
   if (options.shutdownLockMs < FOREVER_MS) {
     for (const lock of locks) times.push(lockEndMs(options, lock));
   }
+  const holder = presentDisruption(situation.facts, situation.wallMs);
+  if (holder !== undefined) times.push(holder.sinceMs + DISRUPTION_MS);
   for (const { refusal } of situation.nodes) {
     if (refusal?.rule === 'node-unsteady') times.push(refusal.untilMs);
   }

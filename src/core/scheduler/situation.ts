@@ -47,7 +47,10 @@ export interface Situation extends Units {
   readonly locks: readonly ShutdownLock[];
   readonly interrupted: readonly Interrupted[];
   readonly facts: FailureFacts &
-    Pick<ClusterStatus, 'members' | 'runs' | 'level' | 'health' | 'data' | 'updates' | 'halt'>;
+    Pick<
+      ClusterStatus,
+      'members' | 'runs' | 'level' | 'health' | 'data' | 'updates' | 'halt' | 'disruption'
+    >;
   readonly lasting: LastingFailures;
   /** Bans and pauses that follow from failures at present. */
   readonly limits: readonly FailureLimit[];

@@ -34,6 +34,7 @@ export function clockSet(
   state.locks = move(state.locks);
   state.health &&= move(state.health);
   state.updates &&= move(state.updates);
+  state.disruption &&= move(state.disruption);
   state.wishes = move(state.wishes);
   state.fencing = move(state.fencing);
   state.halt = move(state.halt);

@@ -36,6 +36,7 @@ import { cost } from './costs.ts';
 import { placeData, restoreData } from './data-commands.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import { arm, armed, disarm, followDisarmed, leavesAllRunning, released } from './disarming.ts';
+import { disruption } from './disruption.ts';
 import { keepEarlier } from './earlier-events.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature } from './feature-store.ts';
@@ -365,6 +366,7 @@ export class ClusterState {
       locks: state.locks,
       interrupted: state.interrupted,
       ...(state.health && { health: state.health }),
+      ...(state.disruption && { disruption: state.disruption }),
       ...(state.costs && { costs: state.costs }),
       ...(state.data && { data: state.data }),
       ...(state.updates && { updates: state.updates.map(({ definitions: _, ...it }) => it) }),
@@ -559,6 +561,8 @@ export class ClusterState {
         return fitness(state, command);
       case 'health':
         return health(state, command);
+      case 'disruption':
+        return disruption(state, command);
       case 'cost':
         return cost(state, command);
       case 'mended':

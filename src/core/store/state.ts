@@ -8,6 +8,7 @@ import type { NodeId } from '../../model/ids.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
 import type { RestartCost } from '../../model/patience/restart-cost.ts';
 import type { Wish } from '../../model/plan.ts';
+import type { Disruption } from '../../model/standing/disruption.ts';
 import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../../model/status.ts';
 import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
@@ -51,6 +52,7 @@ export interface State {
   data?: DataStatus | undefined;
   /** Undefined while there is none. */
   updates?: readonly StoredUpdate[] | undefined;
+  disruption?: Disruption | undefined;
   wishes: readonly Wish[];
   fencing: FencingStatus;
   halt: HaltStatus | undefined;

@@ -1,6 +1,9 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Plan, Snapshot } from '../../../model/plan.ts';
-import { schedule } from '../../scheduler/schedule.ts';
+import type { LastNode } from '../../../model/standing/harm.ts';
+import { Guard } from '../../scheduler/faults/guard.ts';
+import { consider } from '../../scheduler/live/consider.ts';
+import { planOf, schedule } from '../../scheduler/schedule.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import { isSettled } from '../../transition/next-orders.ts';
 import type { NodeContext } from '../context.ts';
@@ -8,16 +11,22 @@ import type { NodeContext } from '../context.ts';
 export interface Planned {
   readonly plan: Plan;
   readonly settled: boolean;
+  readonly lastNodes: readonly LastNode[];
 }
 
 /** The scheduler's plan for the applied state. Any node can ask for it; only the leader acts on it. */
 export function planNow(context: NodeContext): Planned | undefined {
   const input = snapshotNow(context);
   if (input === undefined) return undefined;
-  const plan = schedule(input);
+  const considered = consider(input);
+  const plan = planOf(considered, input);
   const { awaitingAdoption, disarmed } = context.state;
   const isArming = awaitingAdoption.size > 0 || disarmed?.phase === 'ending';
-  return { plan, settled: isSettled(plan) && !isArming };
+  return {
+    plan,
+    settled: isSettled(plan) && !isArming,
+    lastNodes: new Guard(considered).lastNodes(),
+  };
 }
 
 /**

@@ -98,6 +98,7 @@ export function statusReport(
     actions: planned?.plan.actions ?? [],
     bans: planned?.plan.bans ?? [],
     ...(planned?.plan.updates && { updates: planned.plan.updates }),
+    ...(planned?.lastNodes.length ? { lastNodes: planned.lastNodes } : {}),
     ...firstStartReport(context),
     ...unprobedReport(context, planned?.settled === false),
     fencing: fencingReport(context),

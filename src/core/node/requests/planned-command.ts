@@ -12,6 +12,7 @@ import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/member-links.ts';
 import { resourceById } from '../../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../../model/shared-witness.ts';
+import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
 import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
 import { placedMembers, warmGroupOf } from '../../../model/warm-standby.ts';
@@ -100,6 +101,15 @@ export function plannedCommand(
     }
     case 'halt':
       return append({ kind: 'halt', on: request.on, until: request.until, by: request.by });
+    case 'disruption': {
+      const { kind, id, what, by } = request;
+      if (state.level >= DISRUPTION_LEVEL) return append({ kind, id, what, by });
+      return refuse(
+        'unavailable',
+        `the guard needs feature level ${DISRUPTION_LEVEL}`,
+        'holdfast cluster upgrade --finish',
+      );
+    }
     case 'admit': {
       const token = state.sections.of(tokens).get(request.tokenId);
       const isRight = token?.secretHash === request.secretHash;

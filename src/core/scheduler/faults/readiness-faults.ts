@@ -17,7 +17,7 @@ interface Report {
 /** What nodes lack, and their `files`. A report may be wrong, so it excludes no node (docs/dev/adr/0066). */
 export function readinessFaults(situation: Situation, ties: Ties): readonly Fault[] {
   const { config, nodes, spans, facts } = situation;
-  if ((facts.level ?? 1) < READINESS_LEVEL) return [];
+  const knowsLacks = (facts.level ?? 1) >= READINESS_LEVEL;
   const ofOwnUnit = (kind: FaultKind, report: Report): readonly Fault[] => {
     const span = spans.get(report.resource);
     const isWanted = span !== undefined && span.unit.parts[span.from]?.intended === undefined;
@@ -30,7 +30,7 @@ export function readinessFaults(situation: Situation, ties: Ties): readonly Faul
     return followersOf(situation, ties, own, 1).map((unit) => faultOf(kind, unit, report));
   };
   return nodes.flatMap(({ id: node, attributes }) => [
-    ...lacksIn(attributes).flatMap(({ resources, text }) =>
+    ...(knowsLacks ? lacksIn(attributes) : []).flatMap(({ resources, text }) =>
       resources.flatMap((resource) => ofOwnUnit('cannot-start', { node, resource, text })),
     ),
     ...[...fileResources(config).keys()].flatMap((resource) => {

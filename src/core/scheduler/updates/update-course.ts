@@ -15,6 +15,7 @@ import type { Reason } from '../../../model/reason.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import { healthSettings } from '../../../model/settings/health.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
+import { presentDisruption } from '../../../model/standing/disruption.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import type { UpdateRule } from '../../../model/updates/update-rules.ts';
 import {
@@ -270,6 +271,8 @@ export class UpdateCourse {
   #hindrance(copy: UpdateCopy, taken?: ReadonlySet<number>): UpdateWait | undefined {
     const { copies, isAroundBusy } = this.#input;
     if (!copy.serves) return undefined;
+    const { facts, wallMs } = this.#input.situation;
+    if (taken !== undefined && presentDisruption(facts, wallMs) !== undefined) return busy;
     const others = copies.filter((it) => it !== copy);
     if (others.some((other) => this.#isInMotion(other))) return busy;
     if (taken !== undefined && taken.size === 0 && isAroundBusy) return busy;

@@ -4,6 +4,7 @@ import type { Command } from '../../../model/command.ts';
 import type { HealthCommand } from '../../../model/health/health-status.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../../model/outcome.ts';
+import { presentDisruption } from '../../../model/standing/disruption.ts';
 import type { Failure } from '../../../model/status.ts';
 import { updateRules } from '../../../model/updates/update-rules.ts';
 import {
@@ -39,6 +40,8 @@ const PROBATION_MS = 60_000;
 export function updateSteps(state: State, command: Extract<Command, { kind: 'update' }>): Outcome {
   const { resource, follows, steps } = command;
   if (updateFor(state, resource)?.index !== follows) return unchanged;
+  const begins = steps.some((step) => step.kind === 'begin' && step.wasWorking);
+  if (begins && presentDisruption(state, command.atMs) !== undefined) return unchanged;
   const before = { ...state };
   for (const step of steps) {
     const update = updateFor(state, resource);

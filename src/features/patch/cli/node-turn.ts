@@ -1,14 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
 import { defined } from '../../../base/assert.ts';
-import { checkHarm } from '../../../cli/check-harm.ts';
 import { reconnectObstacle } from '../../../cli/check-reconnect.ts';
+import { type Asked, askGuard, guarded, withoutNode } from '../../../cli/guarded.ts';
 import { switchNode } from '../../../cli/switch-node.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { setNode } from '../../../model/config-file/edit-config.ts';
-import { writeConfig } from '../../../model/config-file/write-config.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { SOFT_STANDBY_LEVEL } from '../../../model/settings/nodes.ts';
 import {
@@ -121,16 +119,17 @@ class Step {
     if (baseline !== undefined) await this.#clearFailures(beganMs);
     if (this.#patch.order.reboot !== 'never') await this.#refuseClosedPort();
     const status = await this.#untilCalm();
-    await this.#refuseHarm();
+    await this.#ask(() => askGuard(this.#client, this.#asked));
     return { next: 'hand-over', baseline: baseline ?? baselineOf(status) };
   }
 
-  /** Rejects if a resource would stop without this node. */
-  async #refuseHarm(): Promise<void> {
-    if (this.#patch.order.allowStop) return;
-    const { source, config } = await this.#ask(() => this.#client.config());
-    const text = setNode(source ?? writeConfig(config), this.#node, { standby: true });
-    await checkHarm(this.#client, text, undefined);
+  get #asked(): Asked {
+    const stop = this.#patch.order.allowStop ? undefined : withoutNode(this.#node, 'standby');
+    return { what: `cluster patch on ${this.#node}`, stop };
+  }
+
+  #guarded(begin: () => Promise<void>): Promise<void> {
+    return this.#ask(() => guarded(this.#client, this.#asked, begin));
   }
 
   /** Rejects if this node could not join again after a reboot. */
@@ -160,11 +159,13 @@ class Step {
     try {
       // On a patched node they show a broken update before this node gets it too.
       for (const [i, resource] of done.length === 0 ? [] : this.#baseline.resources.entries()) {
-        await this.#move(resource, defined(done[i % done.length], 'a patched node'));
+        const to = defined(done[i % done.length], 'a patched node');
+        await this.#guarded(() => this.#move(resource, to));
         await this.#until((status) => refuseTrouble(status) ?? unsettled(status));
       }
       // A soft standby would keep the resources that are allowed to stop.
-      if (!this.#baseline.wasStandby) await this.#standby(order.allowStop || 'soft');
+      if (!this.#baseline.wasStandby)
+        await this.#guarded(() => this.#standby(order.allowStop || 'soft'));
       await this.#until((status) => {
         refuseTrouble(status);
         const left = status.facts.instances.find(
@@ -199,7 +200,7 @@ class Step {
     // The command may have changed the firewall, and another node may have failed while it ran.
     await this.#refuseClosedPort();
     await this.#untilCalm();
-    await this.#refuseHarm();
+    await this.#ask(() => askGuard(this.#client, this.#asked));
     await this.#ask(() => this.#client.ask('power', { node: this.#node, action: 'reboot' }));
     await pause(this.#patch.order.timeoutMs);
     return stop({ reason: 'the host has not begun its reboot' });

@@ -8,6 +8,7 @@ import { checkReconnect, reconnectObstacle } from '../../../cli/check-reconnect.
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../../cli/flags.ts';
+import { harmNow, withoutNode } from '../../../cli/guarded.ts';
 import { printable } from '../../../cli/render/run-lines.ts';
 import { chooseNodes } from '../../../cli/run/choose-nodes.ts';
 import { UserError } from '../../../cli/user-error.ts';
@@ -16,6 +17,7 @@ import { type NodeId, nodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { sharedWitnessesIn } from '../../../model/shared-witness.ts';
 import { shownCommand } from '../../../model/shown-command.ts';
+import { refusalText } from '../../../model/standing/harm.ts';
 import {
   DOWN_TEXT,
   PATCH_UNIT,
@@ -104,7 +106,10 @@ export default class ClusterPatch extends ClusterCommand {
     const nodes = chosenNodes(status, flags.nodes);
     const what = `run ${shownCommand(order.argv)} on ${listText(nodes)}, in this order (reboot: ${order.reboot})`;
     const [first = status.self] = nodes;
-    const obstacle = patchObstacle(status, first);
+    const harm = order.allowStop
+      ? undefined
+      : await harmNow(this.client, withoutNode(first, 'standby'));
+    const obstacle = harm === undefined ? patchObstacle(status, first) : refusalText(harm);
     if (status.patch === undefined) this.doubt(checkDataOn(status, nodes, order.allowStop));
     const rebooting = order.reboot === 'never' ? [] : nodes;
     if (flags['dry-run']) {

@@ -4,6 +4,7 @@ import { askResource } from '../../../cli/ask-resource.ts';
 import { checkDataOf } from '../../../cli/check-data.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
+import { guarded } from '../../../cli/guarded.ts';
 import { goneSince } from '../../../cli/upgrade-plan.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { RebalanceMove } from '../../../forecast/rebalance.ts';
@@ -31,7 +32,9 @@ export default class Rebalance extends ClusterCommand {
 
   async run(): Promise<Rebalanced> {
     const { wait: waitMs = MOVE_MS, 'dry-run': dryRun } = (await this.parse(Rebalance)).flags;
-    const { REBALANCE_MOVES_MAX, rebalanceMoves } = await import('../../../forecast/rebalance.ts');
+    const { REBALANCE_MOVES_MAX, rebalanceMoves, withMoves } = await import(
+      '../../../forecast/rebalance.ts'
+    );
     const begun = await this.client.status();
     const saved = await this.client.state();
     if (!saved.quorate) {
@@ -46,7 +49,11 @@ export default class Rebalance extends ClusterCommand {
     for (const { resource, from, to } of moves) {
       if (!dryRun) {
         refuseChanged(begun, await this.client.status(), resource);
-        const move = () => this.client.ask('move', { resource, to });
+        const stop = { kind: 'shift', change: withMoves([{ resource, from, to }]) } as const;
+        const move = () =>
+          guarded(this.client, { what: 'rebalance', stop }, () =>
+            this.client.ask('move', { resource, to }),
+          );
         await askResource(this.client, resource, move, { waitMs, dryRun }, { node: to });
       }
       this.log(`${dryRun ? 'would move' : 'moved'} ${resource} from ${from} to ${to}`);

@@ -1,0 +1,22 @@
+import { reasonText } from '../model/reason-text.ts';
+import { disruptionReason, presentDisruption } from '../model/standing/disruption.ts';
+import { causesText } from '../model/standing/harm.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** Why voluntary stops would be refused now. These are notes, because each fault has a problem of its own. */
+export function guardProblems({
+  lastNodes = [],
+  facts,
+  wallMs,
+  settled,
+}: StatusReport): readonly StatusProblem[] {
+  const holder = presentDisruption(facts, wallMs);
+  const found = (settled ? lastNodes : []).map(({ resource, node, causes }) => {
+    const text = `no node could take ${resource} over from ${node}: ${causesText(causes)}`;
+    return problem('note', 'last-node', resource, text, `holdfast why ${resource} --all-nodes`);
+  });
+  if (holder === undefined) return found;
+  const text = `${reasonText(disruptionReason(holder))}, so other voluntary stops wait for at most a minute`;
+  return [...found, problem('note', 'guard-held', undefined, text, undefined)];
+}
