@@ -63,7 +63,9 @@ export function seenExplanation(
     return say(isOnlyHere ? 'running' : 'unknown', `${text}; ${fact}`, 'holdfast quorum status');
   }
   const logged = status.facts.instances.filter((item) => isPart(item) && works(item));
-  if (logged.filter(({ node }) => node === self).length !== own.length) {
+  // A plan does not count what a node that is no member runs outside the lease.
+  const isOverlooked = planned.state === 'stopped' && isHere && own.every(({ outside }) => outside);
+  if (isOverlooked || logged.filter(({ node }) => node === self).length !== own.length) {
     const text = `the log of the cluster does not show the present state of ${resource} yet; ${fact}`;
     return say(isOnlyHere ? 'running' : 'unknown', text, 'holdfast status');
   }
@@ -71,7 +73,9 @@ export function seenExplanation(
   const silent = status.facts.members
     .filter(({ node, presence }) => presence === 'joined' && sights.get(node) === 'unknown')
     .map(({ node }) => node)
-    .filter((node) => logged.some((item) => item.node === node && isPlace(item)));
+    .filter((node) =>
+      logged.some((item) => item.node === node && isPlace(item) && !item.isGivenUp),
+    );
   if (silent.length === 0)
     return planned.state === 'stopped' ? doubted(status, parts, planned) : planned;
   const text = `${resource} last ran on ${listText(silent)}, and ${self} has no current reports from there; ${fact}`;

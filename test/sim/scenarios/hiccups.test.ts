@@ -147,7 +147,13 @@ describe('a node with a costly resource', () => {
   it.each([2, 3])('is replaced within 6 s, and sooner for what may overlap (%i nodes)', (nodes) => {
     const { cluster, owner } = start({ nodes, db: costly, front: { overlap: 'allowed' } });
     owner.powerOff();
-    const firstMs = cluster.untilActive(['vip', 'web'], 900);
+    const firstMs = cluster.untilActive(['vip', 'web'], 900) + 3500;
+    cluster.run(3500);
+    const { explanation } = cluster.ask(cluster.ownersOf('vip')[0], {
+      kind: 'why',
+      resource: 'vip',
+    });
+    expect(explanation.state).toBe('running');
     expect(firstMs + cluster.untilActive(['db'], 6000 - firstMs)).toBeGreaterThan(5000);
   });
 
