@@ -222,13 +222,10 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
       found.push(problem('note', 'standby', name, text, `holdfast node online ${name}`));
     }
   }
-  for (const { node, losses, untilMs } of unsteadyNodes(
-    { options, nodes },
-    facts,
-    wallMs,
-  ).values()) {
+  for (const { node, losses, untilMs, isIdle } of unsteadyNodes(status, facts, wallMs).values()) {
+    if (!isIdle) continue;
     const text =
-      `${node} was lost ${losses} times in the last hour, so it gets no resources for another ` +
+      `${node} was lost ${losses} times in the last hour, so it gets no resources except replicas for another ` +
       `${spanText(untilMs - wallMs)}; after a repair, allow it now`;
     const next = `holdfast resource cleanup --node ${node}`;
     found.push(problem('warning', 'node-unsteady', node, text, next));

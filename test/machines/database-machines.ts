@@ -48,8 +48,7 @@ export class DatabaseMachines {
     await Promise.all(lab.hosts.map(installScripts));
     await makeDatabases(lab);
     const config = exampleFile('postgresql', 'cluster.yaml')
-      // A node that is lost three times within an hour would get no copy for a while.
-      .replace('cluster: database', 'cluster: machines\noptions: { loss-limit: 0 }')
+      .replace('cluster: database', 'cluster: machines')
       .replace(exampleHosts.join(' '), lab.hosts.map(({ name }) => name).join(' '));
     await running.writeFile('/srv/cluster.yaml', config);
     await holdfast(running, 'apply', '-f', '/srv/cluster.yaml', '--yes');

@@ -21,7 +21,8 @@ function barred(
   const { lossLimit, instances = [], atMs = nowMs } = given;
   const options = lossLimit === undefined ? defaultOptions : { ...defaultOptions, lossLimit };
   const nodes = { witness: { ...defaultNode, role: 'witness' } } as const;
-  return [...unsteadyNodes({ options, nodes }, { members, instances }, atMs).keys()];
+  const found = unsteadyNodes({ options, nodes, resources: [] }, { members, instances }, atMs);
+  return [...found.values()].flatMap(({ node, isIdle }) => (isIdle ? node : []));
 }
 
 describe('a node that is lost again and again', () => {
@@ -31,7 +32,7 @@ describe('a node that is lost again and again', () => {
     expect(barred([often, member(bravo)])).toEqual([alpha]);
     expect(barred([member(alpha, 1, nowMs - 1, nowMs), member(bravo)])).toEqual([]);
     const [found] = unsteadyNodes(
-      { options: defaultOptions, nodes: {} },
+      { options: defaultOptions, nodes: {}, resources: [] },
       { members: [often, member(bravo)], instances: [] },
       nowMs,
     ).values();

@@ -15,7 +15,9 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
   const units = situation.units.map((unit) => ({
     primitives: unit.parts.map(({ primitive, settings }) => ({ id: primitive.id, meta: settings })),
     nodes: situation.nodes
-      .filter(({ refusal, behind }) => refusal === undefined && behind === undefined)
+      .filter(
+        ({ refusal, behind, unsteady }) => (refusal ?? behind) === undefined && !unsteady?.isIdle,
+      )
       .filter(({ index }) => isAllowed(situation, unit.parts, index))
       .filter(({ id }) => ties.every((tie) => tie.user.unit !== unit.id || allowsNode(tie, id)))
       .map((node) => node.id),

@@ -22,6 +22,7 @@ export interface NodeView {
   readonly refusal: Reason | undefined;
   /** Set while it gets no new resources, and keeps those that it has. */
   readonly behind: ReasonOf<'node-behind'> | undefined;
+  readonly unsteady: Unsteady | undefined;
   /** The node leaves the cluster, and stops everything that it runs, including resources in maintenance. */
   readonly leaving: boolean;
   /** Why the cluster must not touch its resources. */
@@ -60,8 +61,8 @@ export function readNodes(
         (leaving.has(node) ? { rule: 'node-leaving', node } : undefined) ??
         maintenance ??
         (config.standby ? { rule: 'node-standby', node } : undefined) ??
-        onStandby.get(node) ??
-        unsteadyReason(unsteady.get(node)),
+        onStandby.get(node),
+      unsteady: unsteady.get(node),
       behind: cause && { rule: 'node-behind', node, cause },
       leaving: leaving.has(node),
       handsOff: leaving.has(node) ? undefined : maintenance,
@@ -83,8 +84,4 @@ function absence(member: MemberStatus): Reason | undefined {
     case 'absent':
       return { rule: 'not-joined', node };
   }
-}
-
-function unsteadyReason(found: Unsteady | undefined): Reason | undefined {
-  return found === undefined ? undefined : { rule: 'node-unsteady', ...found };
 }

@@ -92,9 +92,6 @@ function recheckAt(
   }
   const holder = presentDisruption(situation.facts, situation.wallMs);
   if (holder !== undefined) times.push(holder.sinceMs + DISRUPTION_MS);
-  for (const { refusal } of situation.nodes) {
-    if (refusal?.rule === 'node-unsteady') times.push(refusal.untilMs);
-  }
   for (const atMs of [answer.recheckAtMs, answer.copies.recheckAtMs, updateMs]) {
     if (atMs !== undefined) times.push(atMs);
   }

@@ -89,7 +89,7 @@ export const clusterSettings = {
     integer: [0, 10],
     default: 3,
     means:
-      'a node that is lost this often within an hour gets no resources for a while; `0`: no limit',
+      'a node that is lost this often within an hour gets no resources except replicas for a while; `0`: no limit',
   },
   reach: {
     type: 'text',

@@ -21,6 +21,7 @@ export type FaultKind =
   | 'behind'
   | 'cannot-start'
   | 'update'
+  | 'unsteady'
   | 'past-no-answer'
   | 'bad-files'
   | 'other-files'
@@ -53,6 +54,11 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
     text: 'the node lacks a unit, program, image or port for it, or its `files.test` fails',
   },
   update: { prevents: 'service', drivesAway: true, text: 'its copy has its turn in an update' },
+  unsteady: {
+    prevents: 'nothing',
+    drivesAway: false,
+    text: 'the node was lost `loss-limit` times within an hour',
+  },
   'past-no-answer': {
     prevents: 'nothing',
     drivesAway: false,

@@ -175,6 +175,22 @@ describe('a node with a costly resource', () => {
 });
 
 describe('a node that returns after its loss', () => {
+  it('keeps its warm standby also after the third one, and gets no failback', () => {
+    const resources = [frontGroup({}, true)];
+    const rules = [place('front', hostNames[2], 10)];
+    const cluster = new Cluster({ nodes: 3, resources, rules, options: { lossLimit: 3 } }).start();
+    const { things } = cluster.simulation.world.kernel(2);
+    const server = things.get('web:2') ?? expect.fail();
+    for (const _ of [1, 2, 3]) {
+      expect(cluster.ownersOf('vip')).toEqual([2]);
+      const heal = cluster.faults.isolate(2);
+      cluster.run(3000);
+      heal();
+      cluster.run(6000);
+    }
+    expect([...things.values()]).toEqual([server]);
+  });
+
   it('continues what no other node was given, and kills the rest, twice', () => {
     const { cluster, owner, survivors, cut, history } = start({ isPinned: true });
     for (const _ of [1, 2]) {

@@ -10,6 +10,7 @@ import { connectionFaults } from './connection-faults.ts';
 import { fitFaults, updateFaults } from './copy-faults.ts';
 import { type Fault, holdersOf, promotedOn } from './fault.ts';
 import { healthFaults } from './health-faults.ts';
+import { failureFaults, nodeFaults, unsteadyFaults } from './node-faults.ts';
 import { readinessFaults } from './readiness-faults.ts';
 import { returnFaults } from './return-faults.ts';
 
@@ -37,6 +38,7 @@ export class FaultTable {
       ...readinessFaults(situation, ties),
       ...updateFaults(situation, ties),
       ...returnFaults(situation),
+      ...unsteadyFaults(situation, ties),
       ...nodeFaults(situation, soft),
     ];
     const open = new Set(situation.nodes.flatMap(({ id, refusal }) => (refusal ? [] : id)));
@@ -119,32 +121,4 @@ export class FaultTable {
 /** 0 is the worst. */
 export function rankOf({ kind }: Pick<Fault, 'kind'>): number {
   return faultKinds.indexOf(kind);
-}
-
-/** Bans and pauses after failures. A copy of a cloned group runs completely or not at all. */
-function failureFaults({ limits, spans }: Situation): readonly Fault[] {
-  return limits.flatMap(({ kind, primitive, node, reason }): readonly Fault[] => {
-    const unit = spans.get(primitive)?.unit;
-    if (unit === undefined) return [];
-    const primitives = unit.clone ? unit.parts.map((it) => it.primitive.id) : [primitive];
-    const effect = kind === 'ban' ? 'excludes' : 'none';
-    return [{ kind: 'failures', unit, node, reason, effect, primitives }];
-  });
-}
-
-/** Faults of a node for all units. `behind-nodes.ts` keeps resources from a node that is behind, copy by copy. */
-function nodeFaults(situation: Situation, soft: ReadonlySet<NodeId>): readonly Fault[] {
-  return situation.nodes.flatMap(({ id: node, behind }) => {
-    if (behind === undefined && !soft.has(node)) return [];
-    return situation.units.flatMap((unit): readonly Fault[] => {
-      if (behind === undefined) {
-        const reason = { rule: 'node-standby', node } as const;
-        return unit.clone ? [] : [{ kind: 'soft-standby', unit, node, reason, effect: 'avoids' }];
-      }
-      const isReplica = unit.clone !== undefined && !promotedOn(situation, unit).has(node);
-      return [
-        { kind: 'behind', unit, node, reason: behind, effect: isReplica ? 'excludes' : 'none' },
-      ];
-    });
-  });
 }

@@ -76,12 +76,7 @@ function withKept(node: NodeInput, kept: Readonly<Record<string, string>> | unde
   return kept === undefined ? node : { ...node, attributes: { ...node.attributes, ...kept } };
 }
 
-const emptying: readonly Reason['rule'][] = [
-  'node-standby',
-  'failure-standby',
-  'node-unsteady',
-  'witness',
-];
+const emptying: readonly Reason['rule'][] = ['node-standby', 'failure-standby', 'witness'];
 
 function nodeState(node: NodeView, instances: readonly InstanceInput[]): NodeStateInput {
   const refused = node.refusal?.rule;
