@@ -246,6 +246,15 @@ describe('a disarmed time', () => {
     expect(resourceViews(status())).toMatchObject([{ name: 'db', state: 'unknown' }]);
   });
 
+  it('does not show a service as running whose end cannot be reported', async () => {
+    await begin(resources(db), 'db');
+    await type('maintenance on --disarm');
+    block(BRAVO);
+    kill(BRAVO, 'db');
+    cluster.run(8000);
+    expect(resourceViews(status())).toMatchObject([{ name: 'db', state: 'unknown' }]);
+  });
+
   it('leaves the lease to a node that fell behind before it could release its service', async () => {
     await begin(resources(db), 'db');
     block(BRAVO);

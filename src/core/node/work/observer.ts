@@ -1,4 +1,5 @@
 import { Basis } from '../../../base/basis.ts';
+import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { DISARM_LEVEL } from '../../../model/disarmed.ts';
@@ -141,7 +142,12 @@ export class Observer implements NodePart {
     const restMs = Math.min(PROBE_MS, REST_FACTOR * msBetween(probe.begunAt, now));
     if (!probe.isInstant) this.#restUntil = addMs(now, restMs);
     if (result.status === 'cancelled') return;
+    const { sighting: before } = observed;
     observed.sighting = sightingOf(probe.instance, result);
+    // A report that waits keeps its age, by which other nodes know that the log lacks something.
+    const isSame =
+      before !== undefined && canonicalJson(before) === canonicalJson(observed.sighting);
+    if (isSame && this.#proposals.has(`seen ${probe.instance}`)) return;
     this.#report(observed.sighting, context);
   }
 
