@@ -40,6 +40,11 @@ export function freezeUnit(group: string): readonly number[] {
   return [...new Set([...acting, ...loose])];
 }
 
+/** Whether `freezeUnit` holds processes of a unit. */
+export function isHeld(group: string): boolean {
+  return groupsBelow(group).some((inner) => isToFreeze(join(inner, holdName)));
+}
+
 export function thawUnit(group: string): void {
   for (const inner of groupsBelow(group)) release(inner);
   thawGroup(group);

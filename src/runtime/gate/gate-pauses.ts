@@ -14,6 +14,7 @@ import {
   freezeGroup,
   freezeProcesses,
   freezeUnit,
+  isHeld,
   isToFreeze,
   thawGroup,
   thawProcesses,
@@ -57,10 +58,11 @@ export class GatePauses {
   thaw(gate: GateNumber, controlGroups: readonly string[]): void {
     const { gateGroups, unitGroups } = this.#gates.places(gate, controlGroups);
     // The own group of the gate is thawed last, so that the next heart completes a thaw that was interrupted.
-    if (!gateGroups.some(isToFreeze)) return this.#gates.open(gate);
+    const wasPaused = gateGroups.some(isToFreeze);
     this.#gates.open(gate);
     thawProcesses(this.#gates.escapedFrom(gate, controlGroups));
-    for (const group of unitGroups) thawUnit(group);
+    // systemd removes that group at a restart of holdfast if it is empty. A unit that a person has frozen stays so.
+    for (const group of unitGroups) if (wasPaused || isHeld(group)) thawUnit(group);
     for (const group of [...gateGroups.flatMap(childGroups), ...gateGroups.toReversed()])
       thawGroup(group);
     this.forget();

@@ -54,6 +54,11 @@ const cutOwner = partition(({ owner, others }) => [
   [...others.map(nameOf), 'client'],
 ]);
 
+async function restartHoldfast(scene: Scene): Promise<void> {
+  await wait(scene);
+  await scene.owner.execOrThrow(['systemctl', 'restart', 'holdfast']);
+}
+
 function unplug(hosts: (scene: Scene) => readonly Host[], link: number): Act {
   return async (scene) => {
     for (const { name } of hosts(scene)) await scene.cluster.lab.cut(name, link);
@@ -181,6 +186,7 @@ export const catalogue: Readonly<Record<string, Hiccup>> = {
   'cut-all': { hits: 'network', act: cutAll() },
   'cut-nodes': { hits: 'network', act: partition(eachAlone) },
   'cut-and-stall': { hits: 'network', act: cutAndStall },
+  'cut-and-restart': { hits: 'network', act: cutAll(restartHoldfast) },
   'cut-owner': { hits: 'owner', act: cutOwner },
   'large-cut-all': { hits: 'network', before: grow, act: cutAll() },
   'large-cut-owner': { hits: 'owner', before: grow, act: cutOwner },

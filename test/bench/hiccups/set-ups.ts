@@ -86,7 +86,7 @@ export const setUps = {
     config: `${redisSite.config}rules:\n  - only: { resource: redis-site, nodes: [alpha] }\n`,
     restart: 'costly',
     isPinned: true,
-    events: `${cutsOfAll} cut-all:3 cut-all:10 cut-owner:4 freeze-owner:4 pause:8 cut-owner:10`,
+    events: `${cutsOfAll} cut-all:3 cut-all:10 cut-and-restart:8 cut-owner:4 freeze-owner:4 pause:8 cut-owner:10`,
   },
   postgresql: {
     hosts: exampleHosts,

@@ -8,6 +8,7 @@ import {
   isPopulated,
   killGroup,
   removeEmptyBelow,
+  removeGroup,
 } from '../../../src/runtime/gate/control-group.ts';
 import { GatePauses } from '../../../src/runtime/gate/gate-pauses.ts';
 import { processStat } from '../../../src/runtime/gate/proc.ts';
@@ -110,6 +111,21 @@ describe.each(gateKinds().filter(({ kind }) => kind === 'control groups'))(
         await Promise.all(writers.map((it) => it.writes()));
         expect(writers.map((it) => it.groups())).toEqual(groups);
       }
+    });
+
+    test('is thawed although its empty group is gone, as after a restart of holdfast by systemd', async () => {
+      const writers = [
+        await writer('escaped', { group: session }),
+        await writer('unit', { group: unit, isInGate: false }),
+      ];
+      await pause();
+      for (const group of gates.places(GATE, []).gateGroups) {
+        removeEmptyBelow(group);
+        removeGroup(group);
+      }
+      expect(gates.gates()).toEqual([]);
+      new GatePauses(gates).thaw(GATE, [unit]);
+      await Promise.all(writers.map((it) => it.writes()));
     });
 
     test('stays frozen if another program thaws the groups that it knows, and is killed without running', async () => {
