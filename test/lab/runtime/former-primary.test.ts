@@ -197,6 +197,32 @@ test('a replica has diverged only if it is ahead of the promoted one', {
   expect(await divergenceOfReplica(copyFor(follow(copyOf(template)), next))).toBeUndefined();
 });
 
+test('a replica cannot follow once the primary has removed the WAL that it needs', {
+  timeout: 120_000,
+}, async () => {
+  const primary = started(copyOf(template));
+  const away = follow(copyOf(template));
+  await expect
+    .poll(() => away.sql("select wait_event from pg_stat_activity where backend_type = 'startup'"))
+    .toBe('RecoveryRetrieveRetryInterval');
+  expect(await divergenceOfReplica(copyFor(away, primary))).toBeUndefined();
+  primary.sql('alter system set wal_keep_size = 0');
+  primary.sql('select pg_reload_conf()');
+  for (let round = 0; round < 2; round += 1) {
+    primary.write(2 ** 21);
+    primary.sql('checkpoint');
+  }
+  away.stop('fast');
+  follow(away, primary);
+  await expect
+    .poll(() => divergenceOfReplica(copyFor(away, primary)), { timeout: 20_000 })
+    .toMatch(/no longer has the WAL/);
+  away.stop('fast');
+  expect(await verdict(away, primary)).toBe(
+    'differs: it could not follow the primary as a replica',
+  );
+});
+
 describe('the exchange of the data', { timeout: 120_000 }, () => {
   function locked(primary: Server): PgsqlCopy {
     const copy = copyFor(copyOf(template), primary);

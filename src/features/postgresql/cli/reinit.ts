@@ -4,9 +4,10 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { resourceId } from '../../../model/ids.ts';
+import { primitiveOf, resourceId } from '../../../model/ids.ts';
 import { parametersOn } from '../../../model/resource-settings.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources.ts';
+import { works } from '../../../model/status.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { pgsqlCopy } from '../model/pgsql-agent.ts';
 import { replaceData } from './replace-data.ts';
@@ -56,6 +57,21 @@ export default class ResourceReinit extends ClusterCommand {
     if (locked.length === 0) this.log(`unchanged: no database on ${node} is locked (PGSQL.lock)`);
     const copies = [];
     for (const { resource, copy } of locked) {
+      if (
+        facts.instances.some(
+          (it) =>
+            it.node === node &&
+            primitiveOf(it.instance) === resource &&
+            it.role === 'promoted' &&
+            works(it),
+        )
+      ) {
+        throw new UserError(
+          'unsafe',
+          `PostgreSQL is running on this node as the primary of ${resource}`,
+          'run this on the node that `holdfast status` names',
+        );
+      }
       this.log(safeText(`${resource}: copying the data of the primary at ${copy.primaryHost}`));
       const formerData = await replaceData(copy, status.wallMs);
       this.log(

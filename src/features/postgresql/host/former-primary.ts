@@ -19,6 +19,7 @@ export type Comparison =
       readonly why: string;
       /** The primary may be the wrong one, so the cluster does not copy it by itself. */
       readonly needsPerson?: true;
+      readonly isRemoved?: true;
     };
 
 /** A place in the WAL of a database. */
@@ -31,16 +32,22 @@ interface WalPlace {
 /** The last checkpoint of a stopped server: its last record if it `isShutDown` as a primary. */
 interface FinalCheckpoint extends WalPlace {
   readonly isShutDown: boolean;
+  readonly wasReplica: boolean;
   readonly segment: string;
   readonly segmentBytes: bigint;
 }
 
+type WalRecord = Pick<FinalCheckpoint, 'position' | 'segment' | 'segmentBytes'>;
 type Run = (...argv: readonly string[]) => Promise<ProgramEnd>;
 
 /** Less than any checkpoint record, and more than its header with the checksum, also across the end of a page. */
 const RECORD_BYTES = 64n;
 const TIMEOUT_MS = 15_000;
 const NOT_FETCHED = 3;
+
+/** The position of a replica, the size of a segment, and whether it has tried all its sources of WAL in vain (since PostgreSQL 13). */
+const replayQuestion = `select pg_last_wal_replay_lsn(), pg_size_bytes(current_setting('wal_segment_size')),
+  exists(select from pg_stat_activity where wait_event = 'RecoveryRetrieveRetryInterval')`;
 
 /**
  * Fetches one segment of WAL from the primary, and compares its beginning with the local one. pg_receivewal begins at the
@@ -68,6 +75,7 @@ export async function compareWithPrimary(
   if ('kind' in own) return own;
   const leftAt = await endOfTimeline(copy, own, primary, run);
   if (typeof leftAt !== 'string') return leftAt;
+  if (own.wasReplica) return differs('it could not follow the primary as a replica');
   if (!own.isShutDown)
     return differs(
       'it was not shut down cleanly as a primary, so it may have commits that the primary lacks',
@@ -85,16 +93,28 @@ export async function divergenceOfReplica(
   if (typeof run === 'string' || typeof server === 'string') return undefined;
   const local = `host='${server.socketDirectory}' port=${server.port} dbname=template1 replication=database`;
   // The position is read first: one of a later timeline would look like a divergence.
-  const questions = ['-c', 'select pg_last_wal_replay_lsn()', '-c', 'IDENTIFY_SYSTEM'];
+  const questions = ['-c', replayQuestion, '-c', 'IDENTIFY_SYSTEM'];
   const end = await run(copy.psql, '-XqAtw', '-d', local, ...questions);
-  const [position, system, timeline] = end.stdout.split(/[|\n]/);
+  const [position, segmentBytes = '', isStarved, system, timeline] = end.stdout.split(/[|\n]/);
   if (end.exitCode !== 0 || !position || !system) return undefined;
   const own = { system, timeline: Number(timeline), position };
   const primary = await placeOfPrimary(copy, run);
-  if ('kind' in primary || primary.timeline <= own.timeline) return undefined;
+  if ('kind' in primary) return undefined;
   const leftAt = await endOfTimeline(copy, own, primary, run);
-  const isAhead = typeof leftAt === 'string' && positionOf(leftAt) < positionOf(position);
-  return isAhead ? lacksText(leftAt, own) : undefined;
+  if (typeof leftAt !== 'string') return undefined;
+  if (positionOf(leftAt) < positionOf(position))
+    return primary.timeline > own.timeline ? lacksText(leftAt, own) : undefined;
+  if (isStarved !== 't') return undefined;
+  const found = await compareRecords(copy, segmentAt(own, BigInt(segmentBytes)), run);
+  return found.kind === 'differs' && found.isRemoved ? found.why : undefined;
+}
+
+/** The beginning of the segment that has a position. A replica asks its primary for whole segments. */
+function segmentAt({ timeline, position }: WalPlace, segmentBytes: bigint): WalRecord {
+  const start = positionOf(position) - (positionOf(position) % segmentBytes);
+  const numbers = [timeline, start >> 32n, (start & 0xffff_ffffn) / segmentBytes];
+  const segment = numbers.map((it) => it.toString(16).toUpperCase().padStart(8, '0')).join('');
+  return { position: positionText(start), segment, segmentBytes };
 }
 
 function lacksText(leftAt: string, { position }: WalPlace): string {
@@ -125,6 +145,7 @@ async function finalCheckpoint(copy: PgsqlCopy, run: Run): Promise<FinalCheckpoi
     new RegExp(`^${name}: *(.*)$`, 'm').exec(end.stdout)?.[1] ?? '';
   return {
     isShutDown: field('Database cluster state') === 'shut down',
+    wasReplica: field('Database cluster state') === 'shut down in recovery',
     system: field('Database system identifier'),
     timeline: Number(field("Latest checkpoint's TimeLineID")),
     position: field('Latest checkpoint location'),
@@ -175,7 +196,7 @@ async function endOfTimeline(
  */
 async function compareRecords(
   { programDirectory, dataDirectory, connection }: PgsqlCopy,
-  { position, segment, segmentBytes }: FinalCheckpoint,
+  { position, segment, segmentBytes }: WalRecord,
   run: Run,
 ): Promise<Comparison> {
   const offset = positionOf(position) % segmentBytes;
@@ -198,7 +219,12 @@ async function compareRecords(
   if (end.exitCode === 1) return differs(`its WAL differs from that of the primary in ${segment}`);
   // The primary speaks its own language, but names the file that it has removed.
   const isRemoved = end.exitCode === NOT_FETCHED && /\b[0-9A-F]{24}\b/.test(end.stderr);
-  if (isRemoved) return differs(`the primary no longer has the WAL since ${position}`);
+  if (isRemoved)
+    return {
+      kind: 'differs',
+      why: `the primary no longer has the WAL since ${position}`,
+      isRemoved,
+    };
   return unknown(`the WAL of the primary cannot be read (${errorOf(end)})`);
 }
 

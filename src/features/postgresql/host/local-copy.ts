@@ -134,7 +134,7 @@ async function needsNotice(
   return typeof (await findServer(dataDirectory)) !== 'string';
 }
 
-/** A replica that was ahead of the promoted one can never follow it, and the agent reports it as healthy. */
+/** A replica that was ahead of the promoted one, or away for too long, can never follow it, and the agent reports it as healthy. */
 async function lockIfDiverged(copy: PgsqlCopy, limitMs: number): Promise<string | undefined> {
   const signal = AbortSignal.timeout(limitMs);
   const why = await divergenceOfReplica(copy, signal);
