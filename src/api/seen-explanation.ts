@@ -50,7 +50,9 @@ export function seenExplanation(
     const assumed = say(planned.state, `${alone}: ${planned.statement}`, planned.command);
     return planned.state === 'stopped' ? doubted(status, parts, assumed) : assumed;
   }
-  const here = own.length > 0 ? `a part of it runs on ${self}` : `it does not run on ${self}`;
+  const isPaused = instances.some((item) => item.node === self && isPart(item) && item.isPaused);
+  const absent = `it does not run on ${self}${isPaused ? ', where it is paused' : ''}`;
+  const here = own.length > 0 ? `a part of it runs on ${self}` : absent;
   const fact = isStopping ? `it is being stopped on ${self}` : isHere ? `it runs on ${self}` : here;
   // A warm standby is where its addresses are.
   const isPlace = ({ instance }: InstanceStatus): boolean =>

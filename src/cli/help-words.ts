@@ -54,6 +54,9 @@ const others: Readonly<Record<string, string>> = {
   unmanaged: 'the cluster only monitors it. To end it: holdfast resource manage NAME.',
   finished:
     'it has done its work and has ended, as a container with `finish` may. It counts as started.',
+  paused:
+    'its processes are frozen, because its node has no lease. They continue if no other node takes over.',
+  patience: 'how long the cluster waits for a fault to pass, if a restart would cost more.',
   degraded: 'it runs, and its agent reports a problem.',
   quorate: 'this node follows a leader that a majority of the voters follows.',
   quorum: 'a majority of the voters. Without it nothing is started or changed.',

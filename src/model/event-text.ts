@@ -289,6 +289,8 @@ function doneText({ action, instance, node, outcome, durationMs }: Of<'done'>): 
     return `probe: ${instance} does not run on ${node} (${time})`;
   }
   if (action === 'probe') return `probe: ${instance} is ${outcome} on ${node} (${time})`;
+  if (action === 'demote' && outcome === 'started')
+    return `${instance} is demoted on ${node} (${time})`;
   return `${instance} is ${outcome} on ${node} (${time})`;
 }
 

@@ -54,6 +54,11 @@ export const testedElsewhere: readonly {
     proposes: 'systemctl restart holdfast',
   },
   { file: 'test/sim/scenarios/updates.test.ts', proposes: 'holdfast config rollback 41' },
+  {
+    file: 'test/sim/scenarios/last-copy.test.ts',
+    code: 'last-node',
+    proposes: 'holdfast why front --all-nodes',
+  },
   { file: 'test/e2e/providers.test.ts', code: 'address-elsewhere', proposes: 'holdfast doctor' },
   { file: 'test/e2e/providers.test.ts', code: 'provider-fails', proposes: 'holdfast doctor' },
   { file: 'test/e2e/providers.test.ts', proposes: 'holdfast secret set cloud' },
@@ -64,7 +69,7 @@ export const testedElsewhere: readonly {
 ];
 
 /** Problems that propose no command, and end by themselves. */
-export const withoutRemedy: readonly string[] = ['lease-awaited', 'update-running'];
+export const withoutRemedy: readonly string[] = ['guard-held', 'lease-awaited', 'update-running'];
 
 /** The words with which a remedy begins if it is a sentence. Any other first word is taken for a program. */
 export const openingWords: readonly string[] = [

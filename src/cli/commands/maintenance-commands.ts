@@ -53,7 +53,7 @@ class MaintenanceOn extends ChangeCommand {
       'the cluster is in maintenance: it changes nothing until `holdfast maintenance off`',
     );
     this.log(
-      'note: a node that loses its lease, for example in a network failure, still stops its resources; it starts them again when it has a lease. To prevent that: holdfast maintenance on --disarm',
+      'note: a node that loses its lease, for example in a network failure, still pauses or stops its resources; they run again when it has a lease. To prevent that: holdfast maintenance on --disarm',
     );
     return report;
   }

@@ -1,6 +1,7 @@
 import { nearestWord } from '../../base/nearest-word.ts';
 import type { Setting } from '../../model/config-file/edit-parts.ts';
 import { optionPlace, optionsByPath } from '../../model/config-file/option-paths.ts';
+import { resourceKeys } from '../../model/config-file/resource-schema.ts';
 import type { OptionValue } from '../../model/config-file/write-config.ts';
 import { tableLines } from '../../screen/table.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
@@ -44,6 +45,10 @@ export default class SetOptions extends ChangeCommand {
 function placed(setting: Setting): Setting {
   const { key } = setting;
   if (optionsByPath.has(key)) return { ...setting, path: optionPlace(key) };
+  if (resourceKeys.includes(key)) {
+    const way = `holdfast resource set NAME ${key}=…, or \`defaults\` in the file`;
+    throw new UserError('not-found', `'${key}' is a setting of a resource`, way);
+  }
   const near = nearestWord(key, optionsByPath.keys());
   const hint = near === undefined ? 'holdfast set lists them' : `did you mean '${near}'?`;
   throw new UserError('not-found', `there is no option '${key}'`, hint);

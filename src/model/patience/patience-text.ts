@@ -16,7 +16,7 @@ export function secondsText(ms: number): string {
 /** A clause that follows "because". */
 export function patienceCause({ resource, why, restartMs = 0 }: Patience): string {
   return {
-    written: `${resource} has the setting patience`,
+    written: `patience is set for ${resource}`,
     promoted: `${resource} is promoted`,
     database: `${resource} is a database`,
     machine: `${resource} is a virtual machine`,

@@ -70,6 +70,8 @@ describe('a cut between all nodes', () => {
         .map(({ text }) => text)
         .join(),
     ).toContain('has paused db, vip and web');
+    const { explanation } = cluster.ask(owner.index, { kind: 'why', resource: 'db' });
+    expect(explanation.statement).toContain('where it is paused');
   });
 
   it.each(['none', 'watchdog', 'fencing'])(
@@ -175,6 +177,17 @@ describe('a node with a costly resource', () => {
 });
 
 describe('a node that returns after its loss', () => {
+  it('never shows as running what it kills', () => {
+    const { cluster, owner, cut } = start();
+    cut([owner], 8000);
+    for (let ms = 0; ms < 400; ms += 1) {
+      cluster.run(1);
+      const db = resourceViews(statusOf(cluster, owner)).find(({ name }) => name === 'db');
+      expect(db?.runningOn).not.toContain(owner.id);
+    }
+    expect(cluster.simulation.world.kernel(owner.index).things.has('db')).toBe(false);
+  });
+
   it('keeps its warm standby also after the third one, and gets no failback', () => {
     const resources = [frontGroup({}, true)];
     const rules = [place('front', hostNames[2], 10)];

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { guarded, withoutNode } from '../../../src/cli/guarded.ts';
 import { switchNode } from '../../../src/cli/switch-node.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
@@ -169,6 +170,11 @@ describe('the guard', () => {
     cluster.run(4000);
     expect(await type('status')).toMatch(
       /no node could take front over from alpha: no carrier on \w+ of bravo/,
+    );
+    const { next = '' } = problemsOf(status()).find(({ code }) => code === 'last-node') ?? {};
+    expect(next).toBe('holdfast why front --all-nodes');
+    expect(await type(next.replace('holdfast ', ''))).toContain(
+      'bravo has a fault (no-connection)',
     );
   });
 

@@ -14,6 +14,7 @@ import { Changes } from '../support/disarmed.ts';
 import { SiteClusters } from '../tickets/site-clusters.ts';
 
 const [TIMEOUT, UNSAFE, UNSATISFIED] = [124, 107, 113];
+const [INVALID, NOT_FOUND] = [65, 105];
 const [ALPHA, BRAVO, CHARLIE] = [0, 1, 2];
 const options = 'options: { loss-limit: 0, detect: { min: 1s } }\n';
 const db = 'db: { agent: "systemd:db" }';
@@ -263,6 +264,16 @@ describe('a disarmed time', () => {
     expect(changes.inWorld).toEqual([]);
     expect(problems()).toMatch(/bravo is behind, and may run .*fence confirm bravo/);
   });
+});
+
+it('a setting in the wrong place gets the right one, or a warning', async () => {
+  await begin(resources(db));
+  expect(await type('resource set db pause-max=5s', INVALID)).toContain('holdfast set pause-max=');
+  expect(await type('set patience=5s', NOT_FOUND)).toContain(
+    'holdfast resource set NAME patience=',
+  );
+  await type(apply(resources(db.replace(' }', ', reinit: auto }'))));
+  expect(process.stderr.write).toHaveBeenCalledWith(expect.stringContaining('has no effect on db'));
 });
 
 describe('a rename', () => {

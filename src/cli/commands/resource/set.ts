@@ -55,6 +55,14 @@ async function checkKeys(settings: readonly Setting[]): Promise<void> {
   const foreign = settings.find(({ path: [head = ''] }) => !resourceKeys.includes(head));
   if (foreign === undefined) return;
   const { key } = foreign;
+  const { optionsByPath } = await import('../../../model/config-file/option-paths.ts');
+  if (optionsByPath.has(key)) {
+    throw new UserError(
+      'invalid-config',
+      `'${key}' is an option of the whole cluster`,
+      `holdfast set ${key}=…`,
+    );
+  }
   const near = nearestWord(key, resourceKeys);
   const hint =
     near === undefined ? `with.${key}=… sets a parameter of its agent` : `did you mean '${near}'?`;

@@ -22,6 +22,8 @@ export class GateWatch {
   /** The gate is shut, and its processes have not all ended yet. */
   #isClosing = false;
   #pausedAt: Instant | undefined;
+  /** The gate was shut after a confirmed pause, so its processes have not run since. */
+  #wasFrozen = false;
 
   fromHeart(message: HeartToAgent): void {
     if (message.kind === 'hello') this.#heartHello();
@@ -42,6 +44,7 @@ export class GateWatch {
   }
 
   #changed({ incarnation, open, pause, at }: HeartToAgent & { readonly kind: 'gate' }): void {
+    this.#wasFrozen = pause === 'ends' && this.#pausedAt !== undefined && !this.#isClosing;
     this.#pausedAt = pause === 'begins' ? at : undefined;
     this.#open = open ? incarnation : 0;
     this.#shut = open ? 0 : incarnation;
@@ -77,6 +80,11 @@ export class GateWatch {
   /** Since when the processes in the gate are frozen. */
   get pausedAt(): Instant | undefined {
     return this.#pausedAt;
+  }
+
+  /** Frozen processes are being killed. */
+  get isKillingFrozen(): boolean {
+    return this.#isClosing && this.#wasFrozen;
   }
 
   get isClosing(): boolean {

@@ -11,7 +11,7 @@ import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { GateWatch } from '../members/gate-watch.ts';
 import type { OwnMembership } from '../members/own-membership.ts';
 import type { Requests } from '../requests/requests.ts';
-import { isPausedNow, roleAfter, workOf } from '../work/instance-work.ts';
+import { isPausable, isPausedNow, roleAfter, workOf } from '../work/instance-work.ts';
 import type { OwnRun, OwnRuns } from '../work/own-runs.ts';
 import type { OwnWork } from '../work/own-work.ts';
 import { LATE_MS } from './waiting-starts.ts';
@@ -22,7 +22,10 @@ const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', '
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
   readonly runs: Pick<OwnRuns, 'all' | 'unlisted'>;
-  readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot' | 'isClosing' | 'pausedAt'>;
+  readonly gates: Pick<
+    GateWatch,
+    'isKillingFrozen' | 'stopped' | 'isFirstOfBoot' | 'isClosing' | 'pausedAt'
+  >;
   readonly interim: Pick<InterimWork, 'state' | 'takes'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
@@ -90,14 +93,15 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
 /** A paused instance serves no client, so every reader of the role must find it stopped. */
 function withPause(
   report: OwnReport,
-  { pausedAt, isClosing }: OwnSources['gates'],
+  { pausedAt, isClosing, isKillingFrozen }: OwnSources['gates'],
   context: NodeContext,
 ): OwnReport {
-  if (pausedAt === undefined) return report;
+  if (pausedAt === undefined && !isKillingFrozen) return report;
   const { instances, orders } = report;
-  const sinceMs = Math.round(context.wallMs - msBetween(pausedAt, context.now));
+  const sinceMs = Math.round(context.wallMs - msBetween(pausedAt ?? context.now, context.now));
   // Addresses leave immediately, and processes may run until their freeze is confirmed.
   const isStill = (id: InstanceId): boolean => {
+    if (isKillingFrozen) return isPausable(id, context);
     const agent = context.state.definition(id, context.self)?.agent;
     return isPausedNow(id, context) && (!isClosing || (!!agent && !!kindOf(agent).setsAddresses));
   };
