@@ -268,13 +268,16 @@ function stayingFirst(
 }
 
 /**
- * Units without stickiness, whose node depends on their turn. That turn must not change when they are stopped for a move, or
- * they would be started where they were, and be moved again for ever.
+ * Units whose node depends on their turn: those without stickiness, and those that a later member of a group follows, which pulls at
+ * them only until it is placed. That turn must not change when they are stopped for a move, or they would be started where they
+ * were, and be moved again for ever.
  */
-function looseUnits({ units }: Situation): readonly string[] {
-  return units
-    .filter(({ parts }) => parts.every(({ stickiness }) => stickiness <= 0))
-    .map(({ id }) => id);
+function looseUnits(situation: Situation): readonly string[] {
+  const free = situation.units.filter(({ parts }) =>
+    parts.every(({ stickiness }) => stickiness <= 0),
+  );
+  const followed = readTies(situation).all.filter(({ dependent }) => dependent.from > 0);
+  return [...free, ...followed.map(({ primary }) => primary.unit)].map(({ id }) => id);
 }
 
 function placementsByInstance(
