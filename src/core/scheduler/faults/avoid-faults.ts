@@ -45,13 +45,24 @@ export function avoidFaults(
 ): Avoiding {
   const { situation } = table;
   const excluded = table.all.filter(({ effect }) => effect === 'excludes');
+  const plain = decide(barsOf(table, excluded, []));
+  // A ban also changes the scores of colocated resources, so at first only the units that need one get it.
   const ask = (avoided: readonly Fault[]): Avoiding => {
-    return { avoided, decision: decide(barsOf(table, excluded, avoided)) };
+    const units = unitsAt(avoided, plain);
+    if (units.size === 0) return { avoided, decision: plain };
+    const first = decide(
+      barsOf(
+        table,
+        excluded,
+        avoided.filter(({ unit }) => units.has(unit)),
+      ),
+    );
+    const isEnough = unitsAt(avoided, first).isSubsetOf(units);
+    return { avoided, decision: isEnough ? first : decide(barsOf(table, excluded, avoided)) };
   };
   const rounds = roundsOf(table, exceptions);
   const best = ask(rounds.reduce<readonly Fault[]>((all, round) => all.concat(round(all)), []));
-  // Usually every resource has a good node, and one decision is enough.
-  if (best.avoided.length === 0 || unserved(situation, best).size === 0) return best;
+  if (best.decision === plain) return best;
   let kept = ask([]);
   const anyway = unserved(situation, kept);
   const harmed = (tried: Avoiding): readonly Unit[] =>
@@ -102,6 +113,19 @@ function roundsOf(table: FaultTable, { moves, held }: Exceptions): readonly Roun
     faults.filter((it) => !isAtHome(it) && !targets.has(it.unit)),
   );
   return [...kinds, ...arrivals].map(roundOf);
+}
+
+/** The units that a decision puts, or promotes, on a node with one of these faults. */
+function unitsAt(faults: readonly Fault[], { placements }: Decision): ReadonlySet<Unit> {
+  if (faults.length === 0) return new Set();
+  const placed = new Set(
+    placements.map(({ resource, node, role }) => `${resource} ${node} ${role}`),
+  );
+  const isAt = ({ unit: { parts, clone }, node }: Fault): boolean =>
+    parts.some(({ primitive }) =>
+      placed.has(`${primitive.id} ${node} ${clone ? 'promoted' : 'started'}`),
+    );
+  return new Set(faults.filter(isAt).map(({ unit }) => unit));
 }
 
 /** Leaves out the faults of the harmed units; if they have none, those of the units tied to them; else all. */
