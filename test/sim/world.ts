@@ -297,6 +297,8 @@ export class World implements WorldView {
       const id = thing.owner ?? thing.instance;
       if (pause.except.includes(id) || pause.only?.includes(id) === false)
         this.#signal(host, [thing], signal);
+      // SIGKILL stays pending, and ends a process before it could freeze.
+      else if (thing.isKilled) this.#signal(host, [thing], 'kill');
       else if (!thing.isPaused && !unkillable) {
         thing.isPaused = true;
         this.judge.paused(host, thing.instance);
