@@ -80,7 +80,8 @@ export class DatabaseMachines {
       const states = `select string_agg(sync_state, ' ' order by sync_state) from pg_stat_replication
         where state = 'streaming' and application_name <> 'holdfast'`;
       return (
-        problems.every(({ severity }) => severity === 'note') &&
+        // A node that was lost three times keeps a warning for an hour.
+        problems.every(({ severity, code }) => severity === 'note' || code === 'node-unsteady') &&
         status.facts.orders.length === 0 &&
         members.some(({ attributes }) => attributes?.['promotion-postgres'] === '100') &&
         (await sql(primary, states)).trim() === 'async sync'
