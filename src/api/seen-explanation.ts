@@ -3,6 +3,7 @@ import { isExclusive, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../model/resources.ts';
+import { isOutside } from '../model/runs/run-record.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { isWarm } from '../model/warm-standby.ts';
@@ -100,6 +101,13 @@ function doubted(
         );
   const unseen = parts.flatMap((id) => unseenPlaces(status, id));
   const nodes = [...new Set([...unseen, ...ignored.map(({ node }) => node)])];
+  const unprobed = status.facts.runs?.find(
+    (run) => run.isUnprobed && isOutside(run) && parts.includes(primitiveOf(run.instance)),
+  );
+  if (unprobed !== undefined) {
+    const text = `${unprobed.instance} last ran on ${unprobed.node} outside the lease, and has not been probed since that node returned`;
+    return { ...planned, ...explained('unknown', planned.reason, text, 'holdfast status') };
+  }
   if (nodes.length === 0) return planned;
   const statement = `${planned.statement}; but ${listText(nodes)} may be running it without contact with the cluster`;
   return { ...planned, state: 'unknown', statement };

@@ -244,6 +244,7 @@ describe('a disarmed time', () => {
     cluster.run(500);
     expect(member(BRAVO)?.behind).toBeDefined();
     expect(nodeViews(status())[BRAVO]).toMatchObject({ runsUnknown: true });
+    expect(await type('why db')).toContain('has not been probed since');
     expect(resourceViews(status())).toMatchObject([{ name: 'db', state: 'unknown' }]);
   });
 
