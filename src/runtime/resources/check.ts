@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
+import { Streak } from '../../model/health/streak.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { splitWords } from '../../model/words.ts';
@@ -31,12 +32,6 @@ export interface CheckOptions {
 const plugin = { ok: 0, warning: 1, critical: 2 } as const;
 const degraded = 190;
 const retryMs = 500;
-
-/** Equal results in a row, for the next verdict. */
-interface Streak {
-  readonly isGood: boolean;
-  readonly count: number;
-}
 
 /** The parameters of a resource of class `check`. */
 interface CheckParameters {
@@ -130,15 +125,15 @@ export class Checks {
     signal: AbortSignal | undefined,
   ): Promise<OperationResult> {
     const until = performance.now() + timeoutMs - retryMs;
-    for (let good = 0; ; await pause(retryMs)) {
+    for (const streak = new Streak(); ; await pause(retryMs)) {
       const answer = await run();
-      good = isGood(answer) ? good + 1 : 0;
-      if (good >= check.rise) {
+      const good = isGood(answer);
+      if (streak.add(good) >= check.rise && good) {
         this.#decide(instance, check, 'ok');
         return { ...answer, exitCode: ocf.ok };
       }
       if (answer.status !== 'done' || signal?.aborted || performance.now() > until) {
-        return good === 0 ? answer : { ...answer, exitCode: ocf.error };
+        return good ? { ...answer, exitCode: ocf.error } : answer;
       }
     }
   }
@@ -152,9 +147,9 @@ export class Checks {
   ): OperationResult {
     if (answer.status === 'cancelled') return answer;
     const good = isGood(answer);
-    const last = this.#streaks.get(instance);
-    const count = last?.isGood === good ? last.count + 1 : 1;
-    this.#streaks.set(instance, { isGood: good, count });
+    const streak = this.#streaks.get(instance) ?? new Streak();
+    this.#streaks.set(instance, streak);
+    const count = streak.add(good);
     const needed = good ? check.rise : check.fall;
     const verdict = count < needed ? before : good ? 'ok' : 'failed';
     this.#decide(instance, check, verdict);

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { gateOf } from '../../../model/gate-number.ts';
+import { Streak } from '../../../model/health/streak.ts';
 import { type InstanceId, instanceId, isExclusive } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { Redactor } from '../../../model/redactor.ts';
@@ -90,8 +91,7 @@ export class Containers {
   readonly #watches = new Map<InstanceId, () => void>();
   /** The instances whose end is a failure. */
   readonly #reported = new Set<InstanceId>();
-  /** Consecutive failures of the health check. */
-  readonly #failures = new Map<InstanceId, number>();
+  readonly #streaks = new Map<InstanceId, Streak>();
 
   /** Takes over the containers of an earlier run of the agent, and removes those that have ended meanwhile. */
   constructor(options: ContainersOptions) {
@@ -203,7 +203,7 @@ export class Containers {
     }
     this.#watch(instance, record);
     await this.#forwarding.follow(instance, record, written, this.#known.files(instance).directory);
-    this.#failures.delete(instance);
+    this.#streaks.delete(instance);
     for (let tryMs = firstTryMs(check); ; tryMs = Math.max(tryMs, 2 * (Date.now() - sinceMs))) {
       const limits = {
         timeoutMs: Math.max(1, Math.min(tryMs, until - performance.now())),
@@ -401,16 +401,16 @@ export class Containers {
     const limits = { timeoutMs: timeoutMs * politeShare, signal };
     const problem = await this.#healthProblem(operation, record, definition.check, limits);
     if (signal.aborted) return result('cancelled', ocf.error, 'cancelled');
-    const failures = problem === undefined ? 0 : (this.#failures.get(instance) ?? 0) + 1;
-    this.#failures.set(instance, failures);
+    const streak = this.#streaks.get(instance) ?? new Streak();
+    this.#streaks.set(instance, streak);
+    const count = streak.add(problem === undefined);
     if (problem === undefined) return result('done', ocf.ok, `${runs} and is healthy`);
     const { fall } = definition.spec;
-    if (failures >= fall)
-      return result('done', ocf.error, `the container is not healthy: ${problem}`);
+    if (count >= fall) return result('done', ocf.error, `the container is not healthy: ${problem}`);
     return result(
       'done',
       ocf.ok,
-      `${runs}; its health check has failed ${failures} of ${fall} times: ${problem}`,
+      `${runs}; its health check has failed ${count} of ${fall} times: ${problem}`,
     );
   }
 

@@ -1,5 +1,6 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
 import type { Machine } from '../../../base/machine.ts';
+import { Streak } from '../../../model/health/streak.ts';
 import type { BackEnd, BackEndState } from '../model/farm-status.ts';
 import { isCheckedBySilence } from '../model.ts';
 import { tableText } from './nft-table.ts';
@@ -31,8 +32,7 @@ interface Watched {
   server: UdpServer;
   /** Undefined: its first check has not ended. */
   works: boolean | undefined;
-  /** Results in a row that contradict `works`. */
-  streak: number;
+  readonly streak: Streak;
   reason: string | undefined;
   /** Undefined while a check runs. */
   checkAt: Instant | undefined;
@@ -93,7 +93,7 @@ export class UdpBalancer implements Machine<UdpInput, UdpEffect> {
     this.#watched.clear();
     for (const server of plan.servers) {
       const watched = former.get(server.name) ?? {
-        ...{ server, works: undefined, streak: 0, reason: undefined, checkAt: now },
+        ...{ server, works: undefined, streak: new Streak(), reason: undefined, checkAt: now },
         ...{ doubtUntil: undefined, hasClients: false, drainsUntil: undefined },
       };
       watched.server = server;
@@ -114,11 +114,12 @@ export class UdpBalancer implements Machine<UdpInput, UdpEffect> {
       isCheckedBySilence({ check }) && watched.doubtUntil !== undefined && watched.doubtUntil > now;
     const works = failure === undefined && !isInDoubt;
     watched.reason = failure ?? watched.reason;
-    watched.streak = works === watched.works ? 0 : watched.streak + 1;
+    const count = watched.streak.add(works);
     const isCertain = watched.works === undefined || failure === REFUSED;
-    const isChanged = watched.streak >= (isCertain ? 1 : works ? check.rise : check.fall);
-    if (isChanged) [watched.works, watched.streak] = [works, 0];
-    const waitMs = watched.streak > 0 ? Math.min(FAST_MS, check.everyMs) : check.everyMs;
+    const isChanged =
+      works !== watched.works && count >= (isCertain ? 1 : works ? check.rise : check.fall);
+    if (isChanged) watched.works = works;
+    const waitMs = works !== watched.works ? Math.min(FAST_MS, check.everyMs) : check.everyMs;
     watched.checkAt = addMs(now, waitMs);
     return isChanged;
   }
@@ -127,7 +128,8 @@ export class UdpBalancer implements Machine<UdpInput, UdpEffect> {
     const all = names.flatMap((name) => this.#watched.get(name) ?? []);
     const isChanged = all.some(({ works }) => works);
     for (const watched of all) {
-      [watched.works, watched.streak, watched.reason] = [false, 0, REFUSED];
+      [watched.works, watched.reason] = [false, REFUSED];
+      watched.streak.reset();
       watched.doubtUntil = addMs(now, AFTER_REFUSAL_MS);
     }
     return isChanged;

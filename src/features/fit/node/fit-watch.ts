@@ -1,5 +1,6 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import { type FitConfig, type FitNews, isSameFitness } from '../../../model/fitness.ts';
+import { Streak } from '../../../model/health/streak.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Unfit } from '../../../model/status.ts';
 import type { FitFinding } from '../model/fit-finding.ts';
@@ -24,7 +25,7 @@ interface Watched {
   isChecking: boolean;
   /** The check that is under way has met an interruption. */
   isVoid: boolean;
-  bad: number;
+  readonly streak: Streak;
   /** When it began to meet all conditions. */
   goodSince: Instant | undefined;
   unknownSince: Instant | undefined;
@@ -54,7 +55,7 @@ export class FitWatch {
         nextAt: now,
         isChecking: false,
         isVoid: false,
-        bad: 0,
+        streak: new Streak(),
         goodSince: undefined,
         unknownSince: undefined,
       });
@@ -65,7 +66,7 @@ export class FitWatch {
   interrupt(): void {
     for (const watched of this.#watched.values()) {
       watched.isVoid = true;
-      watched.bad = 0;
+      watched.streak.reset();
       watched.unknownSince = undefined;
     }
   }
@@ -113,7 +114,7 @@ function judge(
 ): FitNews['unfit'] | 'unchanged' {
   const { unfit, fit } = watched.copy;
   if (finding.kind === 'good') {
-    watched.bad = 0;
+    watched.streak.add(true);
     watched.unknownSince = undefined;
     watched.goodSince ??= now;
     // After a start there is nothing that could go back and forth.
@@ -127,8 +128,7 @@ function judge(
     if (msBetween(watched.unknownSince, now) < UNKNOWN_MS) return 'unchanged';
   } else {
     watched.unknownSince = undefined;
-    watched.bad += 1;
-    if (watched.bad < BAD_CHECKS) return 'unchanged';
+    if (watched.streak.add(false) < BAD_CHECKS) return 'unchanged';
   }
   const { reason, isBehind } = finding;
   return { reason, ...(isBehind ? { isBehind } : {}) };

@@ -1,6 +1,7 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import type { FailureCause } from '../../../model/health/question.ts';
+import { Streak } from '../../../model/health/streak.ts';
 import type { Asking, HealthAnswer } from '../model/protocol.ts';
 
 /** Under strain a check waits up to this many times its timeout. */
@@ -32,7 +33,7 @@ export class CheckSeries {
   readonly #begunAt: Instant;
   /** The checks in a row that had the same result as the last one. */
   #row: Seen | undefined;
-  #rowLength = 0;
+  readonly #streak = new Streak<Seen['kind']>();
   #seen: Seen | undefined;
   #hasPassed = false;
   #lastAskedAt: Instant | undefined;
@@ -121,10 +122,10 @@ export class CheckSeries {
     const row = this.#row?.kind === result.kind ? this.#row : undefined;
     const first = result.kind === 'failing' && this.#row?.kind === 'slow' ? this.#row : row;
     this.#row = { ...result, since: first?.since ?? result.since };
-    this.#rowLength = row === undefined ? 1 : this.#rowLength + 1;
+    if (row === undefined) this.#streak.reset();
     // Eager checks must not reach `fall` sooner than the usual ones.
     const lastsMs = msBetween(this.#row.since, result.since) + everyMs / 2;
-    const isLong = this.#rowLength >= fall && lastsMs >= (fall - 1) * everyMs;
+    const isLong = this.#streak.add(result.kind) >= fall && lastsMs >= (fall - 1) * everyMs;
     if (result.kind === 'passing' || result.kind === 'slow' || isLong) this.#seen = this.#row;
   }
 }

@@ -1,8 +1,8 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import { textHash } from '../../../base/text-hash.ts';
+import { Streak } from '../../../model/health/streak.ts';
 import type { ServiceStatus } from '../model/catalog.ts';
-import type { CheckKind } from '../model/registration.ts';
-import { ThresholdCounter } from './threshold-counter.ts';
+import type { CheckKind, Thresholds } from '../model/registration.ts';
 
 /** A check that this node performs, as the cluster has it. */
 export interface CheckOrder {
@@ -39,10 +39,7 @@ export class WatchedCheck {
   isReporting = false;
   /** When the heartbeat is missing, or when to probe. Undefined during a probe. */
   #dueAt: Instant | undefined;
-  /** Results in a row that differ from the status. */
-  #differing = 0;
-  /** Counts instead, for a check with thresholds of its own. */
-  #counter: ThresholdCounter | undefined;
+  readonly #streak = new Streak();
   /** The status that the cluster has taken from this node. */
   #taken: { readonly status: ServiceStatus; readonly at: Instant } | undefined;
   /** This process has a result of its own. */
@@ -72,17 +69,15 @@ export class WatchedCheck {
   probed(result: CheckResult, now: Instant): void {
     const { kind, fall, rise } = this.order;
     if (kind.kind === 'heartbeat') return;
-    if (this.#counter !== undefined) {
-      const status = this.#counter.count(result.status, this.result.status);
-      if (status !== undefined) this.#become({ ...result, status });
+    if (kind.thresholds !== undefined) {
+      this.#countAsConsul(result, kind.thresholds);
       this.#dueAt = addMs(now, kind.everyMs);
       return;
     }
     const isSame = result.status === this.result.status;
-    this.#differing = isSame ? 0 : this.#differing + 1;
-    const isDecided = this.#differing >= (result.status === 'passing' ? rise : fall);
+    const isDecided = this.#streak.add(isSame) >= (result.status === 'passing' ? rise : fall);
     const isClear = isSame || isDecided;
-    if (isClear) this.#become(result);
+    if (isClear && this.#become(result)) this.#streak.reset();
     this.#isJudged ||= isClear;
     const waitMs = isClear ? kind.everyMs : Math.min(kind.everyMs, AGAIN_MS);
     this.#dueAt = addMs(now, waitMs);
@@ -114,6 +109,16 @@ export class WatchedCheck {
     return earliest(this.#dueAt, this.isReporting ? undefined : this.#reportAt());
   }
 
+  /** For Consul a warning is a success. */
+  #countAsConsul(result: CheckResult, { passing, warning, critical }: Thresholds): void {
+    const isGood = result.status !== 'critical';
+    const count = this.#streak.add(isGood);
+    if (count >= (isGood ? passing : critical)) this.#become(result);
+    // A failure must not bring an instance back to its clients.
+    else if (!isGood && count >= warning && this.result.status !== 'critical')
+      this.#become({ ...result, status: 'warning' });
+  }
+
   #reportAt(): Instant | undefined {
     const { order, result } = this;
     if (this.#taken === undefined) {
@@ -126,9 +131,7 @@ export class WatchedCheck {
 
   #begin(now: Instant, isNew: boolean): void {
     const { kind, key } = this.order;
-    this.#differing = 0;
-    const thresholds = kind.kind === 'heartbeat' ? undefined : kind.thresholds;
-    this.#counter = thresholds && new ThresholdCounter(thresholds, isNew);
+    this.#streak.reset(isNew && kind.kind !== 'heartbeat' && kind.thresholds !== undefined);
     if (kind.kind === 'heartbeat') this.#dueAt = addMs(now, kind.ttlMs);
     // Thousands of probes do not begin together.
     else this.#dueAt = isNew ? now : addMs(now, textHash(key) % kind.everyMs);
@@ -137,7 +140,6 @@ export class WatchedCheck {
   #become(result: CheckResult): boolean {
     const isChanged = result.status !== this.result.status;
     this.result = result;
-    if (isChanged) this.#differing = 0;
     return isChanged;
   }
 }
