@@ -51,10 +51,10 @@ export interface TlsDemands {
   /** The name of the server, for SNI. The certificate must have it, if its issuer is verified. */
   readonly name?: string | undefined;
   /**
-   * `anything`; `dates`: each certificate that is valid at present; otherwise the issuer is verified, with the CAs of Node.js
-   * (`built-in`), of the host (`system`) or of a file.
+   * `anything`; `dates`: each certificate that is valid at present; otherwise the issuer is verified, with the CAs of the host
+   * and of Node.js (`system`), or of a file.
    */
-  readonly trusts: 'anything' | 'dates' | 'built-in' | 'system' | { readonly file: string };
+  readonly trusts: 'anything' | 'dates' | 'system' | { readonly file: string };
 }
 
 export interface DnsQuestion extends Timed {

@@ -60,7 +60,7 @@ function questionOf(
   check: Exclude<ReadyCheck, { readonly kind: 'command' }>,
   timeoutMs: number,
 ): Question {
-  if (check.kind === 'url') return urlQuestion(check.url, 'built-in', timeoutMs);
+  if (check.kind === 'url') return urlQuestion(check.url, 'system', timeoutMs);
   if (check.kind === 'socket')
     return { kind: 'http', to: { socket: check.path }, path: '/', timeoutMs };
   return { kind: 'port', to: { host: check.host, port: check.port }, timeoutMs };

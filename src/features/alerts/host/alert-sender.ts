@@ -4,6 +4,7 @@ import { endText } from '../../../base/program-end.ts';
 import type { ClusterEvent, Happening } from '../../../model/event.ts';
 import { happeningText } from '../../../model/event-text.ts';
 import { utcText } from '../../../model/utc-time.ts';
+import { type WebAnswer, webRequest } from '../../../runtime/net/web-request.ts';
 import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
 import { secretFile } from '../../../runtime/stored-secrets.ts';
 import { isProgram, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
@@ -55,15 +56,8 @@ const strictHosts: readonly string[] = ['chat.googleapis.com'];
 const unknownField =
   /unknown (?:name|field|key|propert)|unrecognized|extra (?:fields|inputs)|additional propert|unexpected (?:field|key|propert)|not allowed/i;
 
-const COMPLAINT_MAX_CHARS = 4096;
 /** Addresses that have refused the whole event and taken its text. */
 const strict = new Set<string>();
-
-interface Answer {
-  readonly status: number;
-  /** The beginning of its error output. */
-  readonly complaint: string;
-}
 
 /** A problem that an administrator must fix; its message is the reason. */
 class AlertError extends Error {
@@ -284,55 +278,29 @@ async function postEvent(
 ): Promise<void> {
   if (!/^https?:\/\//.test(address)) throw new Error('the file has no URL with https://');
   const place = webhookPlace(address);
-  const send = async (body: object): Promise<Answer> =>
-    await post(address, headers, JSON.stringify(body), alert.timeoutMs);
+  const request = { method: 'POST', url: address, headers: { connection: 'close', ...headers } };
+  const send = (content: object): Promise<WebAnswer> => {
+    const signal = AbortSignal.timeout(alert.timeoutMs);
+    const body = JSON.stringify(content);
+    return webRequest({ ...request, body, skipsText: isTaken }, signal).catch((error) => {
+      if (!signal.aborted) throw error;
+      throw new Error(`${place} did not answer within ${alert.timeoutMs / 1000} s`);
+    });
+  };
   for (const event of events) {
     const text = `${cluster}: ${happeningText(event.what)}`;
     const kind = alertKindOf(event.what) ?? 'test';
     const isStrict = strict.has(address) || strictHosts.includes(place);
     let answer = await send(isStrict ? { text } : { text, version: 1, cluster, kind, event });
-    const isUnknown = [400, 422].includes(answer.status) && unknownField.test(answer.complaint);
+    const isUnknown = [400, 422].includes(answer.status) && unknownField.test(answer.text);
     if (isUnknown && !isStrict) {
       answer = await send({ text });
-      if (isTaken(answer)) strict.add(address);
+      if (isTaken(answer.status)) strict.add(address);
     }
-    if (!isTaken(answer)) throw new Error(`${place} answered with status ${answer.status}`);
+    if (!isTaken(answer.status)) throw new Error(`${place} answered with status ${answer.status}`);
   }
 }
 
-function isTaken({ status }: Pick<Answer, 'status'>): boolean {
+function isTaken(status: number): boolean {
   return status >= 200 && status < 300;
-}
-
-function post(
-  address: string,
-  headers: Readonly<Record<string, string>>,
-  body: string,
-  timeoutMs: number,
-): Promise<Answer> {
-  // An `import` would load the fetch implementation with it: memory that the agent never uses.
-  const http = process.getBuiltinModule(address.startsWith('https:') ? 'node:https' : 'node:http');
-  const { promise, resolve, reject } = Promise.withResolvers<Answer>();
-  const own = { 'content-type': 'application/json', 'user-agent': 'holdfast' };
-  const length = { 'content-length': Buffer.byteLength(body) };
-  const options = { method: 'POST', headers: { ...own, ...headers, ...length }, agent: false };
-  const request = http.request(address, options, (response) => {
-    const { statusCode: status = 0 } = response;
-    let complaint = '';
-    // Whatever else it has to say about a message that it takes is not waited for.
-    if (isTaken({ status })) resolve({ status, complaint });
-    response.setEncoding('utf8').on('data', (piece: string) => {
-      if (complaint.length < COMPLAINT_MAX_CHARS) complaint += piece;
-    });
-    response.on('error', reject);
-    response.on('end', () => resolve({ status, complaint }));
-  });
-  const late = (): unknown =>
-    request.destroy(
-      new Error(`${webhookPlace(address)} did not answer within ${timeoutMs / 1000} s`),
-    );
-  const timer = setTimeout(late, timeoutMs);
-  request.on('error', reject);
-  request.end(body);
-  return promise.finally(() => clearTimeout(timer));
 }

@@ -1,8 +1,6 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import { type WebAnswer, webRequest } from '../../../runtime/net/web-request.ts';
 import { ProviderError } from './provider.ts';
 
-/** A list of 50 servers has about 200 kB. */
-const ANSWER_MAX_BYTES = 4 << 20;
 const RETRY_AFTER_MAX_MS = 300_000;
 
 export interface JsonRequest {
@@ -16,12 +14,6 @@ export interface JsonApiOptions {
   readonly headers: (request: JsonRequest) => Readonly<Record<string, string>>;
   /** The code and the message in the answer to a request that has failed. */
   readonly errorOf: (answer: Json) => readonly [code: Json, message: Json];
-}
-
-interface Response {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly text: string;
 }
 
 /** A part of an answer. What the provider has not sent as documented becomes an error with its place. */
@@ -64,7 +56,7 @@ export class Json {
 export class StatusError extends ProviderError {
   readonly status: number;
 
-  constructor({ status, headers }: Response, said: string) {
+  constructor({ status, headers }: WebAnswer, said: string) {
     const isToken = status === 401 || status === 403;
     const waitMs = status === 429 || status === 503 ? 1000 * Number(headers['retry-after']) : 0;
     super(`HTTP status ${status}${said && `, ${said}`}`, {
@@ -119,40 +111,18 @@ function parsed(text: string): unknown {
 }
 
 function exchange(
-  { method, url, body }: JsonRequest,
+  request: JsonRequest,
   own: Readonly<Record<string, string>>,
   signal: AbortSignal,
-): Promise<Response> {
-  const { protocol, host } = new URL(url);
-  // An `import` would load the fetch implementation with it: memory that the agent never uses.
-  const http = process.getBuiltinModule(protocol === 'https:' ? 'node:https' : 'node:http');
-  const content = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-  const headers = {
-    'user-agent': 'holdfast',
-    accept: 'application/json',
-    ...(body && content),
-    ...own,
-  };
-  const { promise, resolve, reject } = Promise.withResolvers<Response>();
+): Promise<WebAnswer> {
+  const { host } = new URL(request.url);
+  const headers = { accept: 'application/json', ...own };
   // The message of a system error has an address that changes from call to call.
-  const fail = ({ code, message }: NodeJS.ErrnoException): void =>
-    reject(
-      new ProviderError(signal.aborted ? `${host} does not answer` : `${host}: ${code ?? message}`),
-    );
-  const request = http.request(url, { method, headers, signal }, (response) => {
-    let text = '';
-    response.setEncoding('utf8').on('data', (piece: string) => {
-      text += piece;
-      if (text.length > ANSWER_MAX_BYTES) request.destroy(new Error('the answer is too long'));
-    });
-    response.on('error', fail);
-    response.on('end', () =>
-      resolve({ status: response.statusCode ?? 0, headers: response.headers, text }),
+  return webRequest({ ...request, headers }, signal).catch(({ code, message }) => {
+    throw new ProviderError(
+      signal.aborted ? `${host} does not answer` : `${host}: ${code ?? message}`,
     );
   });
-  request.on('error', fail);
-  request.end(body);
-  return promise;
 }
 
 /** Replaces the error for a thing that does not exist. */
