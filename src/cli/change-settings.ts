@@ -64,6 +64,27 @@ export async function setSettings(
   return changeConfig(client, `${what} ${settings.map(historyText).join(' ')}`, edit, options);
 }
 
+/** A `check` for a change: it passes new hazards, and new health checks that fail, to `warn` once. */
+export function warningOfChange(
+  client: ControlClient,
+  warn: (lines: readonly string[]) => void,
+): NonNullable<ChangeOptions['check']> {
+  let hasWarned = false;
+  return async (text, before) => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const { readConfig } = await import('../model/config-file/read-config.ts');
+    const { hazardLines } = await import('../model/config-file/config-hazards.ts');
+    const { healthWarnings } = await import('./health-warnings.ts');
+    const read = readConfig(text);
+    if (read.kind === 'invalid') return;
+    warn([
+      ...hazardLines(read.config, before),
+      ...(await healthWarnings(client, before, read.config)),
+    ]);
+  };
+}
+
 /** Parameters of agents may be secrets, and so may the address of a chat and a check: the history names them only. */
 function historyText({ key, path, value }: Setting): string {
   if (path[0] === 'with' || path[0] === 'webhook') return key;

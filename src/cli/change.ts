@@ -10,7 +10,7 @@ export interface ChangeOptions {
   readonly waitMs: number | undefined;
   readonly dryRun: boolean;
   /** Looks at the new text of the configuration, and throws where it is not to be taken. */
-  readonly check?: (text: string) => Promise<void>;
+  readonly check?: (text: string, before?: ClusterConfig) => Promise<void>;
   /** Calls `write` for this new text, or throws. The wait for the result comes afterwards. */
   readonly around?: (text: string, write: () => Promise<Done>) => Promise<Done>;
   /** With --wait: a resource that must run afterwards, also if it was broken before. */
@@ -64,7 +64,7 @@ export async function changeConfig(
     const isSame = edited === text;
     // Where the text may be old the cluster has to say so.
     if (isSame && isCurrent) return finish(client, { changed: false }, options);
-    await options.check?.(edited);
+    await options.check?.(edited, config);
     try {
       const change = { text: edited, ifVersion: version, what, ...(isTimed && { isTimed }) };
       return await writeText(client, change, isSame, options);

@@ -1,7 +1,7 @@
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
-import { emptyParameters } from '../model/config-file/native-parameters.ts';
+import { unusableParameters } from '../model/config-file/native-parameters.ts';
 import { problemsAt } from '../model/config-file/problem-at.ts';
 import { readConfig } from '../model/config-file/read-config.ts';
 import { unitProblems } from '../model/shared-units.ts';
@@ -15,7 +15,7 @@ export function checkedText(text: string, trouble: string, before?: ClusterConfi
   const read = readConfig(text);
   if (read.kind === 'invalid') throw refusedText(read.problems, trouble);
   if (before === undefined) return text;
-  const late = [...emptyParameters(read.config, before), ...unitProblems(read.config, before)];
+  const late = [...unusableParameters(read.config, before), ...unitProblems(read.config, before)];
   if (late.length > 0) throw refusedText(problemsAt(text, late), trouble);
   return text;
 }

@@ -81,19 +81,3 @@ function remedy({ form }: HealthCheck, doubt: string, node: NodeId): string {
     return `compare the port and the firewall with \`ss -ltunp\` on ${node}`;
   return 'correct the check';
 }
-
-/** A `check` for a change by a command: it passes these warnings to `warn` once. */
-export function warningOfHealth(
-  client: ControlClient,
-  warn: (lines: readonly string[]) => void,
-): (text: string) => Promise<void> {
-  let hasWarned = false;
-  return async (text) => {
-    if (hasWarned) return;
-    hasWarned = true;
-    const { readConfig } = await import('../model/config-file/read-config.ts');
-    const read = readConfig(text);
-    if (read.kind === 'valid')
-      warn(await healthWarnings(client, (await client.config()).config, read.config));
-  };
-}

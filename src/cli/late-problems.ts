@@ -5,7 +5,7 @@ import { socketPath } from '../client/socket-file.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { addressProblems, type NodeAddresses } from '../model/config-file/check-addresses.ts';
 import { masksForSecrets } from '../model/config-file/masks-for-secrets.ts';
-import { emptyParameters } from '../model/config-file/native-parameters.ts';
+import { unusableParameters } from '../model/config-file/native-parameters.ts';
 import { problemsAt } from '../model/config-file/problem-at.ts';
 import { unitProblems } from '../model/shared-units.ts';
 import { invalidConfig } from './config-input.ts';
@@ -23,7 +23,7 @@ export interface PresentCluster {
 
 /**
  * Refuses a file with a floating address that is also that of a node or of another resource, with a unit in two resources, with a mask in place of a
- * secret, with an empty parameter that is required, or with an unknown time zone. `present`: undefined for a new cluster.
+ * secret, with an unusable parameter, or with an unknown time zone. `present`: undefined for a new cluster.
  */
 export async function refuseLateProblems(
   name: string,
@@ -37,7 +37,7 @@ export async function refuseLateProblems(
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),
     ...unitProblems(config, present?.config),
-    ...emptyParameters(config, present?.config),
+    ...unusableParameters(config, present?.config),
     ...zoneProblems(config),
   ];
   if (found.length === 0) return;

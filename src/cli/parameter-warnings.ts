@@ -4,7 +4,7 @@ import type { ControlClient } from '../client/control-client.ts';
 import { agentName } from '../model/agent-spec.ts';
 import { cloneMeta, cloneShapeOf } from '../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
-import { featureHazards } from '../model/config-file/feature-config.ts';
+import { hazardLines } from '../model/config-file/config-hazards.ts';
 import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../model/ids.ts';
 import { lackLines } from '../model/readiness/lacks.ts';
@@ -37,7 +37,7 @@ export async function parameterWarnings(
     ...ofFeatures.flatMap((found) => found.lines),
     ...(await missingInCluster(client, after)),
     ...(await healthWarnings(client, before, after)),
-    ...featureHazards(after).map(({ message, hint }) => `${message}; ${hint}`),
+    ...hazardLines(after),
   ];
   let members: readonly NodeId[] | undefined;
   for (const { id, agent, parameters } of fresh.slice(0, ASKED_MAX)) {

@@ -44,6 +44,11 @@ export class ShellLine {
     return this.#ampersands.length;
   }
 
+  /** Whether it has a pipe, a list or a redirection. */
+  get hasOperators(): boolean {
+    return /[|;<>]|&&/.test(this.#syntax);
+  }
+
   get endsInBackground(): boolean {
     return this.#ampersands.at(-1) === this.code.length - 1;
   }

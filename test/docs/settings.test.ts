@@ -15,7 +15,12 @@ import { cloneSettings, groupSettings } from '../../src/model/settings/copies.ts
 import { nodeSettings } from '../../src/model/settings/nodes.ts';
 import { monitorSettings } from '../../src/model/settings/operations.ts';
 import { resourceSettings } from '../../src/model/settings/resources.ts';
-import { byKey, type Setting, type Settings } from '../../src/model/settings/setting.ts';
+import {
+  byKey,
+  referenceText,
+  type Setting,
+  type Settings,
+} from '../../src/model/settings/setting.ts';
 
 const page = join(import.meta.dirname, '../../docs/configuration.md');
 /** A table of the page: the settings of which it is made. */
@@ -41,10 +46,10 @@ const tables: Readonly<Record<string, Settings>> = {
 };
 
 function row([key, setting]: readonly [string, Setting]): string {
-  const { default: value, means, otherwise } = setting;
+  const { default: value, otherwise } = setting;
   const isPlain = value !== undefined && typeof value !== 'object';
   const normal = otherwise ?? (isPlain ? `\`${value}\`` : '');
-  return `| \`${key}\` |${normal === '' ? '' : ` ${normal}`} | ${means} |`;
+  return `| \`${key}\` |${normal === '' ? '' : ` ${normal}`} | ${referenceText(setting)} |`;
 }
 
 test('the reference has a table of each group of settings, made from their declarations', () => {

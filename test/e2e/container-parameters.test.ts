@@ -126,6 +126,29 @@ describe('the agent container', () => {
     expect(failure).toContain('the container is not healthy');
   });
 
+  it('takes a path in a check as a program if there is one, and otherwise as that of a URL', async () => {
+    const script = `mkdir /var/probe; cd /var/probe; printf '#!/bin/sh\\n' >up; chmod a+x up
+      echo 'pid /var/probe/pid; daemon off; events {} http { server { listen 127.0.0.1:80;
+        location /healthz { return 200; } location / { return 500; } } }' >nginx.conf`;
+    await host.execOrThrow(['sh', '-ec', script]);
+    const idle = {
+      image: exampleImage,
+      network: 'none',
+      'stop-signal': 'KILL',
+      volumes: '/var/probe:/probe:ro',
+    };
+    const resources = {
+      server: {
+        agent: 'process',
+        with: { command: 'nginx -c /var/probe/nginx.conf', ready: '/healthz' },
+      },
+      asked: { agent: 'container', with: { ...idle, health: '/healthz' } },
+      run: { agent: 'container', with: { ...idle, health: '/probe/up' } },
+    };
+    await cluster.configure(stringify({ cluster: 'lab', resources }));
+    await untilRunning('server', 'asked', 'run');
+  });
+
   it('names the cause when a container ends immediately, without its secrets', async () => {
     await holdfast(host, ['secret', 'set', 'token'], { input: 'correct-horse' });
     const command = `sh -c 'echo "error: login with $TOKEN refused" >&2; exit 3'`;

@@ -5,7 +5,7 @@ import { resourceKeys } from '../../model/config-file/resource-schema.ts';
 import type { OptionValue } from '../../model/config-file/write-config.ts';
 import { tableLines } from '../../screen/table.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { parseSettings, setSettings, settingsText } from '../change-settings.ts';
+import { parseSettings, setSettings, settingsText, warningOfChange } from '../change-settings.ts';
 import { UserError } from '../user-error.ts';
 
 export default class SetOptions extends ChangeCommand {
@@ -25,7 +25,8 @@ export default class SetOptions extends ChangeCommand {
     if (argv.length === 0) return this.#list();
     const settings = (await parseSettings(argv.map(String), 'detect.min=300ms')).map(placed);
     const find = (text: string) => ({ text, place: [] });
-    const options = changeOptions(flags);
+    const check = warningOfChange(this.client, (lines) => this.doubt(lines));
+    const options = { ...changeOptions(flags), check };
     const result = await setSettings(this.client, 'set', settings, find, options);
     return this.report(result, settingsText(settings));
   }

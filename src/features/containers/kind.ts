@@ -29,6 +29,7 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
   hasLightMonitor: ({ health }) => health === undefined,
   hasOwnNetwork: ({ network }) => network !== 'host',
   publishesPorts: ({ ports }) => ports !== undefined,
+  checkParameter: { name: 'health', where: 'in the container' },
   healthHint: (line) =>
     /\bpodman\b/.test(line)
       ? undefined

@@ -1,6 +1,7 @@
 import { type Document, isSeq } from 'yaml';
 import * as z from 'zod';
 import { readAddressPort } from '../../model/address-port.ts';
+import { checkLineLevels } from '../../model/config-file/check-health.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig, TemporaryKeys } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
@@ -12,7 +13,7 @@ import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
 import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
 import { complete, usualValues } from '../../model/settings/setting.ts';
-import { checkProbes } from './config/check-probes.ts';
+import { checkProbes, probeSentence, withoutLine } from './config/check-probes.ts';
 import { checkSticky, checkStickyPorts, stickyLevels } from './config/check-sticky.ts';
 import { checkUdp, udpLevels } from './config/check-udp.ts';
 import { farmNames, withFarms } from './config/farm-resources.ts';
@@ -61,7 +62,12 @@ export const featureConfig: FeatureConfig = {
     return { file: withFarms(file, farms, root), config: farms.length === 0 ? {} : { farms } };
   },
   write: ({ farms }) => some('farms', farmsBody(farms)),
-  newerValues: (file) => [...udpLevels(file), ...stickyLevels(file)],
+  newerValues: (file) => [
+    ...udpLevels(file),
+    ...stickyLevels(file),
+    ...checkLineLevels(file, 'farms'),
+  ],
+  checkSentences: ({ farms = [] }) => farms.map(probeSentence),
   nodePlaces: [['farms', '*', 'on']],
 };
 
@@ -80,7 +86,12 @@ function readFarm(value: unknown, place: Place): FarmConfig | undefined {
   }
   const to = typeof fields.to === 'string' ? [fields.to] : fields.to;
   const written = readSettings(farmSettings, { ...fields, to }, place);
-  const farm: FarmConfig = { name: place.key, ...complete(farmSettings, written) };
+  const all = complete(farmSettings, written);
+  const farm: FarmConfig = {
+    name: place.key,
+    ...all,
+    check: withoutLine(all.check, place.in('check')),
+  };
   checkNodes(farm, place);
   checkAddresses(farm, place);
   checkBackEnds(farm, place);

@@ -1,6 +1,11 @@
 import { cleanText } from '../../base/clean-text.ts';
 import { addressText, readAddressPort } from '../../model/address-port.ts';
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
+import {
+  checkHealth,
+  checkLineLevels,
+  readListCheck,
+} from '../../model/config-file/check-health.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
@@ -12,11 +17,14 @@ import type { ResourceNames } from '../../model/config-file/read-resources.ts';
 import { readRolePart } from '../../model/config-file/rule-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
+import { durationText } from '../../model/duration.ts';
+import { targetText } from '../../model/health/health-checks.ts';
 import { primitivesOf, resourceById } from '../../model/resources.ts';
 import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
 import { discoverySettings } from './config/discovery-settings.ts';
 import { readDiscovery } from './config/read-discovery.ts';
 import { addressCheckSettings, serviceSettings } from './config/settings.ts';
+import { addressForm } from './model/address-form.ts';
 import {
   type AddressCheck,
   isDnsLabel,
@@ -53,6 +61,8 @@ export const featureConfig: FeatureConfig = {
     ...some('services', servicesBody(services)),
   }),
   remark: noteServices,
+  newerValues: (file) => checkLineLevels(file, 'services'),
+  checkSentences: ({ services = [] }) => services.flatMap(checkSentence),
   forgetResource: (document, name) =>
     removeEntries(document, 'services', 'service', (service) => isNamed(service.get('of'), name)),
 };
@@ -162,7 +172,23 @@ function readCheck(written: AddressCheck | undefined, place: Place): AddressChec
   if (check.http !== undefined && !/^\/[\x21-\x7e]{0,1000}$/.test(check.http)) {
     place.in('http').add('must be a path such as /health');
   }
+  const { check: line } = check;
+  if (line === undefined) {
+    const idle = ['status', 'text', 'host', 'ca', 'verify'].find((key) => key in check);
+    if (idle !== undefined) place.in(idle).addKey('needs `check`', 'such as check: /health');
+  } else if (check.http !== undefined || !check.tcp) {
+    place.in('check').addKey('cannot be combined with `http` or `tcp`', 'remove one of them');
+  } else if (readListCheck(line, place) !== undefined)
+    checkHealth({ ...check, check: line }, place, true);
   return check;
+}
+
+function checkSentence({ name, at = [], check }: ServiceConfig): readonly string[] {
+  const [first, second] = at;
+  const form = first && check && addressForm(check, first.port);
+  if (!form) return [];
+  const target = `${targetText({ form }, first.address)}${second ? ' and its other addresses' : ''}`;
+  return [`check of service ${name}: nodes ask ${target} every ${durationText(check.everyMs)}`];
 }
 
 /** `services:` without default values. */
@@ -184,7 +210,7 @@ function noteServices(
   findings: Findings,
 ): void {
   for (const [i, { name, check, elsewhere }] of services.entries()) {
-    const isChecked = check !== undefined && (check.tcp || check.http !== undefined);
+    const isChecked = check !== undefined && addressForm(check, 0) !== undefined;
     if (isChecked && discovery === undefined) {
       const message = 'no node checks these addresses, so clients do not get them';
       findings.add(['services', name, 'at'], message, 'add `discovery: {}`');

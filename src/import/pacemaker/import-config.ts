@@ -115,7 +115,7 @@ export function importConfig(cib: Element, nowS: number, use: ImportUse): Import
   };
   if (use !== 'cluster') return { config: whole, notes: notes.list() };
   const fenced = withFencing(whole, { ...source, topology: section('fencing-topology'), texts });
-  const delayed = withFenceDelays(withTwoNodes(fenced, texts, source), whole, sets, source);
+  const delayed = withFenceDelays(withTwoNodes(fenced, source), whole, sets, source);
   const config = featureImports.reduce(
     (it, feature) => feature.convert?.(it, source) ?? it,
     delayed,

@@ -7,6 +7,7 @@ import {
 } from '../../model/config.ts';
 import type { FenceAction } from '../../model/fencing.ts';
 import { clusterSettings } from '../../model/settings/cluster.ts';
+import { idleSettings } from '../../model/settings/setting.ts';
 import type { Place } from '../notes.ts';
 import { scoreFrom } from './meta-from.ts';
 import type { PairSets, Texts } from './pairs.ts';
@@ -65,8 +66,8 @@ const reasons: ReadonlyMap<string, string> = table({
   'fencing-max-attempts': 'see `attempts` in `fencing:`',
   'fence-reaction': 'a node that learns of its own fencing stops immediately',
   'fencing-reaction': 'a node that learns of its own fencing stops immediately',
-  'fence-remote-without-quorum': 'see `without-quorum`, which applies to all nodes',
-  'no-quorum-panic': 'see `without-quorum`',
+  'fence-remote-without-quorum': 'see `on-lease-lost`, which applies to all nodes',
+  'no-quorum-panic': 'see `on-lease-lost`',
   'enable-acl': 'access is by group of the local user',
   'remove-after-stop': 'what was stopped is forgotten',
   'stop-orphan-actions': 'monitors that are no longer configured always end',
@@ -187,6 +188,7 @@ export function optionsFrom(sets: PairSets, place: Place): ClusterOptions {
     fenceTogether: options.is('concurrent-fencing', true),
     fenceByWatchdog: hasWatchdog && watchdogMs > 0,
   };
+  for (const { message } of idleSettings(clusterSettings, read)) place.adapted(message);
   options.noteRest();
   return read;
 }

@@ -1,7 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { nodeId } from '../../model/ids.ts';
 import { twoNodeLack, twoNodeLackText } from '../../model/two-node.ts';
-import type { Texts } from './pairs.ts';
 import type { Source } from './source.ts';
 
 /**
@@ -14,20 +13,11 @@ export const messageAgent = 'fence_sbd';
  * Of two nodes neither has a majority alone. With Pacemaker a pair survives the loss of either node by its fence devices
  * or by ignoring the quorum: here it needs the two-node mode for the same, or a third voter.
  */
-export function withTwoNodes(
-  config: ClusterConfig,
-  texts: Texts,
-  { notes }: Source,
-): ClusterConfig {
+export function withTwoNodes(config: ClusterConfig, { notes }: Source): ClusterConfig {
   const members = Object.entries(config.nodes)
     .filter(([, { kind = 'member' }]) => kind === 'member')
     .map(([name]) => nodeId(name));
   const place = notes.at(undefined, 'options');
-  if (texts['no-quorum-policy']?.toLowerCase() === 'ignore') {
-    place.adapted(
-      'no-quorum-policy=ignore lets a node go on alone with Pacemaker; here nodes without a majority change nothing, whatever `without-quorum` says',
-    );
-  }
   if (members.length !== 2) return config;
   const { options, fencing } = config;
   const devices = fencing?.devices.filter(({ agent }) => agent !== messageAgent) ?? [];

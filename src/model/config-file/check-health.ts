@@ -1,15 +1,20 @@
 import type { MetaConfig } from '../config.ts';
+import { fixedAddress } from '../health/health-checks.ts';
 import {
   type HealthForm,
   isHostName,
   isIpAddress,
+  type NetworkForm,
   readHealthForm,
   readStatuses,
 } from '../health/health-form.ts';
 import { SECRET_MASK } from '../mask-secrets.ts';
+import { CHECK_LINE_LEVEL } from '../settings/health.ts';
+import type { NewerValue } from './feature-config.ts';
+import { entriesOf, fieldOf, isRecord } from './fields.ts';
 import type { Place } from './findings.ts';
 
-type Health = NonNullable<MetaConfig['health']>;
+type Health = Omit<NonNullable<MetaConfig['health']>, 'fall' | 'startPeriodMs'>;
 
 /** The settings that only some forms have, each with its key and the words for these forms. */
 const limited: readonly (readonly [keyof Health, string, readonly HealthForm['kind'][], string])[] =
@@ -64,4 +69,30 @@ export function refuseHealth(meta: MetaConfig, place: Place): void {
   place
     .in('health')
     .addKey('cannot be set here', 'write it on a resource, group, clone or template');
+}
+
+/**
+ * Reads the line of a check that asks each address of a list; its port is 0 unless it names one. Undefined: the line is
+ * wrong or cannot be asked there, which is reported.
+ */
+export function readListCheck(line: string, place: Place): NetworkForm | 'off' | undefined {
+  const form = readHealthForm(line, 0);
+  const hint = 'such as 8080, /healthz or https://shop.example:8443/healthz';
+  if (form.kind === 'off') return 'off';
+  if (form.kind === 'wrong') place.add(form.message, hint);
+  else if (!('port' in form))
+    place.add(`is a ${form.kind}, and this check only asks over the network`, hint);
+  else if (fixedAddress(form) !== undefined)
+    place.add('names an address, and this check asks each address of its list', hint);
+  else if ('login' in form && form.login !== undefined)
+    place.add('has a login, which every role could read', 'remove it, and expect `status: 401`');
+  else return form;
+  return undefined;
+}
+
+/** The entries of a section whose `check` is a line in place of a map. */
+export function checkLineLevels(file: unknown, section: string): readonly NewerValue[] {
+  return entriesOf(fieldOf(file, section))
+    .filter(([, entry]) => !isRecord(fieldOf(entry, 'check') ?? {}))
+    .map(([name]) => ({ path: [section, name, 'check'], level: CHECK_LINE_LEVEL }));
 }

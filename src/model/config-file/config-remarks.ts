@@ -2,9 +2,10 @@ import { LineCounter, parseDocument } from 'yaml';
 import { unusable } from '../agents/unusable-agents.ts';
 import type { ClusterConfig } from '../config.ts';
 import { allPrimitives } from '../resources.ts';
+import { configHazards } from './config-hazards.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { droppedMarks } from './dropped-marks.ts';
-import { featureConfigs, featureHazards } from './feature-config.ts';
+import { featureConfigs } from './feature-config.ts';
 import { Findings } from './findings.ts';
 import { healthRemarks } from './health-remarks.ts';
 import { notRunYet } from './not-run-yet.ts';
@@ -30,7 +31,7 @@ export function configRemarks(
     ...unusableResources(config),
     ...unprovenFencing(config),
     ...unwatchedRoutes(config),
-    ...featureHazards(config),
+    ...configHazards(config),
     ...healthRemarks(config),
     ...more,
   ];

@@ -28,6 +28,8 @@ export interface FeatureConfig extends Ranked {
   remark?(config: ClusterConfig, findings: Findings): void;
   /** Like `remark`, for what every command that changes the configuration must also warn of. */
   hazards?(config: ClusterConfig): readonly LateProblem[];
+  /** Its checks in words, for `config check`. */
+  checkSentences?(config: ClusterConfig): readonly string[];
   /** The values in a file that came with a later feature level than their keys. */
   newerValues?(file: unknown): readonly NewerValue[];
   /** The time zones that it names; each node must know them. */
@@ -130,8 +132,4 @@ export function madeNames(config: ClusterConfig): ReadonlyMap<string, string> {
       (makes?.(config) ?? []).map((name) => [name, `key \`${key}\``] as const),
     ),
   ]);
-}
-
-export function featureHazards(config: ClusterConfig): readonly LateProblem[] {
-  return featureConfigs.flatMap((feature) => feature.hazards?.(config) ?? []);
 }

@@ -5,6 +5,7 @@ import { kindOf } from '../kinds/kinds.ts';
 import { type KindParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import type { Place } from './findings.ts';
+import { parameterChecks } from './parameter-checks.ts';
 import type { LateProblem } from './problem-at.ts';
 import { shown } from './shown.ts';
 import { switchWord } from './switch-words.ts';
@@ -49,21 +50,24 @@ export function checkNativeParameters(agent: AgentSpec, parameters: Texts, place
 }
 
 /**
- * Required parameters that are empty. Not a part of `readConfig`: a stored configuration that an earlier version has
+ * Required parameters that are empty, and checks that cannot be read. Not a part of `readConfig`: a stored configuration that an earlier version has
  * accepted must still load. What the configuration of `before` has already is no obstacle to other changes.
  */
-export function emptyParameters(
+export function unusableParameters(
   config: ClusterConfig,
   before: ClusterConfig | undefined,
 ): readonly LateProblem[] {
   const known = new Set(
-    before === undefined ? [] : emptyOnes(before).map(({ path }) => path.join('\n')),
+    before === undefined ? [] : unusableOnes(before).map(({ path }) => path.join('\n')),
   );
-  return emptyOnes(config).filter(({ path }) => !known.has(path.join('\n')));
+  return unusableOnes(config).filter(({ path }) => !known.has(path.join('\n')));
 }
 
-function emptyOnes(config: ClusterConfig): readonly LateProblem[] {
-  return allPrimitives(config).flatMap(({ id, agent, parameters }) =>
+function unusableOnes(config: ClusterConfig): readonly LateProblem[] {
+  const checks = parameterChecks(config).flatMap(({ id, name, check }) =>
+    check?.kind === 'wrong' ? [{ path: ['resources', id, 'with', name], ...check }] : [],
+  );
+  const empty = allPrimitives(config).flatMap(({ id, agent, parameters }) =>
     (checkedParameters(agent) ?? [])
       .filter(
         ({ name, requiredLike }) => requiredLike !== undefined && parameters[name]?.trim() === '',
@@ -74,6 +78,7 @@ function emptyOnes(config: ClusterConfig): readonly LateProblem[] {
         hint: `such as ${name}: ${requiredLike}`,
       })),
   );
+  return [...empty, ...checks];
 }
 
 /** Parameters of a native agent in their normal form: `shell: true` becomes `yes`. */

@@ -1,6 +1,8 @@
 import { parseDocument } from 'yaml';
 import { parseDuration } from '../duration.ts';
+import { isNewerReady } from '../health/ready-check.ts';
 import { kindNamed } from '../kinds/kinds.ts';
+import { CHECK_LINE_LEVEL } from '../settings/health.ts';
 import { hasShortTimes, SHORT_TIMES_LEVEL } from '../short-times.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { featureConfigs, type NewerValue } from './feature-config.ts';
@@ -96,11 +98,13 @@ function parameterNeeds(file: unknown): readonly NewerValue[] {
     entriesOf(fieldOf(file, section)).flatMap(([id, resource]) => {
       const template = fieldOf(fieldOf(file, 'templates'), String(fieldOf(resource, 'template')));
       const agent = fieldOf(resource, 'agent') ?? fieldOf(template, 'agent');
-      return (kindNamed(String(agent))?.parameters ?? []).flatMap(({ name, level }) =>
-        level === undefined || fieldOf(fieldOf(resource, 'with'), name) === undefined
-          ? []
-          : [{ path: [section, id, 'with', name], level }],
-      );
+      const { parameters = [], checkParameter } = kindNamed(String(agent)) ?? {};
+      return parameters.flatMap(({ name, level = 1 }) => {
+        const value = fieldOf(fieldOf(resource, 'with'), name);
+        if (value === undefined) return [];
+        const isNewer = name === checkParameter?.name && isNewerReady(String(value));
+        return [{ path: [section, id, 'with', name], level: isNewer ? CHECK_LINE_LEVEL : level }];
+      });
     }),
   );
 }

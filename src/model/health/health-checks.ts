@@ -212,6 +212,15 @@ export function questionOf({ form, timeoutMs, written }: Asked, address: string)
   };
 }
 
+/** The same for a check that runs seldom: it closes its connection in order, and a port only has to accept it. */
+export function rareQuestion(asked: Asked, address: string): Question {
+  const question = questionOf(
+    { ...asked, written: { ...asked.written, connectOnly: true } },
+    address,
+  );
+  return 'isFrequent' in question ? { ...question, isFrequent: false } : question;
+}
+
 /** Without a name no public CA can confirm the server, so only the dates of its certificate count. */
 function trustOf({ verify, ca }: Asked['written'], name: string | undefined): TlsDemands['trusts'] {
   if (verify === false) return 'anything';
@@ -225,7 +234,7 @@ export function questionKey(check: HealthCheck): string {
 }
 
 /** What is asked at an address, for people of every role: without password, query and command line. */
-export function targetText({ form }: HealthCheck, address: string): string {
+export function targetText({ form }: Pick<HealthCheck, 'form'>, address: string): string {
   if (form.kind === 'command') return 'its health command';
   if (form.kind === 'socket') return `unix:${form.path}`;
   const endpoint = addressText({ address, port: form.port });

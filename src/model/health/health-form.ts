@@ -3,7 +3,7 @@ import { SECRET_SCHEME } from '../secret-names.ts';
 import { splitWords } from '../words.ts';
 import { type DnsType, dnsTypes, type StatusRange } from './question.ts';
 
-/** The line of `health:`, read. `host` is an IP address or a name; undefined: none is written. */
+/** The line of a check, read. `host` is an IP address or a name; undefined: none is written. */
 export type HealthForm =
   | { readonly kind: 'port'; readonly host: string | undefined; readonly port: number }
   | {
@@ -24,6 +24,9 @@ export type HealthForm =
   | { readonly kind: 'command'; readonly line: string }
   | { readonly kind: 'off' };
 
+/** The forms that are asked at an address. */
+export type NetworkForm = Extract<HealthForm, { readonly port: number }>;
+
 export interface WrongForm {
   readonly kind: 'wrong';
   readonly message: string;
@@ -43,8 +46,11 @@ function wrong(message: string, hint: string): WrongForm {
   return { kind: 'wrong', message, hint };
 }
 
-/** Messages do not repeat the line, because it may contain a password. */
-export function readHealthForm(written: string): HealthForm | WrongForm {
+/**
+ * The one reader of the lines of checks. Messages do not repeat the line, because it may contain a password.
+ * @param ownPort the port for a line that names none, in place of the usual one of its scheme
+ */
+export function readHealthForm(written: string, ownPort?: number): HealthForm | WrongForm {
   const text = written.trim();
   if (/^(?:off|no|false|none)$/i.test(text)) return { kind: 'off' };
   if (/^(?:|on|yes|true|tcp|udp|ping)$/i.test(text))
@@ -58,14 +64,14 @@ export function readHealthForm(written: string): HealthForm | WrongForm {
   if (text.includes(SECRET_SCHEME)) {
     return wrong('cannot contain a secret', 'use a command that reads it from a file');
   }
-  if (/^(?:https?|dns)$/i.test(text)) return readUrl(text.toLowerCase(), '');
+  if (/^(?:https?|dns)$/i.test(text)) return readUrl(text.toLowerCase(), '', ownPort);
   const [, scheme, rest = ''] = /^([a-z][a-z\d+]*):\/\/(.*)$/is.exec(text) ?? [];
-  if (scheme !== undefined) return readUrl(scheme.toLowerCase(), rest);
+  if (scheme !== undefined) return readUrl(scheme.toLowerCase(), rest, ownPort);
   if (text.startsWith('unix:/')) return { kind: 'socket', path: text.slice(5) };
   if (/^(?:https?|dns|tcp|udp|port|unix)(?::|\/\/|\s+[:/\d])|^(?:GET|HEAD) \//i.test(text)) {
     return wrong('is neither a port nor a URL', formsHint);
   }
-  if (/^\/\S*$/.test(text) && !programPath.test(text)) return readUrl('http', text);
+  if (/^\/\S*$/.test(text) && !programPath.test(text)) return readUrl('http', text, ownPort);
   const [, port, path] = /^(\d+|[\w.-]*:\d+|\[[^\]]*\]:\d+)(\/\S*)?$/.exec(text) ?? [];
   if (port !== undefined) {
     const authority = port.includes(':') ? port : `:${port}`;
@@ -86,7 +92,7 @@ export function readHealthForm(written: string): HealthForm | WrongForm {
   return { kind: 'command', line: text };
 }
 
-function readUrl(scheme: string, rest: string): HealthForm | WrongForm {
+function readUrl(scheme: string, rest: string, ownPort?: number): HealthForm | WrongForm {
   const usualPort = Object.hasOwn(usualPorts, scheme) ? usualPorts[scheme] : undefined;
   if (usualPort === undefined) {
     return wrong(
@@ -109,13 +115,16 @@ function readUrl(scheme: string, rest: string): HealthForm | WrongForm {
   const port = digits === undefined ? usualPort : Number(digits);
   if (port < 1 || port > 65_535) return wrong('needs a port from 1 to 65535', 'such as 80');
   // A server listens on these; a client cannot ask them.
-  const at = { host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host, port };
+  const at = {
+    host: ['', '0.0.0.0', '::'].includes(host) ? undefined : host,
+    port: digits === undefined ? (ownPort ?? port) : port,
+  };
   if (scheme === 'http' || scheme === 'https') {
     const path = (tail.startsWith('/') ? tail : `/${tail}`).replace(/[^!-~]+/g, encodeURIComponent);
     return { kind: scheme, ...at, path, login };
   }
   if (login !== undefined) return wrong(`cannot log in by ${scheme}`, 'remove the user');
-  if (scheme === 'dns') return readDns(at.host, port, tail);
+  if (scheme === 'dns') return readDns(at.host, at.port, tail);
   if (tail.length > 1) return wrong('has a path, which a port does not have', 'use http://');
   return { kind: 'port', ...at };
 }

@@ -94,6 +94,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   hasOwnNetwork?(parameters: Texts): boolean;
   /** Whether NAT takes connections from ports of the host to it. */
   publishesPorts?(parameters: Texts): boolean;
+  /** Its parameter with the line of a check (`readReady`), and where a command in it runs. */
+  readonly checkParameter?: { readonly name: string; readonly where: string };
   /** Advice for a command in the setting `health`, which runs on the node; undefined: the command is fine. */
   healthHint?(line: string): string | undefined;
   /** The fence agent, if it is a fence device. Only simulations of imported configurations have those as resources. */

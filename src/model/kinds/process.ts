@@ -19,7 +19,8 @@ export const process: ResourceKind<AgentSpecs['process']> = {
     { name: 'environment', summary: 'NAME=VALUE, separated by blanks' },
     {
       name: 'ready',
-      summary: 'Port, HOST:PORT, URL, unix:SOCKET (HTTP) or command that shows when it is ready',
+      summary:
+        'Port, HOST:PORT, path, URL, unix:SOCKET (HTTP) or command that shows when it is ready',
       public: publicCheck,
     },
     { name: 'stop-signal', summary: 'Signal that stops it', default: 'SIGTERM', public: true },
@@ -38,6 +39,7 @@ export const process: ResourceKind<AgentSpecs['process']> = {
       ...wanted('port', /^\d+$/.test(ready) ? `127.0.0.1:${ready}` : undefined),
     ];
   },
+  checkParameter: { name: 'ready', where: 'on its node' },
   hasLightMonitor: () => true,
   command: ({ command }) => command,
 };

@@ -148,6 +148,8 @@ export const clusterSettings = {
   },
   withoutQuorum: {
     key: 'without-quorum',
+    noEffect:
+      'a node without a quorum loses its lease, and `on-lease-lost` and `overlap` decide about its resources',
     choice: ['stop', 'freeze', 'ignore', 'demote', 'fence'],
     default: 'stop',
     means:
@@ -263,18 +265,21 @@ export const clusterSettings = {
   },
   fenceUnseen: {
     key: 'fence-unseen',
+    noEffect: 'only a node that has joined and is then lost is fenced automatically',
     type: 'flag',
     default: true,
     means: '`false`: nodes that were never seen count as down',
   },
   fenceTogether: {
     key: 'fence-together',
+    noEffect: 'the fencing of one node does not wait for that of another',
     type: 'flag',
     default: true,
     means: '`false`: nodes are fenced one after the other',
   },
   fenceByWatchdog: {
     key: 'fence-by-watchdog',
+    noEffect: '`takeover` and the watchdog of each host decide when a lost node counts as down',
     type: 'flag',
     default: false,
     means: 'every node has a watchdog that counts as a fence device',

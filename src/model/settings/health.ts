@@ -4,7 +4,7 @@ export const healthSettings = {
     type: 'word',
     required: true,
     means:
-      'the question: a port (`80`), a path (`/healthz`), a URL (`http://:8080/healthz`, `https://shop.example/`, `dns://example.org`), a line for `/bin/sh`, or `off`. `health: VALUE` is short for it ([more](health.md))',
+      'the question: a port (`80`), a path (`/healthz`), a URL (`http://:8080/healthz`, `https://shop.example/`, `dns://example.org`), a line for `/bin/sh`, or `off`. `health: VALUE` is short for it ([more](checks.md))',
   },
   everyMs: {
     key: 'every',
@@ -62,5 +62,28 @@ export const healthSettings = {
     default: false,
     omitted: true,
     means: '`true`: a port passes as soon as the connection stands, also if the server hangs',
+  },
+} as const;
+
+/** The feature level from which `ready`, containers, services and farms take the same lines as `health:`. */
+export const CHECK_LINE_LEVEL = 19;
+
+/** What the `check` of a service and that of a farm have in common. */
+export const listCheckSettings = {
+  check: {
+    type: 'word',
+    since: CHECK_LINE_LEVEL as number,
+    means:
+      'the question: a port, a path or a URL. `check: VALUE` is short for it ([more](checks.md))',
+  },
+  fall: {
+    integer: [1, 100],
+    default: 2,
+    means: 'failures in a row after which it gets no clients',
+  },
+  rise: {
+    integer: [1, 100],
+    default: 2,
+    means: 'successes in a row after which it gets them again',
   },
 } as const;

@@ -26,6 +26,11 @@ export type Setting = SettingType & {
   readonly since?: number;
   /** The same for `words` that are newer than their setting. */
   readonly wordsSince?: number;
+  /**
+   * For an option of the cluster that only simulations of Pacemaker follow: what a cluster does, whatever its value. The
+   * warning of commands, the reference and the comment of the import say so.
+   */
+  readonly noEffect?: string;
   /** What it does, in Markdown: for the reference, and as the description that editors show. */
   readonly means: string;
 };
@@ -156,9 +161,16 @@ export function wordForValue(setting: Setting, value: unknown): string | undefin
   return 'words' in setting ? setting.words?.find((word) => wordValues[word] === value) : undefined;
 }
 
-/** The description of a setting, without links. */
-export function meaningOf({ means }: Setting): string {
-  return means.replaceAll(/ \(\[more\]\([^)]+\)\)/g, '').replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
+/** The description of a setting in the reference. */
+export function referenceText({ means, noEffect }: Setting): string {
+  return noEffect === undefined ? means : `has no effect: ${noEffect}. In Pacemaker: ${means}`;
+}
+
+/** The same without links. */
+export function meaningOf(setting: Setting): string {
+  return referenceText(setting)
+    .replaceAll(/ \(\[more\]\([^)]+\)\)/g, '')
+    .replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
 }
 
 /** Each setting with its whole key; those of a map one by one: `detect.min`, `health.red`. */
@@ -172,4 +184,17 @@ export function byKey(settings: Settings, above = ''): ReadonlyMap<string, Setti
       return short === undefined ? inner : [[key, { ...short, means: setting.means }], ...inner];
     }),
   );
+}
+
+/** The settings without an effect whose values are not the defaults, each with a sentence that says so. */
+export function idleSettings(
+  settings: Settings,
+  values: object,
+): readonly { readonly key: string; readonly message: string }[] {
+  return Object.entries(values).flatMap(([name, value]) => {
+    const setting = settings[name];
+    if (setting?.noEffect === undefined || value === defaultValue(setting)) return [];
+    const { key = name, noEffect } = setting;
+    return [{ key, message: `\`${key}: ${value}\` has no effect: ${noEffect}` }];
+  });
 }

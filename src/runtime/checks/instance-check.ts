@@ -1,13 +1,11 @@
 import { gateOf } from '../../model/gate-number.ts';
-import type { Question } from '../../model/health/question.ts';
+import { type AskedForm, type ReadyCheck, readyQuestion } from '../../model/health/ready-check.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { Gate } from '../gate/gate.ts';
 import { reasonLine, runCommand, tidyOutput } from '../resources/command.ts';
 import type { Launcher } from '../resources/launcher.ts';
-import type { ReadyCheck } from '../resources/process-parameters.ts';
 import { leaseEnded } from '../resources/result.ts';
 import { ask } from './ask.ts';
-import { urlQuestion } from './url-question.ts';
 
 export interface CheckAround {
   readonly gate: Gate;
@@ -20,6 +18,8 @@ export interface CommandManner {
   readonly environment: Readonly<Record<string, string>>;
   /** The line of the error output that explains a failure. */
   readonly reasonIn: (stderr: string) => string | undefined;
+  /** Matches that line if the program does not exist. */
+  readonly missing: RegExp;
 }
 
 export interface CheckLimits {
@@ -36,32 +36,32 @@ export async function instanceProblem(
   operation: Operation,
   check: ReadyCheck,
   { timeoutMs, signal }: CheckLimits,
-  { environment, reasonIn }: CommandManner,
+  { environment, reasonIn, missing }: CommandManner,
 ): Promise<string | undefined> {
-  if (check.kind !== 'command') {
-    const finding = await ask(questionOf(check, timeoutMs), signal);
+  const until = performance.now() + timeoutMs;
+  const asked = async (form: AskedForm): Promise<string | undefined> => {
+    const finding = await ask(readyQuestion(form, Math.max(1, until - performance.now())), signal);
     return finding.kind === 'passed' ? undefined : (finding.error ?? finding.text);
-  }
+  };
+  if (check.kind !== 'command') return await asked(check);
   const name = `ready-${operation.id}-${Math.round(performance.now() * 1000)}`;
   const cell = gate.makeCell(gateOf(operation), operation.instance, name);
   if (cell === undefined) return leaseEnded;
   const command = { launcher, cell, argv: check.argv, environment, outputDirectory, timeoutMs };
   const { end, stdout, stderr } = await runCommand({ ...command, ...(signal && { signal }) });
   tidyOutput(outputDirectory, cell, true);
-  if (end.kind === 'not-run') return end.error;
+  const orAsked = async (reason: string): Promise<string | undefined> => {
+    if (check.otherwise === undefined || !missing.test(reason)) return reason;
+    const problem = await asked(check.otherwise);
+    return (
+      problem && `there is no program ${check.argv.at(-1)}, and as the path of a URL: ${problem}`
+    );
+  };
+  if (end.kind === 'not-run') return await orAsked(end.error);
   if (end.kind === 'gate-shut') return leaseEnded;
   if (end.kind === 'timed-out') return end.cause ?? `no answer within ${Math.round(timeoutMs)} ms`;
   if (end.kind !== 'exited') return end.kind;
   if (end.code === 0) return undefined;
-  return reasonIn(stderr) ?? reasonLine(stdout) ?? `exit code ${end.code}`;
-}
-
-function questionOf(
-  check: Exclude<ReadyCheck, { readonly kind: 'command' }>,
-  timeoutMs: number,
-): Question {
-  if (check.kind === 'url') return urlQuestion(check.url, 'system', timeoutMs);
-  if (check.kind === 'socket')
-    return { kind: 'http', to: { socket: check.path }, path: '/', timeoutMs };
-  return { kind: 'port', to: { host: check.host, port: check.port }, timeoutMs };
+  const reason = reasonIn(stderr) ?? reasonLine(stdout) ?? `exit code ${end.code}`;
+  return await orAsked(reason);
 }

@@ -1,4 +1,5 @@
 import { constants } from 'node:os';
+import { type ReadyCheck, readReady } from '../../model/health/ready-check.ts';
 import { splitWords } from '../../model/words.ts';
 
 export interface ProcessParameters {
@@ -11,14 +12,6 @@ export interface ProcessParameters {
   /** Options of prlimit(1). */
   readonly limits: readonly string[];
 }
-
-/** How a started process shows that it works. */
-export type ReadyCheck =
-  | { readonly kind: 'port'; readonly host: string; readonly port: number }
-  | { readonly kind: 'url'; readonly url: string }
-  /** A Unix socket that answers HTTP. */
-  | { readonly kind: 'socket'; readonly path: string }
-  | { readonly kind: 'command'; readonly argv: readonly string[] };
 
 /** Limits that prlimit(1) sets, by the names that it has for them. */
 const names: readonly string[] = [
@@ -53,7 +46,7 @@ export function readProcessParameters(
   const environment = readEnvironment(parameters.environment ?? '');
   if (typeof environment === 'string') return environment;
   const ready = parameters.ready === undefined ? undefined : readReady(parameters.ready);
-  if (typeof ready === 'string') return ready;
+  if (ready?.kind === 'wrong') return `ready ${ready.message}`;
   const stopSignal = readSignal(parameters['stop-signal'] ?? 'SIGTERM');
   if (stopSignal === undefined) return `stop-signal is not a signal: ${parameters['stop-signal']}`;
   const limits = readLimits(parameters.limits ?? '');
@@ -71,23 +64,6 @@ function readEnvironment(text: string): Record<string, string> | string {
     environment[name] = value;
   }
   return environment;
-}
-
-/** `8080`, `10.0.0.5:8080`, `[::1]:8080`, `http://…`, `https://…`, `unix:/run/web.sock`, or a command. */
-export function readReady(text: string, key = 'ready'): ReadyCheck | string {
-  if (/^https?:\/\//.test(text)) {
-    return URL.canParse(text) ? { kind: 'url', url: text } : `${key} is not a valid URL: ${text}`;
-  }
-  if (text.startsWith('unix:/')) return { kind: 'socket', path: text.slice(5) };
-  const [, host, digits] = /^(?:(\[[0-9a-fA-F:.]+\]|[\w.-]+):)?(\d{1,5})$/.exec(text) ?? [];
-  if (digits !== undefined) {
-    const port = Number(digits);
-    if (port < 1 || port > 65_535) return `${key} is not a port: ${text}`;
-    return { kind: 'port', host: (host ?? '127.0.0.1').replace(/^\[|\]$/g, ''), port };
-  }
-  const argv = splitWords(text);
-  if (argv === undefined || argv.length === 0) return `${key} has a quote without end: ${text}`;
-  return { kind: 'command', argv };
 }
 
 function readSignal(text: string): NodeJS.Signals | undefined {

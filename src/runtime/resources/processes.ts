@@ -9,6 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { gateOf } from '../../model/gate-number.ts';
+import type { ReadyCheck } from '../../model/health/ready-check.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { instanceProblem } from '../checks/instance-check.ts';
@@ -33,11 +34,7 @@ import {
   soon,
 } from './last-words.ts';
 import type { Launched, Launcher } from './launcher.ts';
-import {
-  type ProcessParameters,
-  type ReadyCheck,
-  readProcessParameters,
-} from './process-parameters.ts';
+import { type ProcessParameters, readProcessParameters } from './process-parameters.ts';
 import { programTrouble } from './program-trouble.ts';
 import { leaseEnded, ocf, result } from './result.ts';
 import {
@@ -289,7 +286,11 @@ export class Processes {
     tryMs: number,
     signal: AbortSignal | undefined,
   ): Promise<string | undefined> {
-    const manner = { environment: { PATH: servicePath }, reasonIn: reasonLine };
+    const manner = {
+      environment: { PATH: servicePath },
+      reasonIn: reasonLine,
+      missing: /^the program \S+ does not exist$/,
+    };
     const limits = { timeoutMs: tryMs, signal };
     return await instanceProblem(this.#options, operation, ready, limits, manner);
   }

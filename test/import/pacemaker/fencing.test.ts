@@ -293,9 +293,7 @@ describe('two nodes', () => {
 
   test('that ignored the quorum are told that they cannot here', () => {
     const options = pairs({ 'stonith-enabled': 'false', 'no-quorum-policy': 'ignore' });
-    expect(imported({ options }).said.join()).toContain(
-      'no-quorum-policy=ignore lets a node go on alone',
-    );
+    expect(imported({ options }).said.join()).toContain('`without-quorum: ignore` has no effect');
   });
 });
 

@@ -2,19 +2,28 @@ import { type ChildProcess, execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { probe } from '../../../src/features/services/process/checks/probe.ts';
+import { ownChecks } from '../../../src/features/services/process/checks/registrations.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { healthChecks, questionOf } from '../../../src/model/health/health-checks.ts';
 import type { Finding, Question } from '../../../src/model/health/question.ts';
+import { type AskedForm, readReady, readyQuestion } from '../../../src/model/health/ready-check.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { ask } from '../../../src/runtime/checks/ask.ts';
 import { readHttpAnswer } from '../../../src/runtime/checks/http-answer.ts';
 import { RealServers } from './real-servers.ts';
 
 let servers: RealServers;
 
-/** The question of a line of `health:`. `$http` is that port, `$dir` the directory. The machine may be busy, so the time is long. */
-function question(line: string, address = '127.0.0.1', timeoutMs = 30_000): Question {
+/** `$http` is that port, `$dir` the directory. */
+function filled(line: string): string {
   const values: Readonly<Record<string, unknown>> = { ...servers.ports, dir: servers.directory };
-  const health = line.replace(/\$([a-z]+)/g, (_, name: string) => String(values[name]));
+  return line.replace(/\$([a-z]+)/g, (_, name: string) => String(values[name]));
+}
+
+/** The question of a line of `health:`. The machine may be busy, so the time is long. */
+function question(line: string, address = '127.0.0.1', timeoutMs = 30_000): Question {
+  const health = filled(line);
   const read = readConfig(
     `cluster: shop\nresources:\n  web:\n    agent: systemd:nginx\n    health: ${health}`,
   );
@@ -269,4 +278,39 @@ test.each(['$http', ':$http/'])('an answer to %s after its timeout is passed on'
     stop.abort();
   });
   expect(words(await promise)).toBe('passed');
+});
+
+async function serviceStatus(line: string, at = '$closed') {
+  const service = `{ at: ["127.0.0.1:${at}"], check: { timeout: 30s, check: ${line} } }`;
+  const read = readConfig(filled(`cluster: shop\nservices:\n  web: ${service}`));
+  const { at: [address] = [], check } = (read.kind === 'valid' && read.config.services?.[0]) || {};
+  if (!address || !check) throw new Error(JSON.stringify(read));
+  const node = nodeId('alpha');
+  const probes = [{ service: 'web', ...address, nodes: [node], check }];
+  const kind = ownChecks(node, { nodes: [], instances: [], probes }, [])[0]?.order.kind;
+  return kind?.kind === 'line' && (await probe(kind, () => true)).status;
+}
+
+test.each([
+  [':$http', true],
+  ['tcp://:$closed', false],
+  [':$http/moved', true],
+  ['http://:$http/broken', false],
+  ['https://:$https/', true],
+  ['https://:$expired/', false],
+  ['dns://:$dns/example.org', true],
+  ['dns://:$dns/example.org?type=MX', false],
+])('%s has the same result in health, in ready and for a service', async (line, passes) => {
+  const ready = await ask(readyQuestion(readReady(filled(line)) as AskedForm, 30_000));
+  expect(words(ready)).toBe(await found(line));
+  expect(ready.kind).toBe(passes ? 'passed' : 'failed');
+  expect(await serviceStatus(`"${line}"`)).toBe(passes ? 'passing' : 'critical');
+});
+
+test('a service is asked at its own port, with the settings of its check', async () => {
+  expect(await serviceStatus('/broken, status: 500', '$http')).toBe('passing');
+  expect(await serviceStatus('https, host: shop.example', '$https')).toBe('critical');
+  expect(await serviceStatus('https, host: shop.example, ca: $dir/ca.pem', '$https')).toBe(
+    'passing',
+  );
 });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { type AskedForm, readyQuestion } from '../../../src/model/health/ready-check.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { splitWords } from '../../../src/model/words.ts';
 import { readDevices } from '../../../src/runtime/gate/devices.ts';
@@ -119,13 +120,25 @@ describe('parameters of a process', () => {
       const read = readProcessParameters({ command: 'x', ready: text });
       return typeof read === 'string' ? read : read.ready;
     };
-    expect(ready('8080')).toEqual({ kind: 'port', host: '127.0.0.1', port: 8080 });
-    expect(ready('10.0.0.5:80')).toEqual({ kind: 'port', host: '10.0.0.5', port: 80 });
-    expect(ready('[::1]:80')).toEqual({ kind: 'port', host: '::1', port: 80 });
-    expect(ready('http://localhost/up')).toEqual({ kind: 'url', url: 'http://localhost/up' });
-    expect(ready('test -e /up')).toEqual({ kind: 'command', argv: ['test', '-e', '/up'] });
-    expect(ready('70000')).toBe('ready is not a port: 70000');
-    expect(ready('https://')).toBe('ready is not a valid URL: https://');
+    const asked = (text: string) => readyQuestion(ready(text) as AskedForm, 1);
+    const port = (host: string, port: number) => ({ to: { host, port }, needsReaction: false });
+    expect(asked('8080')).toMatchObject(port('127.0.0.1', 8080));
+    expect(asked('db.example:80')).toMatchObject(port('db.example', 80));
+    expect(asked('[::1]:80')).toMatchObject(port('::1', 80));
+    expect(asked('https://me:pw@localhost:8443/a b')).toMatchObject({
+      ...{ to: { host: 'localhost', port: 8443 }, path: '/a%20b', login: 'me:pw' },
+      ...{ headers: { host: 'localhost:8443' }, tls: { name: 'localhost', trusts: 'system' } },
+    });
+    for (const line of ['http', '/', ':80/', 'http://:80/'])
+      expect(asked(line)).toMatchObject({ to: { host: '127.0.0.1', port: 80 }, path: '/' });
+    for (const line of ['test -e /up', 'true', 'false', 'up.sh', 'http :80/up', '/usr/bin/up'])
+      expect(ready(line)).toEqual({ kind: 'command', argv: line.split(' ') });
+    expect(asked('127.1:80')).toMatchObject(port('127.0.0.1', 80));
+    expect(asked('[::]:80')).toMatchObject(port('::1', 80));
+    for (const line of ['', '8O80', '“/up”', 'localhost/up', 'yes', 'http:/up'])
+      expect(ready(line)).toMatch(/^ready /);
+    expect(ready('off')).toBeUndefined();
+    expect(ready('70000')).toBe('ready needs a port from 1 to 65535');
   });
 
   test('everything has a default, and signals are known by either name', () => {

@@ -2,8 +2,6 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { type ConfigProblem, problemText } from '../../../model/config-file/config-problem.ts';
-import { checkSentence } from '../../../model/health/check-sentence.ts';
-import { healthChecks } from '../../../model/health/health-checks.ts';
 import { counted, listText } from '../../../model/reason-text.ts';
 import { allRules } from '../../../model/rule-names.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -54,9 +52,8 @@ export default class ConfigCheck extends ClusterCommand {
     this.log(`${args.file}: ${what} is valid (${counted(resources, 'resource', 'resources')})`);
     const rules = ruleViews(allRules(config));
     for (const { id, text } of rules) this.log(`  ${id}: ${text}`);
-    for (const check of healthChecks(config)) {
-      this.log(safeText(`  health of ${check.subject}: ${checkSentence(check)}`));
-    }
+    const { checkSentences } = await import('../../../model/config-file/check-sentences.ts');
+    for (const sentence of checkSentences(config)) this.log(safeText(`  ${sentence}`));
     for (const remark of remarks) {
       this.log(this.paint('warn', safeText(`! ${problemText(remark)}`)));
     }

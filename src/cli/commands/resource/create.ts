@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import { integer, string as text } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import type { ClusterConfig } from '../../../model/config.ts';
 import { resourceId } from '../../../model/ids.ts';
 import { isProbablyMistyped } from '../../../model/missing-agent.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -73,7 +74,7 @@ export default class ResourceCreate extends ChangeCommand {
     const agent = isTemplate ? args.agent : await fullAgentName(this.client, args.agent);
     let hasWarned = false;
     // Called only for a valid configuration, and again if that has changed in the meantime.
-    const check = async (text: string): Promise<void> => {
+    const check = async (text: string, before?: ClusterConfig): Promise<void> => {
       if (hasWarned) return;
       hasWarned = true;
       const mayAsk = !flags.yes && !flags['dry-run'] && isAtTerminal();
@@ -81,6 +82,8 @@ export default class ResourceCreate extends ChangeCommand {
       const { readConfig } = await import('../../../model/config-file/read-config.ts');
       const read = readConfig(text);
       if (read.kind === 'invalid') return;
+      const { hazardLines } = await import('../../../model/config-file/config-hazards.ts');
+      this.doubt(hazardLines(read.config, before));
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
       this.doubt(dataWarnings(read.config, await this.client.status(), args.name));
     };

@@ -1,7 +1,12 @@
 import { nearestWord } from '../../../base/nearest-word.ts';
 import type { Setting } from '../../../model/config-file/edit-parts.ts';
 import { type ChangeReport, changeOptions } from '../../change-command.ts';
-import { parseSettings, setSettings, settingsText } from '../../change-settings.ts';
+import {
+  parseSettings,
+  setSettings,
+  settingsText,
+  warningOfChange,
+} from '../../change-settings.ts';
 import { checkChangeable, checkKnown, resourceNames } from '../../known-names.ts';
 import { ResourceCommand } from '../../resource-command.ts';
 import { UserError } from '../../user-error.ts';
@@ -31,9 +36,7 @@ export default class ResourceSet extends ResourceCommand {
     }
     await checkKeys(settings);
     const { placeOf } = await import('../../../model/config-file/edit-config.ts');
-    const { warningOfHealth } = await import('../../health-warnings.ts');
-    const isHealth = settings.some(({ path }) => path[0] === 'health');
-    const check = warningOfHealth(this.client, (lines) => this.doubt(lines));
+    const check = warningOfChange(this.client, (lines) => this.doubt(lines));
     const result = await setSettings(
       this.client,
       `resource set ${resource}`,
@@ -43,7 +46,7 @@ export default class ResourceSet extends ResourceCommand {
         checkChangeable(config, resource);
         return { text, place: placeOf(text, resource) };
       },
-      { ...changeOptions(flags), ...(isHealth && { check }) },
+      { ...changeOptions(flags), check },
     );
     return this.report(result, `${resource}: ${settingsText(settings)}`);
   }

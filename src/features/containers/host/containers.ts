@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { gateOf } from '../../../model/gate-number.ts';
+import type { ReadyCheck } from '../../../model/health/ready-check.ts';
 import { Streak } from '../../../model/health/streak.ts';
 import { type InstanceId, instanceId, isExclusive } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
@@ -15,7 +16,6 @@ import type { Cell } from '../../../runtime/gate/gate.ts';
 import { isAlive } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { pause, runCommand } from '../../../runtime/resources/command.ts';
-import type { ReadyCheck } from '../../../runtime/resources/process-parameters.ts';
 import { programTrouble } from '../../../runtime/resources/program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from '../../../runtime/resources/result.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';

@@ -1,3 +1,4 @@
+import { type ReadyCheck, readReady } from '../../../model/health/ready-check.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { secretOfParameter } from '../../../model/secret-names.ts';
 import {
@@ -5,7 +6,6 @@ import {
   type CheckLimits,
   instanceProblem,
 } from '../../../runtime/checks/instance-check.ts';
-import { type ReadyCheck, readReady } from '../../../runtime/resources/process-parameters.ts';
 import { missingSecretText, storedBytes, storedSecret } from '../../../runtime/stored-secrets.ts';
 import { type ContainerSpec, readContainer } from '../model/container.ts';
 import { containerName, podmanEnvironment, podmanError } from './podman.ts';
@@ -27,12 +27,13 @@ export function definitionOf(operation: Operation): Definition | string {
 }
 
 /** The parameter `health` as a check on the host, or why it is invalid. */
-function healthCheck({ instance }: Operation, health: string): ReadyCheck | string {
+function healthCheck({ instance }: Operation, health: string): ReadyCheck | string | undefined {
   const name = containerName(instance);
   if (health === 'image') return { kind: 'command', argv: ['podman', 'healthcheck', 'run', name] };
-  const check = readReady(health, 'health');
-  if (typeof check === 'string' || check.kind !== 'command') return check;
-  return { kind: 'command', argv: ['podman', 'exec', name, ...check.argv] };
+  const check = readReady(health);
+  if (check?.kind === 'wrong') return `health ${check.message}`;
+  if (check?.kind !== 'command') return check;
+  return { ...check, argv: ['podman', 'exec', name, ...check.argv] };
 }
 
 /** Why the container is not healthy; undefined: it is. */
@@ -45,7 +46,11 @@ export function healthProblem(
   // `podman exec` leaves its conmon for a moment, so the cell of the last check may remain.
   const cells = check.kind === 'command' ? around.gate.cellsOf(operation.instance) : [];
   for (const cell of cells) if (cell.name.startsWith('ready-')) cell.remove();
-  const manner = { environment: podmanEnvironment, reasonIn: podmanError };
+  const manner = {
+    environment: podmanEnvironment,
+    reasonIn: podmanError,
+    missing: /invoke a command that was not found/,
+  };
   return instanceProblem(around, operation, check, limits, manner);
 }
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import type { ReadyCheck } from '../../../model/health/ready-check.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
-import type { ReadyCheck } from '../../../runtime/resources/process-parameters.ts';
 import type { ContainerRecord } from './container-files.ts';
 import { containerName, podman } from './podman.ts';
 

@@ -1,6 +1,8 @@
+import { readListCheck } from '../../../model/config-file/check-health.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
+import { durationText } from '../../../model/duration.ts';
 import { readStatuses } from '../../../model/health/health-form.ts';
-import { checkedPath, type FarmConfig } from '../model.ts';
+import { checkedPath, type FarmConfig, isCheckedBySilence } from '../model.ts';
 
 /** The request by which the balancers check their back ends. */
 export function checkProbes(farm: FarmConfig, place: Place): void {
@@ -26,4 +28,40 @@ export function checkProbes(farm: FarmConfig, place: Place): void {
   } else if (status !== undefined && path === undefined) {
     place.in('status').addKey('has no effect without `http` or `https`');
   }
+}
+
+/** The check with the keys for which its line stands. Balancers know only these, and outlast an upgrade of their node. */
+export function withoutLine(
+  { check: line, ...keys }: FarmConfig['check'],
+  place: Place,
+): FarmConfig['check'] {
+  const form = line === undefined ? undefined : readListCheck(line, place);
+  if (form === undefined) return keys;
+  const other = (['http', 'https', 'port', 'dns', 'smtp'] as const).find((key) => key in keys);
+  if (other !== undefined)
+    place.in(other).addKey('cannot be combined with `check`', 'remove one of them');
+  else if (form === 'off')
+    place.add('cannot be off: balancers always check their back ends', 'remove it');
+  else if (form.kind === 'port') return { ...keys, port: form.port };
+  else if (form.kind !== 'dns') {
+    const { kind, path, host, port } = form;
+    return { [kind]: path, ...(host && { host }), ...(port > 0 && { port }), ...keys };
+  } else if (form.name && !form.host && !form.port && !line?.includes('?'))
+    return { ...keys, dns: form.name };
+  else place.add('needs a domain, without server, port or type', 'such as dns://example.org');
+  return keys;
+}
+
+export function probeSentence({ name, check, mode }: FarmConfig): string {
+  const { http, https, dns, smtp, port, everyMs } = check;
+  const what =
+    (http && `GET ${http}`) ??
+    (https && `GET ${https} by HTTPS, with any certificate,`) ??
+    (dns && `the domain ${dns}`) ??
+    (smtp && 'HELO') ??
+    (mode === 'udp' && isCheckedBySilence({ check })
+      ? 'a ping and an empty datagram'
+      : 'a TCP connection');
+  const at = port === undefined ? '' : `port ${port} of `;
+  return `check of farm ${name}: balancers try ${what} at ${at}each back end every ${durationText(everyMs)}`;
 }

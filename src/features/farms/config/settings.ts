@@ -1,3 +1,5 @@
+import { listCheckSettings } from '../../../model/settings/health.ts';
+
 /** Settings of a load balancer farm: `farms:` in the file. */
 export const farmSettings = {
   on: {
@@ -77,7 +79,9 @@ export const farmSettings = {
       'for `sticky: address`: TCP port on the first link of the nodes at which the balancers share their clients',
   },
   check: {
+    short: 'check',
     map: {
+      check: listCheckSettings.check as typeof listCheckSettings.check,
       http: {
         type: 'text',
         otherwise: 'a TCP connection is enough',
@@ -130,16 +134,8 @@ export const farmSettings = {
         means:
           'time between two checks of a back end. A failed connection of a client counts as well',
       },
-      fall: {
-        integer: [1, 100],
-        default: 2,
-        means: 'failures in a row after which it gets no clients',
-      },
-      rise: {
-        integer: [1, 100],
-        default: 2,
-        means: 'successes in a row after which it gets them again',
-      },
+      fall: listCheckSettings.fall as typeof listCheckSettings.fall,
+      rise: listCheckSettings.rise as typeof listCheckSettings.rise,
     },
     default: {},
     means: 'how the balancers check the back ends',

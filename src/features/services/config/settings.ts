@@ -1,3 +1,11 @@
+import {
+  CHECK_LINE_LEVEL,
+  healthSettings,
+  listCheckSettings,
+} from '../../../model/settings/health.ts';
+
+const since = CHECK_LINE_LEVEL;
+
 /** Settings of a service that clients find: `services:` in the file. */
 export const serviceSettings = {
   of: {
@@ -53,7 +61,9 @@ export const serviceSettings = {
       'before a planned stop, an instance leaves the list, and is stopped after this time: clients have gone elsewhere by then',
   },
   check: {
+    short: 'check',
     map: {
+      check: listCheckSettings.check as typeof listCheckSettings.check,
       tcp: {
         type: 'flag',
         default: true,
@@ -77,16 +87,13 @@ export const serviceSettings = {
         default: '2s',
         means: 'a check that takes longer has failed',
       },
-      fall: {
-        integer: [1, 100],
-        default: 2,
-        means: 'failures in a row after which a node reports it',
-      },
-      rise: {
-        integer: [1, 100],
-        default: 2,
-        means: 'successes in a row after which a node reports that',
-      },
+      fall: listCheckSettings.fall as typeof listCheckSettings.fall,
+      rise: listCheckSettings.rise as typeof listCheckSettings.rise,
+      status: { ...healthSettings.status, since } as typeof healthSettings.status,
+      text: { ...healthSettings.text, since } as typeof healthSettings.text,
+      host: { ...healthSettings.host, since } as typeof healthSettings.host,
+      ca: { ...healthSettings.ca, since } as typeof healthSettings.ca,
+      verify: { ...healthSettings.verify, since } as typeof healthSettings.verify,
       from: {
         integer: [1, 7],
         default: 2,

@@ -1,14 +1,22 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import { textHash } from '../../../base/text-hash.ts';
+import type { Question } from '../../../model/health/question.ts';
 import { Streak } from '../../../model/health/streak.ts';
 import type { ServiceStatus } from '../model/catalog.ts';
-import type { CheckKind, Thresholds } from '../model/registration.ts';
+import type { CheckKind, ProbeKind, Thresholds } from '../model/registration.ts';
+
+/** The line of a check in the configuration. Programs cannot register one. */
+export interface LineProbe extends Pick<ProbeKind, 'everyMs' | 'thresholds'> {
+  readonly kind: 'line';
+  readonly target: string;
+  readonly question: Question;
+}
 
 /** A check that this node performs, as the cluster has it. */
 export interface CheckOrder {
   /** Unique on the node. */
   readonly key: string;
-  readonly kind: CheckKind;
+  readonly kind: CheckKind | LineProbe;
   /** The status that clients see. */
   readonly status: ServiceStatus;
   readonly output: string;

@@ -4,6 +4,7 @@ import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
+import { addressForm } from '../model/address-form.ts';
 import type { AddressProbe } from '../model/catalog.ts';
 import type { AddressState, Finding } from './services-state.ts';
 
@@ -17,7 +18,7 @@ export function addressProbes(
     .filter(({ behind }) => behind === undefined)
     .map(({ node }) => node);
   return services.flatMap(({ name: service, at = [], check }) => {
-    if (check === undefined || (check.http === undefined && !check.tcp)) return [];
+    if (check === undefined || addressForm(check, 0) === undefined) return [];
     return at.map((address) => {
       const chosen = chosenFor(`${service} ${addressText(address)}`, able, check.from);
       return { service, ...address, nodes: chosen, check };

@@ -2,6 +2,8 @@
 
 cluster: shop
 
+# `without-quorum: freeze` has no effect: a node without a quorum loses its lease, and `on-lease-lost` and
+#  `overlap` decide about its resources (line 3)
 # left out: batch-limit=30 has no counterpart: see `operations-at-once`, which counts for each node (line 8)
 # two nodes, each with a fence device: when one is lost, the other goes on once the device says that it is off
 options:

@@ -8,7 +8,7 @@ import type {
 } from '../../../../model/health/question.ts';
 import { ask } from '../../../../runtime/checks/ask.ts';
 import { urlQuestion } from '../../../../runtime/checks/url-question.ts';
-import type { CheckResult } from '../../core/watched-check.ts';
+import type { CheckResult, LineProbe } from '../../core/watched-check.ts';
 import { checkMethods, type ProbeKind } from '../../model/registration.ts';
 
 /**
@@ -16,9 +16,16 @@ import { checkMethods, type ProbeKind } from '../../model/registration.ts';
  * redirect is followed. `mayReach` decides about the IP address.
  */
 export async function probe(
-  kind: ProbeKind,
+  kind: ProbeKind | LineProbe,
   mayReach: (address: string) => boolean,
 ): Promise<CheckResult> {
+  if (kind.kind === 'line') {
+    const { kind: found, text } = await ask(kind.question);
+    return {
+      status: found === 'passed' ? 'passing' : 'critical',
+      output: `${kind.target}: ${text}`,
+    };
+  }
   const name =
     kind.kind === 'tcp' ? `TCP ${kind.host}:${kind.port}` : `HTTP ${kind.method} ${kind.url}`;
   // An earlier release has accepted such registrations.

@@ -1,8 +1,10 @@
 import { addressText } from '../../../../model/address-port.ts';
+import { rareQuestion, targetText } from '../../../../model/health/health-checks.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import type { CheckOrder } from '../../core/watched-check.ts';
+import { addressForm } from '../../model/address-form.ts';
 import type { AddressProbe, Catalog } from '../../model/catalog.ts';
-import type { ProbeKind, RegisteredCheck, Registration } from '../../model/registration.ts';
+import type { RegisteredCheck, Registration } from '../../model/registration.ts';
 
 /** A check that this node performs, and what it is about. */
 export interface OwnCheck {
@@ -65,8 +67,13 @@ function orderOf(
   };
 }
 
-function kindOf({ address: host, port, check }: AddressProbe): ProbeKind {
+function kindOf({ address: host, port, check }: AddressProbe): CheckOrder['kind'] {
   const { everyMs, timeoutMs, http } = check;
+  const form = check.check === undefined ? undefined : addressForm(check, port);
+  if (form !== undefined) {
+    const question = rareQuestion({ form, timeoutMs, written: check }, host);
+    return { kind: 'line', target: targetText({ form }, host), question, everyMs };
+  }
   const pace = { everyMs, timeoutMs };
   if (http === undefined) return { kind: 'tcp', host, port, ...pace };
   const url = `http://${addressText({ address: host, port })}${http}`;
