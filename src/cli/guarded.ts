@@ -59,11 +59,15 @@ export async function harmNow(client: Client, stop: Stop): Promise<Harm | undefi
   return harmOf(await client.state(), stop);
 }
 
-/** For a stop that a person has ordered plainly. It is done in any case, and a large cluster does not wait for a forecast. */
+/** For a stop that a person has ordered plainly. It is done also if the forecast fails, and a large cluster does not wait for one. */
 export async function harmWarnings(client: Client, stop: Stop): Promise<readonly string[]> {
-  if (allPrimitives(await client.status()).length > WARNED_RESOURCES_MAX) return [];
-  const harm = await harmNow(client, stop);
-  return harm === undefined ? [] : [refusalText(harm)];
+  try {
+    if (allPrimitives(await client.status()).length > WARNED_RESOURCES_MAX) return [];
+    const harm = await harmNow(client, stop);
+    return harm === undefined ? [] : [refusalText(harm)];
+  } catch (error) {
+    return [`it is not known whether other nodes can take over: ${(error as Error).message}`];
+  }
 }
 
 /** For a change of the configuration that stops something. With --safe the guard decides; without, `warn` gets its objection. */

@@ -54,7 +54,7 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
       `on beta: install ${program} as on the other nodes`,
     );
     expect(await on('gamma', 'why', 'app', '--all-nodes')).toMatch(
-      /beta +is not ready: the program/,
+      /beta +has a fault \(cannot-start\): .*the program/,
     );
     expect(await on('gamma', 'simulate', '--fail=alpha')).toContain('alpha → gamma');
     expect(await on('gamma', 'simulate', '--standby=alpha', '--standby=gamma')).toContain(missing);

@@ -18,9 +18,7 @@ export default class Leave extends ChangeCommand {
     const member = facts.members.find((item) => item.node === node);
     const changed = member?.presence === 'joined';
     // A disarmed cluster leaves its services running.
-    const stops = changed && facts.disarmed === undefined;
-    const harm = stops ? harmWarnings(this.client, withoutNode(node, 'off')) : undefined;
-    this.doubt((await harm?.catch(ignorePassing)) ?? []);
+    if (changed && facts.disarmed === undefined) this.doubt(await harmWarnings(this.client, withoutNode(node, 'off')));
     const { index = 0, steps = [] } = !changed
       ? {}
       : dryRun
