@@ -1,4 +1,5 @@
-import { schedule } from '../core/scheduler/schedule.ts';
+import { type Considered, consider } from '../core/scheduler/live/consider.ts';
+import { planOf } from '../core/scheduler/schedule.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import { placedWith } from '../model/health/health-checks.ts';
 import {
@@ -17,6 +18,7 @@ import { chainTo } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import { mayRunAlone } from '../model/runs-alone.ts';
 import type { SavedState } from '../model/saved-state.ts';
+import type { NodeFault } from '../model/standing/fault-kinds.ts';
 import { type Change, changesBetween, withRestarts } from './changes.ts';
 import { DryRun } from './dry-run.ts';
 import { type InstancePlaces, placesIn, placesOf } from './instance-places.ts';
@@ -44,6 +46,8 @@ export interface Forecast {
   readonly unfulfilled: readonly Unfulfilled[];
   /** Why starts among the steps would probably fail, as their nodes report; absent: no such reason is known. */
   readonly lacks?: readonly NodeLack[];
+  /** Resources that end on a node where clients would get nothing, for want of a better one; absent: there is none. */
+  readonly faults?: readonly (NodeFault & { readonly resource: ResourceId })[];
   /** Resources that move without their data, as they did before an upgrade; absent: there is none. */
   readonly withoutData?: readonly ResourceId[] | undefined;
   readonly end: ForecastEnd;
@@ -126,7 +130,7 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   }
   const lasting = fate?.kind === 'regained' ? afterTheLeaseEnds(dryRun) : undefined;
   const log = new StepLog();
-  const { plan, end } = carryOut(dryRun, log);
+  const { plan, end, seen } = carryOut(dryRun, log);
   const after = placesOf(state);
   const steps = log.steps();
   // The cluster forgets a removed service that it has only seen, and does not stop it.
@@ -136,8 +140,24 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   );
   const changes = lasting === undefined ? planned : withRestarts(planned, after, lasting);
   const unfulfilled = unfulfilledOf(plan, after);
-  const troubles = { ...lacksFor(steps, state), ...withoutDataIn(changes, dryRun) };
+  const troubles = {
+    ...lacksFor(steps, state),
+    ...withoutDataIn(changes, dryRun),
+    ...faultsIn(seen),
+  };
   return { ...base, after, changes, steps, unfulfilled, ...troubles, end };
+}
+
+function faultsIn({ faults: table, written }: Considered): Pick<Forecast, 'faults'> {
+  const faults = table.all
+    .filter(
+      (it) =>
+        !it.unit.clone &&
+        table.runs(it.unit, it.node) &&
+        table.hindrances(it.unit, it.node)[0] === it,
+    )
+    .map(({ unit, kind, node, reason }) => written({ resource: unit.id, kind, node, reason }));
+  return faults.length > 0 ? { faults } : {};
 }
 
 function withoutDataIn(
@@ -199,18 +219,20 @@ function continueAlone(alone: NodeId, { state, config, wallMs }: DryRun): readon
 function carryOut(
   dryRun: DryRun,
   log: StepLog,
-): { readonly plan: Plan; readonly end: ForecastEnd } {
-  const seen = new Map<string, number>();
+): { readonly plan: Plan; readonly end: ForecastEnd; readonly seen: Considered } {
+  const counts = new Map<string, number>();
   for (let rounds = 0; ; rounds += 1) {
-    const plan = schedule(dryRun.input());
+    const input = dryRun.input();
+    const seen = consider(input);
+    const plan = planOf(seen, input);
     log.planned(plan);
-    if (!dryRun.hasNews(plan)) return { plan, end: { kind: 'rest', rounds } };
+    if (!dryRun.hasNews(plan)) return { plan, seen, end: { kind: 'rest', rounds } };
     const situation = dryRun.situation();
-    const times = seen.get(situation) ?? 0;
+    const times = counts.get(situation) ?? 0;
     if (times >= SITUATION_SEEN_MAX || rounds >= ROUNDS_MAX) {
-      return { plan, end: { kind: 'endless', rounds } };
+      return { plan, seen, end: { kind: 'endless', rounds } };
     }
-    seen.set(situation, times + 1);
+    counts.set(situation, times + 1);
     dryRun.doRound(plan, rounds + 1, log);
   }
 }

@@ -2,7 +2,7 @@ import { ChangeCommand, type ChangeReport, changeOptions } from '../change-comma
 import { checkDataOn } from '../check-data.ts';
 import { harmWarnings, withoutNode } from '../guarded.ts';
 import { previewCommand } from '../preview.ts';
-import { ignorePassing, waitUntilLeft } from '../wait-until-settled.ts';
+import { waitUntilLeft } from '../wait-until-settled.ts';
 
 export default class Leave extends ChangeCommand {
   static override summary = 'Shut this node down in the cluster: its resources move away first.';
@@ -18,7 +18,8 @@ export default class Leave extends ChangeCommand {
     const member = facts.members.find((item) => item.node === node);
     const changed = member?.presence === 'joined';
     // A disarmed cluster leaves its services running.
-    if (changed && facts.disarmed === undefined) this.doubt(await harmWarnings(this.client, withoutNode(node, 'off')));
+    if (changed && facts.disarmed === undefined)
+      this.doubt(await harmWarnings(this.client, withoutNode(node, 'off')));
     const { index = 0, steps = [] } = !changed
       ? {}
       : dryRun

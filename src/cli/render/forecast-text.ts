@@ -25,6 +25,7 @@ export function forecastLines(found: Forecast, paint: Paint): readonly string[] 
     ...changeLines(found, paint),
     ...unfulfilledLines(found, paint),
     ...notReadyLines(found, paint),
+    ...faultLines(found, paint),
     ...withoutDataLines(found, paint),
     ...orderLines(found.steps),
     '',
@@ -69,6 +70,15 @@ function withoutDataLines({ withoutData = [] }: Forecast, paint: Paint): readonl
   if (withoutData.length === 0) return [];
   const lines = withoutData.map((id) => paint('bad', `  ${id} moves, and its volumes stay behind`));
   return ['', 'without data:', ...lines];
+}
+
+function faultLines({ faults = [] }: Forecast, paint: Paint): readonly string[] {
+  const lines = faults.map(
+    ({ resource, node, reason }) => `  ${resource} on ${node}: ${reasonText(reason)}`,
+  );
+  return lines.length === 0
+    ? []
+    : ['', 'on a faulty node:', ...lines.map((it) => paint('bad', safeText(it)))];
 }
 
 function notReadyLines({ lacks = [] }: Forecast, paint: Paint): readonly string[] {

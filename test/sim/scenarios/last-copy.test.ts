@@ -164,12 +164,15 @@ describe('the guard', () => {
     },
   );
 
-  it('is read by status, which says what the fault of the standby means', async () => {
+  it('is read by status and simulate, which say what the fault of the standby means', async () => {
     await begin();
     unplug(BRAVO);
     cluster.run(4000);
     expect(await type('status')).toMatch(
       /no node could take front over from alpha: no carrier on \w+ of bravo/,
+    );
+    expect(await type('simulate --fail alpha')).toContain(
+      'faulty node: front on bravo: no carrier',
     );
     const { next = '' } = problemsOf(status()).find(({ code }) => code === 'last-node') ?? {};
     expect(next).toBe('holdfast why front --all-nodes');
