@@ -2,15 +2,17 @@ import { type BehindCause, behindText } from './progress.ts';
 
 /** The feature level from which on a node that lives and cannot work loses its lease (R20, R21). */
 export const EVICTION_LEVEL = 14;
+/** The feature level from which on a server that does not answer is a reason for that. */
+export const OUTAGE_LEVEL = 19;
 
 /** Why a node lost its lease although its heartbeats arrived. */
 export interface Eviction {
   readonly cause: BehindCause;
   /**
-   * What has waited for it: an order of the cluster, its own report of a failure or a result, its resources for an agent, or
-   * (since feature level 17) the end of a disarmed time.
+   * What has waited for it: an order of the cluster, its own report of a failure or a result, its resources for an agent,
+   * (since feature level 17) the end of a disarmed time, or (since 19) the clients of a server on it.
    */
-  readonly waited: 'order' | 'report' | 'agent' | 'arming';
+  readonly waited: 'order' | 'report' | 'agent' | 'arming' | 'clients';
 }
 
 const waitTexts: Readonly<Record<Eviction['waited'], string>> = {
@@ -18,6 +20,7 @@ const waitTexts: Readonly<Record<Eviction['waited'], string>> = {
   report: 'a failure or a result has waited too long',
   agent: 'its resources are not monitored',
   arming: 'the cluster cannot be armed without its report',
+  clients: 'a service on it does not answer',
 };
 
 /** `its disk does not complete writes, and an order has waited too long`. */

@@ -38,6 +38,8 @@ export interface Progress {
   readonly behind?: BehindCause | undefined;
   /** Since then its oldest result or failure has been waiting for the log. */
   readonly waitingSince?: Instant | undefined;
+  /** R21: a server on the only voter does not answer this node, which could take its clients. */
+  readonly asksForWay?: true | undefined;
 }
 
 /** The testimony of a working node is never older, unless its heartbeats are slow or the cluster is large. */

@@ -1,7 +1,7 @@
 import { attributeOfCheck } from './check-attribute.ts';
 import { cloneShapeOf, isBound } from './clone-shape.ts';
 import type { ClusterConfig, Settings } from './config.ts';
-import { type InstanceId, isExclusive, primitiveOf } from './ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from './ids.ts';
 import { settingsOf } from './resource-settings.ts';
 import { primitiveById } from './resources.ts';
 import { mayOverlap } from './takeover-needs.ts';
@@ -28,6 +28,19 @@ export function mayRunAlone(
     (level >= COPIES_ALONE_LEVEL &&
       !isBound(instance, cloneShapeOf(config, primitiveOf(instance))));
   return isCovered && mayOverlap(settings, level);
+}
+
+/** Whether everything that ends with the lease of a node may overlap. Then the node holds no state that is worth a wait. */
+export function holdsOnlyOverlap(
+  node: NodeId,
+  runs: readonly { readonly node: NodeId; readonly instance: InstanceId }[],
+  config: ClusterConfig,
+  level: number,
+): boolean {
+  const needsLease = (instance: InstanceId): boolean =>
+    isBound(instance, cloneShapeOf(config, primitiveOf(instance))) &&
+    !mayRunAlone(instance, config, level);
+  return !runs.some((run) => run.node === node && needsLease(run.instance));
 }
 
 /** A copy of a check that sets an attribute: without its result, a rule may keep the resources off this node. */

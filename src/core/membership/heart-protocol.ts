@@ -106,6 +106,7 @@ export interface AgentProgress {
   readonly ableAt: Instant | undefined;
   readonly behind: BehindCause | undefined;
   readonly waitingSince: Instant | undefined;
+  readonly asksForWay?: true | undefined;
 }
 
 export type AgentToHeart =

@@ -19,7 +19,8 @@ export function mustMakeWay(
   const other = peer.progress.present;
   if (other === undefined || !isOwnFault(own?.behind) || isOwnFault(other.behind)) return false;
   if (guard.incarnation === 0 || peer.agentWorksMs(now) < STEADY_MS) return false;
+  if (isUnwatched || other.asksForWay) return true;
   const isLong = (since: Instant | undefined): boolean =>
     msBetween(since ?? now, now) >= timing.agentGraceMs;
-  return isUnwatched || isLong(own?.waitingSince) || isLong(other.waitingSince);
+  return isLong(own?.waitingSince) || isLong(other.waitingSince);
 }

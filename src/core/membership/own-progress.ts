@@ -41,6 +41,7 @@ export class OwnProgress {
       ableAt: hasChecked && isSteady ? ableAt : before.ableAt,
       behind: hasChecked ? behind : (behind ?? before.behind),
       waitingSince: isSteady && hasChecked ? waitingSince : (before.waitingSince ?? waitingSince),
+      asksForWay: said.asksForWay,
     };
   }
 
@@ -62,6 +63,7 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
     ableAgoMs: agoMs(ableAt),
     behind,
     waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
+    asksForWay: progress.asksForWay,
   };
 }
 
@@ -69,6 +71,7 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
 export function newsOf(stated: StatedProgress | undefined): string {
   if (stated === undefined) return 'unstated';
   const { behind = 'able', waitingMs = 0 } = stated;
+  if (stated.asksForWay) return `${behind} and asking`;
   return waitingMs < LONG_WAIT_MS ? behind : `${behind} and waiting`;
 }
 

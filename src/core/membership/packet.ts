@@ -63,6 +63,7 @@ export interface StatedProgress {
   readonly ableAgoMs: number;
   readonly behind: BehindCause | undefined;
   readonly waitingMs: number | undefined;
+  readonly asksForWay?: true | undefined;
 }
 
 /** A voter's answer to one heartbeat, on the link on which that came. */

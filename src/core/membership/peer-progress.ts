@@ -66,6 +66,7 @@ export function inInstants(stated: StatedProgress, at: Instant): Progress {
     ableAt: addMs(at, -ableAgoMs),
     behind,
     waitingSince: waitingMs === undefined ? undefined : addMs(at, -waitingMs),
+    asksForWay: stated.asksForWay,
   };
 }
 

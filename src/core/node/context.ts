@@ -66,7 +66,9 @@ export function isHeard(context: NodeContext, node: NodeId): boolean {
 
 /** Whether this node is paused or cut off. A check that fails in that time says nothing about a resource. */
 export function isInterrupted({ isPaused, raft, view }: NodeContext): boolean {
-  return isPaused || view?.leaseMs === undefined || raft.leader === undefined;
+  if (isPaused || view?.leaseMs === undefined) return true;
+  // A node whose TCP port is blocked has no leader either, and still serves its clients.
+  return raft.leader === undefined && view.progress?.behind !== 'stream';
 }
 
 /** Whether this node's heart watches a peer, and does not hear it. A worker of a large cluster does not watch other workers. */

@@ -30,6 +30,7 @@ import { HeardPeers } from './members/heard-peers.ts';
 import { HeartDeadlines } from './members/heart-deadlines.ts';
 import { HeartLink } from './members/heart-link.ts';
 import { LossController } from './members/loss-controller.ts';
+import { Outages } from './members/outages.ts';
 import { OwnLinks } from './members/own-links.ts';
 import { OwnMembership } from './members/own-membership.ts';
 import { OwnStatement } from './members/own-statement.ts';
@@ -122,6 +123,7 @@ export class NodeAssembly {
     const firstId = prng.uint32() * FORWARDS_PER_PROCESS;
     this.sections = new SectionController(start.firstOperation);
     this.requests = new Requests(firstId, this.sections);
+    const outages = new Outages(() => this.progress.disk.times.passedAt);
     const waiting = new WaitingReports(
       this.proposals,
       this.requests.reports,
@@ -130,6 +132,7 @@ export class NodeAssembly {
     this.progress = new OwnStatement(
       {
         waiting,
+        outages,
         source: () => this.source.voter,
         isLogWriting,
         isGateOpen: (incarnation) => this.gates.isOpen(incarnation),
@@ -192,7 +195,7 @@ export class NodeAssembly {
       (this.log.state.config?.options ?? defaultOptions).detectMaxMs,
       now,
     );
-    this.pair = new PairController(prng);
+    this.pair = new PairController(prng, outages);
     this.fencing = new FenceController(
       { self, prng, firstRun: start.firstOperation },
       this.proposals,
@@ -237,7 +240,7 @@ export class NodeAssembly {
       // A shared witness may not write marks, and leads only until a node can.
       ...(start.isSharedWitness
         ? []
-        : [new BehindMarks(troubles), new Evictions(troubles), new SilentMarks()]),
+        : [new BehindMarks(troubles), new Evictions(troubles, outages), new SilentMarks()]),
       this.batch,
       this.relay,
       this.source,
@@ -257,5 +260,6 @@ export class NodeAssembly {
       differs: start.isSharedWitness ? answering : [...answering, this.work],
     };
     this.work.obey(this.all);
+    outages.listenTo(this.all);
   }
 }

@@ -39,8 +39,16 @@ export interface NodePart {
   ): boolean;
   /** The orders for this node that must not begin now, by their ids. */
   vetoes?(context: NodeContext): readonly (readonly [order: number, Veto])[];
+  /** The outages that this part knows of, as of its last `advance`. */
+  outages?(): readonly Outage[];
   /** Runs at the end of each step: compares the applied state with what was done about it. */
   advance?(context: NodeContext): void;
+}
+
+/** A server with clients has not answered for longer than its patience, and the cluster may repair that. */
+export interface Outage {
+  readonly node: NodeId;
+  readonly since: Instant;
 }
 
 export interface Role {

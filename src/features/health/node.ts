@@ -4,7 +4,7 @@ import type { Veto } from '../../core/executor/executor-io.ts';
 import { assume } from '../../core/node/alone/interim-state.ts';
 import { isInterrupted, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
-import type { NodePart } from '../../core/node/node-part.ts';
+import type { NodePart, Outage } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { type HealthCheck, healthChecks, questionKey } from '../../model/health/health-checks.ts';
 import { HEALTH_LEVEL, type HealthCommand } from '../../model/health/health-status.ts';
@@ -32,6 +32,7 @@ class HealthWork implements NodePart {
   #view: NodeContext['view'];
   /** The peers that are not heard in that view. */
   #silent: string | undefined;
+  #outages: Outage[] = [];
   #isDue = false;
   #deadline: Instant | undefined;
   #lastId = 0;
@@ -55,6 +56,10 @@ class HealthWork implements NodePart {
     for (const { work } of this.#works.values()) {
       if (work.answered(answer, state, context)) this.#isDue = true;
     }
+  }
+
+  outages(): readonly Outage[] {
+    return this.#outages;
   }
 
   vetoes(context: NodeContext): readonly (readonly [order: number, Veto])[] {
@@ -110,6 +115,7 @@ class HealthWork implements NodePart {
     const before = this.#proposed;
     this.#proposed = new Map();
     this.#deadline = undefined;
+    this.#outages = [];
     const put = (key: string, check: HealthCheck, { news, agoMs }: Wanted): void => {
       const report = {
         kind: 'health',
@@ -127,8 +133,10 @@ class HealthWork implements NodePart {
       proposals.add(key, { ...command, atMs }, () => false, now);
     };
     for (const { check, work } of this.#works.values()) {
-      for (const [what, wanted] of work.wanted(state, context))
-        put(`health ${check.subject} ${what}`, check, wanted);
+      const reports = work.wanted(state, context);
+      for (const [what, wanted] of reports) put(`health ${check.subject} ${what}`, check, wanted);
+      const outage = state === context.state ? work.outage(reports.size > 0, context) : undefined;
+      if (outage !== undefined) this.#outages.push(outage);
       this.#deadline = earliest(this.#deadline, work.deadline());
     }
     for (const key of before.keys()) if (!this.#proposed.has(key)) proposals.drop(key);

@@ -1,9 +1,8 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import { EVICTION_LEVEL } from '../../../model/eviction.ts';
-import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import { isOwnFault } from '../../../model/progress.ts';
-import { mayRunAlone } from '../../../model/runs-alone.ts';
+import { holdsOnlyOverlap } from '../../../model/runs-alone.ts';
 import { type NodeContext, peerView } from '../context.ts';
 import { Heirs } from '../leader/heirs.ts';
 
@@ -56,8 +55,5 @@ function runsOnlyOverlap(voter: NodeId, { state, raft }: NodeContext): boolean {
   if (config === undefined || level < EVICTION_LEVEL || state.memberCount !== 2) return false;
   const { voters } = raft.configurationStatus().configuration;
   if (config.options.twoNode === true || voters.length !== 1 || voters[0] !== voter) return false;
-  const needsLog = ({ instance }: { readonly instance: InstanceId }): boolean =>
-    isBound(instance, cloneShapeOf(config, primitiveOf(instance))) &&
-    !mayRunAlone(instance, config, level);
-  return !state.runs.some((run) => run.node === voter && needsLog(run));
+  return holdsOnlyOverlap(voter, state.runs, config, level);
 }

@@ -2,10 +2,12 @@ import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts'
 import { holdsUp } from '../../../model/behind.ts';
 import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import type { Progress } from '../../../model/progress.ts';
+import { isOwnFault, type Progress } from '../../../model/progress.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
+import { holdsOnlyOverlap } from '../../../model/runs-alone.ts';
 import type { MemberStatus, Order } from '../../../model/status.ts';
 import { isHeard, isWorker, type NodeContext, progressOf } from '../context.ts';
+import type { Outages } from '../members/outages.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { Heirs } from './heirs.ts';
 import type { Troubles } from './troubles.ts';
@@ -23,11 +25,12 @@ interface Ordered {
 }
 
 /**
- * R20: the leader ends the lease of a member that is behind, once an order, a failure or the arming has waited for it for `agent-grace`
+ * R20: the leader ends the lease of a member that is behind, once an order, a failure, a client or the arming has waited for it for `agent-grace`
  * (docs/dev/adr/0106). It does not if most nodes are behind, or if a resource of the member could run nowhere else.
  */
 export class Evictions implements NodePart {
   readonly #troubles: Pick<Troubles, 'areMostBehind'>;
+  readonly #outages: Outages;
   readonly #heirs = new Heirs();
   /** By the number of the decision. Followers keep this too, because they may be the next leader. */
   readonly #ordered = new Map<number, Ordered>();
@@ -36,9 +39,12 @@ export class Evictions implements NodePart {
   readonly #spared = new Map<NodeId, number>();
   /** Since when this node has known that the cluster is being armed. */
   #armingSince: Instant | undefined;
+  /** The index of the last entry that this part has appended. */
+  #appended = 0;
   #lookAt: Instant | undefined;
 
-  constructor(troubles: Pick<Troubles, 'areMostBehind'>) {
+  constructor(troubles: Pick<Troubles, 'areMostBehind'>, outages: Outages) {
+    this.#outages = outages;
     this.#troubles = troubles;
   }
 
@@ -58,10 +64,12 @@ export class Evictions implements NodePart {
     this.#lookAt = undefined;
     const isArming = state.disarmed?.phase === 'ending' && state.level >= RUNS_LEVEL;
     this.#armingSince = isArming ? (this.#armingSince ?? now) : undefined;
+    if (!isLeading) this.#appended = 0;
+    if (state.index < this.#appended) return;
     const members = isLeading && state.level >= EVICTION_LEVEL ? state.members() : [];
     const marked = members.filter(
       ({ node, presence, behind, evicted }) =>
-        behind !== undefined && presence === 'joined' && evicted === undefined && node !== self,
+        presence === 'joined' && evicted === undefined && node !== self && (behind !== undefined || this.#isUrgent(node, context)),
     );
     if (marked.length === 0 && this.#stuckSince.size === 0) return;
     const stuckSince = new Map<NodeId, Instant>();
@@ -69,11 +77,19 @@ export class Evictions implements NodePart {
       const eviction = this.#reason(member, context);
       if (eviction === undefined || this.#troubles.areMostBehind(context)) continue;
       const since = this.#stuckSince.get(member.node) ?? now;
-      const isDue = this.#hasCome(addMs(since, CONFIRM_MS), context);
+      const isDue = this.#isUrgent(member.node, context) || this.#hasCome(addMs(since, CONFIRM_MS), context);
       if (isDue && this.#evict(member, eviction, context)) continue;
       stuckSince.set(member.node, since);
     }
     this.#stuckSince = stuckSince;
+  }
+
+  /** Clients wait, the member names a fault of its own, and its loss stops only what may overlap: no grace would save anything. */
+  #isUrgent(node: NodeId, context: NodeContext): boolean {
+    if (this.#outages.since(node, context) === undefined) return false;
+    const { config, runs, level } = context.state;
+    const isToBlame = isOwnFault(progressOf(context, node)?.behind);
+    return isToBlame && config !== undefined && holdsOnlyOverlap(node, runs, config, level);
   }
 
   /** Undefined: the member works at present, or nothing has waited long enough. */
@@ -84,6 +100,9 @@ export class Evictions implements NodePart {
     const isLong = (since: Instant | undefined): boolean =>
       since !== undefined &&
       this.#hasCome(addMs(since, config.options.agentGraceMs - CONFIRM_MS), context);
+    if (this.#isUrgent(member.node, context) || isLong(this.#outages.since(member.node, context))) {
+      return { cause: progress.behind, waited: 'clients' };
+    }
     if (isLong(progress.waitingSince)) return { cause: progress.behind, waited: 'report' };
     if (disarmed?.unarmed.includes(member.node) && isLong(this.#armingSince)) {
       return { cause: progress.behind, waited: 'arming' };
@@ -112,7 +131,9 @@ export class Evictions implements NodePart {
   #evict({ node, incarnation }: MemberStatus, eviction: Eviction, context: NodeContext): boolean {
     const resources = this.#heirs.lackingFor(node, context);
     if (resources.length === 0) {
-      return context.append({ kind: 'evict', node, incarnation, eviction }) !== undefined;
+      const index = context.append({ kind: 'evict', node, incarnation, eviction });
+      this.#appended = index ?? this.#appended;
+      return index !== undefined;
     }
     if (this.#spared.get(node) !== incarnation) {
       context.emit({ kind: 'note', note: { kind: 'not-evicted', node, resources } });

@@ -8,6 +8,7 @@ import {
 } from '../../../model/progress.ts';
 import type { AgentProgress, HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
+import { onlyVoterOf } from '../alone/interim-state.ts';
 import { abstains, isLarge, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { DiskCheck } from './disk-check.ts';
@@ -19,6 +20,7 @@ import {
   PADDING,
 } from './echoes.ts';
 import { FeedCheck } from './feed-check.ts';
+import type { Outages } from './outages.ts';
 import type { WaitingReports } from './waiting-reports.ts';
 import { workerSummary } from './worker-summary.ts';
 
@@ -31,6 +33,7 @@ const RESULT_MS = 500;
 
 export interface StatementSources {
   readonly waiting: WaitingReports;
+  readonly outages: Outages;
   /** The voter that passes the log on to this worker. */
   readonly source: () => NodeId | undefined;
   readonly isLogWriting: () => boolean;
@@ -144,6 +147,8 @@ export class OwnStatement implements NodePart {
 
   advance(context: NodeContext): void {
     const { now } = context;
+    const { outages, isLogWriting } = this.#sources;
+    if (isLogWriting()) this.disk.times.begin(now);
     this.#reportDisk(context);
     this.feed.advance(context);
     const { since, resultsSince } = this.#sources.waiting.look(context);
@@ -157,11 +162,12 @@ export class OwnStatement implements NodePart {
       completeUntil: this.#testifies(context) ? (since ?? now) : undefined,
       ableAt: this.#ableAt,
       behind: this.#cause(context),
-      waitingSince: resultsSince,
+      waitingSince: earliest(resultsSince, outages.since(context.self, context)),
+      asksForWay: outages.since(onlyVoterOf(context), context) !== undefined || undefined,
     };
     const { applied: index, completeUntil: until } = progress;
     if (until !== undefined) this.#testimony = { index, until };
-    const has = [progress.completeUntil, progress.ableAt, since, resultsSince];
+    const has = [progress.completeUntil, progress.ableAt, since, progress.waitingSince, progress.asksForWay];
     const said = [progress.behind, isLate, ...has.map((at) => at !== undefined)].join();
     if (said === this.#said) return;
     this.#said = said;

@@ -15,6 +15,7 @@ import { abstains, isHeard, type NodeContext } from '../context.ts';
 import { errorResponse } from '../next-command.ts';
 import type { NodePart } from '../node-part.ts';
 import { nodePatience } from '../work/own-patience.ts';
+import type { Outages } from './outages.ts';
 import { type Stuck, StuckPeer } from './stuck-peer.ts';
 
 /** Time between two questions whether the other node has continued alone. */
@@ -39,7 +40,7 @@ interface Claim {
 export class PairController implements NodePart {
   readonly #pair: Pair;
   readonly #race = new PairRace();
-  readonly #stuckPeer = new StuckPeer();
+  readonly #stuckPeer: StuckPeer;
   /** R20: the peer is heard, and is fenced because it cannot work. */
   #stuck: Stuck | undefined;
   #silentSince: Instant | undefined;
@@ -53,7 +54,8 @@ export class PairController implements NodePart {
   #aloneAsk: number;
   #aloneAskAt: Instant | undefined;
 
-  constructor(prng: Prng) {
+  constructor(prng: Prng, outages: Outages) {
+    this.#stuckPeer = new StuckPeer(outages);
     this.#pair = new Pair(prng.uint32());
     this.#aloneAsk = prng.uint32();
   }

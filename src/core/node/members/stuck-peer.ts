@@ -6,13 +6,14 @@ import { type NodeContext, peerView, progressOf } from '../context.ts';
 import { CONFIRM_MS } from '../leader/evictions.ts';
 import { Heirs } from '../leader/heirs.ts';
 import { STEADY_MS } from '../leader/troubles.ts';
+import type { Outages } from './outages.ts';
 
 /** Why this node fences the other voter, which it still hears. */
 export interface Stuck {
   readonly eviction: Eviction;
   /** The other node may find the same about this one. */
   readonly isMutual: boolean;
-  /** Since when a report waits. Undefined: the agents of the peer have died for too long already. */
+  /** Since when a report or a client waits. Undefined: the agents of the peer have died for too long already. */
   readonly waitsSince: Instant | undefined;
 }
 
@@ -22,11 +23,16 @@ export interface Stuck {
  */
 export class StuckPeer {
   readonly #heirs = new Heirs();
+  readonly #outages: Outages;
   /** Since when the peer is to blame. */
   #since: Instant | undefined;
   #ownFaultAt: Instant | undefined;
   /** When the answer may change by time alone. */
   lookAt: Instant | undefined;
+
+  constructor(outages: Outages) {
+    this.#outages = outages;
+  }
 
   /** This node has recently had a fault of its disk or agent. It could not continue alone, and the peer may share the fault. */
   isUnsteady(now: Instant): boolean {
@@ -38,7 +44,7 @@ export class StuckPeer {
     this.lookAt = undefined;
     if (isOwnFault(progressOf(context, self)?.behind)) this.#ownFaultAt = now;
     const mayJudge = peer !== undefined && state.level >= EVICTION_LEVEL && !this.isUnsteady(now);
-    const found = mayJudge ? suspicion(peer, context) : undefined;
+    const found = mayJudge ? suspicion(peer, this.#outages.since(peer, context), context) : undefined;
     this.#since = found && (this.#since ?? now);
     if (peer === undefined || found === undefined || this.#since === undefined) return undefined;
     const graceMs = state.config?.options.agentGraceMs ?? 0;
@@ -49,7 +55,7 @@ export class StuckPeer {
   }
 }
 
-function suspicion(peer: NodeId, context: NodeContext): Stuck | undefined {
+function suspicion(peer: NodeId, outageSince: Instant | undefined, context: NodeContext): Stuck | undefined {
   const seen = peerView(context, peer);
   const own = progressOf(context, context.self);
   if (own === undefined || seen?.heard !== true || seen.progress === undefined) return undefined;
@@ -62,7 +68,8 @@ function suspicion(peer: NodeId, context: NodeContext): Stuck | undefined {
   if (!seen.agent && cause !== 'agent-down') {
     return { eviction: { cause, waited: 'agent' }, isMutual: false, waitsSince: undefined };
   }
-  const waitsSince = earliest(waitingSince, own.waitingSince);
+  const waitsSince = earliest(waitingSince, own.waitingSince, outageSince);
   if (waitsSince === undefined) return undefined;
-  return { eviction: { cause, waited: 'report' }, isMutual: false, waitsSince };
+  const waited = waitsSince === outageSince ? 'clients' : 'report';
+  return { eviction: { cause, waited }, isMutual: false, waitsSince };
 }

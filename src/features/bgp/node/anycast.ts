@@ -1,9 +1,10 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import type { Command } from '../../../model/command.ts';
 import type { ClusterConfig, ResourceConfig } from '../../../model/config.ts';
 import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
 import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
 import { type HealthCheck, healthChecks, placedWith } from '../../../model/health/health-checks.ts';
-import { currentSightings, healthOf, isFailing } from '../../../model/health/health-status.ts';
+import { currentSightings, healthOf, isFailing, type SightingNews } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
@@ -30,11 +31,25 @@ export function checksOf(config: ClusterConfig, server: ResourceId): readonly He
   return healthChecks(config).filter((check) => check.server === server);
 }
 
+/** The reports of a node about its own servers that the log lacks, by the subject of the check. Undefined: it answers again. */
+export type Unlogged = ReadonlyMap<ResourceId, SightingNews | undefined>;
+
+/** A node that is behind cannot write them, and needs no log to withdraw its own route. */
+export function unloggedIn(waiting: readonly { readonly command: Command }[]): Unlogged {
+  return new Map(
+    waiting.flatMap(({ command }) =>
+      command.kind === 'health' && command.news.kind === 'sighting' && command.news.isOwn
+        ? [[command.resource, command.news.sighting] as const]
+        : [],
+    ),
+  );
+}
+
 /**
  * Why the copy of a server on a node must get no clients, as a clause; undefined: nothing is known against it. It does not matter
  * whether other copies are better, because another cluster may announce the same address.
  */
-export function faultOf(state: ClusterState, node: NodeId, server: ResourceId): string | undefined {
+export function faultOf(state: ClusterState, node: NodeId, server: ResourceId, unlogged: Unlogged): string | undefined {
   const copy = copyOn(state, node, server);
   if (copy === undefined || state.config === undefined) return `${server} does not run`;
   const facts = state.facts();
@@ -46,11 +61,11 @@ export function faultOf(state: ClusterState, node: NodeId, server: ResourceId): 
   if (unfit !== undefined) return `${server} is not fit: ${unfitText(unfit)}`;
   const fails = ({ subject }: HealthCheck): boolean => {
     const status = healthOf(facts, subject);
+    const own = unlogged.has(subject)
+      ? unlogged.get(subject)
+      : currentSightings(status, facts).find((it) => it.by === node && it.node === node);
     // A check that has never passed may be wrong.
-    return currentSightings(status, facts).some(
-      (it) =>
-        it.by === node && it.node === node && isFailing(it) && status?.passed.includes(it.vantage),
-    );
+    return own !== undefined && isFailing(own) && status?.passed.includes(own.vantage) === true;
   };
   return checksOf(state.config, server).some(fails) ? `${server} does not answer` : undefined;
 }

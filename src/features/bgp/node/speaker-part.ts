@@ -8,10 +8,11 @@ import { SteadyConnection } from '../../../core/node/work/connections.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { bgpProtocol, type Speaker, type SpeakerPlan } from '../model/speaker.ts';
 import { type Family, families, familyOf, sessionAttribute, speakerAttribute } from '../model.ts';
+import { unloggedIn } from './anycast.ts';
 import { FirstAnswers } from './first-answers.ts';
 import { speakerPlan } from './speaker-plan.ts';
 
-type Around = Pick<PartAround, 'assumed' | 'attributes' | 'currentReads'>;
+type Around = Pick<PartAround, 'assumed' | 'attributes' | 'currentReads' | 'proposals'>;
 
 /** Gives BIRD on this node its peers and routes, and reports its sessions as attributes of the node. */
 export class SpeakerPart implements NodePart {
@@ -59,10 +60,13 @@ export class SpeakerPart implements NodePart {
 
   #follow(context: NodeContext): void {
     const state = this.#around.assumed() ?? context.state;
-    if (!this.#basis.isNew(state, state.changed, state.configVersion, state.disarmed)) return;
-    const plan = speakerPlan(state, context.self, (check, assignment) =>
-      this.#answers.has(check, assignment, context),
-    );
+    const unlogged = unloggedIn(this.#around.proposals.waiting(context.now));
+    const news = JSON.stringify([...unlogged]);
+    if (!this.#basis.isNew(state, state.changed, state.configVersion, state.disarmed, news)) return;
+    const plan = speakerPlan(state, context.self, {
+      hasAnswered: (check, assignment) => this.#answers.has(check, assignment, context),
+      unlogged,
+    });
     this.#answers.sweep(context);
     if (canonicalJson({ plan }) === canonicalJson({ plan: this.#plan })) return;
     this.#plan = plan;

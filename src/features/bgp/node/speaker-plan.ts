@@ -7,15 +7,19 @@ import type { MemberStatus } from '../../../model/status.ts';
 import { prefixesOf } from '../model/prefixes.ts';
 import type { PlannedRoute, SpeakerPlan } from '../model/speaker.ts';
 import { familyOf, peersOf } from '../model.ts';
-import { checksOf, copyOn, faultOf, serversOf } from './anycast.ts';
+import { checksOf, copyOn, faultOf, serversOf, type Unlogged } from './anycast.ts';
 
-type HasAnswered = (check: HealthCheck, assignment: number | undefined) => boolean;
+/** What a node knows about its servers beyond the log. */
+interface OwnChecks {
+  readonly hasAnswered: (check: HealthCheck, assignment: number | undefined) => boolean;
+  readonly unlogged: Unlogged;
+}
 
 /** What BIRD must do on a node; undefined: it has no peer. */
 export function speakerPlan(
   state: ClusterState,
   node: NodeId,
-  hasAnswered: HasAnswered,
+  checks: OwnChecks,
 ): SpeakerPlan | undefined {
   const { config } = state;
   const member = state.member(node);
@@ -26,7 +30,7 @@ export function speakerPlan(
     primitivesOf(top).flatMap((primitive): readonly PlannedRoute[] => {
       const prefixes = prefixesOf(state.present(instanceId(primitive.id), node) ?? primitive);
       if (prefixes.length === 0) return [];
-      const uses = serversOf(config, top).map((id) => useFor(state, config, node, id, hasAnswered));
+      const uses = serversOf(config, top).map((id) => useFor(state, config, node, id, checks));
       const use = uses.find((it) => it?.use === 'withhold') ?? uses.find(Boolean);
       return [{ resource: primitive.id, prefixes, use: 'announce', ...use }];
     }),
@@ -41,13 +45,13 @@ function useFor(
   config: ClusterConfig,
   node: NodeId,
   server: ResourceId,
-  hasAnswered: HasAnswered,
+  { hasAnswered, unlogged }: OwnChecks,
 ): Pick<PlannedRoute, 'use' | 'why'> | undefined {
   const copy = copyOn(state, node, server);
   const silent = checksOf(config, server).filter(
     (check) => copy !== undefined && !hasAnswered(check, copy.assignment),
   );
-  const why = faultOf(state, node, server);
+  const why = faultOf(state, node, server, unlogged);
   if (why !== undefined) return { use: 'withhold', why };
   return silent.length > 0
     ? { use: 'as-before', why: `${server} has not answered yet` }

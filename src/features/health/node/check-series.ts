@@ -1,5 +1,6 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
+import type { SightingNews } from '../../../model/health/health-status.ts';
 import type { FailureCause } from '../../../model/health/question.ts';
 import { Streak } from '../../../model/health/streak.ts';
 import type { Asking, HealthAnswer } from '../model/protocol.ts';
@@ -128,4 +129,11 @@ export class CheckSeries {
     const isLong = this.#streak.add(result.kind) >= fall && lastsMs >= (fall - 1) * everyMs;
     if (result.kind === 'passing' || result.kind === 'slow' || isLong) this.#seen = this.#row;
   }
+}
+
+/** A series as the log names it. */
+export function resultOf(seen: Seen, isStarting: boolean): SightingNews['result'] {
+  if (seen.kind !== 'failing') return seen.kind === 'passing' ? 'passed' : seen.kind;
+  if (isStarting) return 'starting';
+  return seen.isVague ? 'vague' : 'failed';
 }

@@ -1,6 +1,7 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import type { Veto } from '../../../core/executor/executor-io.ts';
 import { isBehind, isInterrupted, isSilent, type NodeContext } from '../../../core/node/context.ts';
+import type { Outage } from '../../../core/node/node-part.ts';
 import { isPausedNow } from '../../../core/node/work/instance-work.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
@@ -13,15 +14,16 @@ import {
   isFailing,
   isStopping,
   type Sighting,
-  type SightingNews,
   workingCopies,
 } from '../../../model/health/health-status.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import { type Patience, patienceWithServer } from '../../../model/patience/patience.ts';
 import { isPlainStop } from '../../../model/status.ts';
 import { awaitsAnswer } from '../../../model/updates/update-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
-import { CheckSeries, type Seen, STRAIN_FACTOR } from './check-series.ts';
+import { CheckSeries, resultOf, STRAIN_FACTOR } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
+import { outageOf } from './outage.ts';
 import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
 
 /** Something that belongs in the log; `agoMs` as in `HealthCommand`. */
@@ -156,6 +158,33 @@ export class CheckWork {
       wanted.set(`answers ${news.instance}`, { news, agoMs: 0 });
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);
+  }
+
+  /** Call it after `wanted`. `isUnreported`: the log lacks something that this node has found. */
+  outage(isUnreported: boolean, context: NodeContext): Outage | undefined {
+    const { self, now, wallMs, state } = context;
+    const target = this.#placement.servers.find(({ isCopy }) => !isCopy);
+    if (target === undefined || state.actingConfig === undefined) return undefined;
+    if (target.server.node === self && (!isUnreported || this.#isStarting(context))) return undefined;
+    const outage = outageOf({
+      self,
+      now,
+      wallMs,
+      target,
+      config: state.actingConfig,
+      check: this.#check,
+      status: this.#status,
+      placement: this.#placement,
+      sightings: this.#sightings,
+      observers: this.#placement.observers.filter((node) => isWorking(context, node)),
+      doubtedAt: this.#doubtedAt,
+      own: this.#watches.get('own')?.series,
+      other: state.memberCount === 2 ? this.#watches.get('other')?.series : undefined,
+      patience: (isMoved) => this.#patience(state, target, isMoved),
+    });
+    if (outage === undefined || outage.dueAt <= now) return outage;
+    this.#deadline = earliest(this.#deadline, outage.dueAt);
+    return undefined;
   }
 
   /** The stop of a costly server waits for one more check, and is declined if that passes. */
@@ -330,9 +359,6 @@ export class CheckWork {
     const watch = this.#watches.get('own');
     if (watch === undefined || state.actingConfig === undefined) return undefined;
     const { target, series } = watch;
-    // The reports of a node that is behind may be old.
-    const isWorking = (node: typeof self): boolean =>
-      !isSilent(context, node) && !isBehind(context, node);
     const ruling = this.#judge.rule({
       self,
       now,
@@ -343,8 +369,8 @@ export class CheckWork {
       placement: this.#placement,
       target,
       series,
-      sightings: this.#sightings.filter(({ by }) => isWorking(by)),
-      observers: this.#placement.observers.filter(isWorking),
+      sightings: this.#sightings.filter(({ by }) => isWorking(context, by)),
+      observers: this.#placement.observers.filter((node) => isWorking(context, node)),
       doubtedAt: this.#doubtedAt,
       isConfirmed: watch.confirmed === this.#doubt,
       hasAnswered: this.#answeredUnder === target.server.assignment,
@@ -359,8 +385,7 @@ export class CheckWork {
   }
 }
 
-function resultOf(seen: Seen, isStarting: boolean): SightingNews['result'] {
-  if (seen.kind !== 'failing') return seen.kind === 'passing' ? 'passed' : seen.kind;
-  if (isStarting) return 'starting';
-  return seen.isVague ? 'vague' : 'failed';
+/** The reports of a node that is silent or behind may be old. */
+function isWorking(context: NodeContext, node: NodeId): boolean {
+  return !isSilent(context, node) && !isBehind(context, node);
 }

@@ -10,7 +10,7 @@ import {
   incidentOf,
   type Sighting,
 } from '../../../model/health/health-status.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { onFailOf } from '../../../model/on-fail.ts';
 import type { Patience } from '../../../model/patience/patience.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
@@ -156,7 +156,7 @@ export class Judge {
     if (doubtedAt === undefined) return false;
     // Their reports are withdrawn between two waves of one outage, so each wave has its own wait.
     const since = seen?.kind === 'failing' ? latest(askedAt, seen.since) : askedAt;
-    return this.#hasLasted(latest(doubtedAt, since), check.fall * roundMs(check) + REPORT_MS, now);
+    return this.#hasLasted(latest(doubtedAt, since), seriesMs(check), now);
   }
 
   #down(
@@ -182,8 +182,8 @@ export class Judge {
     if (refuge === undefined) return undefined;
     const { instance, assignment } = target.server;
     const onFail = onFailOf(config, { instance, action: 'monitor' });
-    const isLeftAlone = onFail === 'ignore' || onFail === 'block' || onFail === 'stop';
-    const hold = holdOf(known, fault) ?? (isLeftAlone ? 'on-fail' : undefined);
+    const isProven = fault.isOutside || known.status?.passed.includes(target.vantage) === true;
+    const hold: HealthHold | undefined = isProven ? configuredHold(config, target.server, known.wallMs) : 'never-passed';
     const means = {
       self,
       hold,
@@ -276,12 +276,20 @@ function outsideMs({ sightings, self, wallMs }: Case): number {
   return Math.max(0, ...times.map(({ sinceMs }) => wallMs - sinceMs));
 }
 
-function holdOf(
-  { self, config, check, status, target, wallMs }: Case,
-  fault: Fault,
+/** The time in which another node makes a whole series of checks, and reports it. */
+export function seriesMs(check: HealthCheck): number {
+  return check.fall * roundMs(check) + REPORT_MS;
+}
+
+/** Why the configuration forbids every repair of a server. */
+export function configuredHold(
+  config: ClusterConfig,
+  { instance, node }: Target['server'],
+  wallMs: number,
 ): HealthHold | undefined {
-  if (!fault.isOutside && status?.passed.includes(target.vantage) !== true) return 'never-passed';
-  const { managed, maintenance } = settingsOf(config, check.server, wallMs);
-  const isFrozen = config.options.maintenance || config.nodes[self]?.maintenance === true;
-  return isFrozen || maintenance || !managed ? 'unmanaged' : undefined;
+  const { managed, maintenance } = settingsOf(config, primitiveOf(instance), wallMs);
+  const isFrozen = config.options.maintenance || config.nodes[node]?.maintenance === true;
+  if (isFrozen || maintenance || !managed) return 'unmanaged';
+  const onFail = onFailOf(config, { instance, action: 'monitor' });
+  return onFail === 'ignore' || onFail === 'block' || onFail === 'stop' ? 'on-fail' : undefined;
 }

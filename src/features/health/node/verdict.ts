@@ -51,14 +51,19 @@ export function diagnose({ self, own, others, isAwaited, wasReached }: Evidence)
   if (own.kind === 'failing') {
     return { text: own.text, cause: own.cause, askedBy: [self, ...askedBy], isOutside: false };
   }
-  // One node that reaches nothing at the address may have a wrong route; two of them hardly have.
-  const witness = failed.find(({ result }) => result === 'failed') ?? failed[1];
+  const witness = witnessAmong(others);
   if (witness === undefined || !wasReached) return own.kind === 'passing' ? 'up' : 'open';
   if (own.kind === 'passing') {
     // A slow server is overloaded, and the others were less lucky.
     if (!own.isSteady || (own.isSlow && witness.cause === 'no-answer')) return 'open';
   }
   return { text: witness.text, cause: witness.cause, askedBy, isOutside: true };
+}
+
+/** The report that proves a fault. One node that reaches nothing at the address may have a wrong route; two of them hardly have. */
+export function witnessAmong<Report extends Pick<Sighting, 'result'>>(reports: readonly Report[]): Report | undefined {
+  const vague = reports.filter(({ result }) => result === 'vague');
+  return reports.find(({ result }) => result === 'failed') ?? vague[1];
 }
 
 export interface Means {
