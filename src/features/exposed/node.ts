@@ -36,7 +36,8 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
   const seen = faults.filter(({ node }) => observers.includes(node));
   const cause = (own ?? (seen.length === observers.length ? seen[0] : undefined))?.cause;
   const health = healthLine(exposedPort, service.server);
-  return { server, address, port, wasOpen, holder, observers, cause, health };
+  const { checkedBy } = service.server;
+  return { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
 }
 
 /** Puts the news of the port into the log. */

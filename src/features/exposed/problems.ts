@@ -2,14 +2,14 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { addressText } from '../../model/address-port.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import type { Remedy } from '../../model/survival.ts';
 import type { ExposedPort, PortCause } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
-    /** The ports behind floating addresses of the running resources without `health`. Undefined: none is known. */
+    /** The ports behind floating addresses of the running resources whose `health` asks none. Undefined: none is known. */
     readonly exposedPorts?: readonly PortReport[];
   }
 }
@@ -27,6 +27,8 @@ export interface PortReport extends Omit<ExposedPort, 'faults'> {
   readonly cause?: PortCause | undefined;
   /** A value of `health` that asks this port. */
   readonly health: string;
+  /** The resource whose `health` checks the server by a command or a socket. */
+  readonly checkedBy?: ResourceId | undefined;
 }
 
 type ExposedProblemCode = 'port-fails';
@@ -48,7 +50,9 @@ function byServer({ exposedPorts = [] }: StatusReport): readonly (readonly PortR
 function adviceOf(ports: readonly PortReport[]): readonly Remedy[] {
   const first = ports.find(({ wasOpen }) => wasOpen) ?? ports[0];
   if (first === undefined || ports.some(({ cause }) => cause !== undefined)) return [];
-  const { server, holder, observers } = first;
+  const { server, holder, observers, checkedBy } = first;
+  // A command may ask the port itself.
+  if (checkedBy !== undefined) return [];
   const closed = ports.filter(({ wasOpen }) => !wasOpen && observers.length > 0).map(addressText);
   const text = [
     `${server} listens at ${listText(ports.map(addressText))} and has no health check: if it hangs, it is not restarted or moved`,
@@ -66,13 +70,15 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
   const failing = ports.filter(({ cause }) => cause !== undefined);
   const [first] = failing;
   if (first?.cause === undefined) return [];
-  const { server } = first;
+  const { server, checkedBy } = first;
+  const effect = checkedBy === undefined ? `${server} has no health check, so nothing is restarted or moved` : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
+  const turnOff = checkedBy === undefined ? `resource set ${server} health=off` : 'set watch-ports=false';
   const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
-  const text = `${faultText(first, first.cause)}${more}. ${server} has no health check, so nothing is restarted or moved`;
+  const text = `${faultText(first, first.cause)}${more}. ${effect}`;
   const isClosed = first.cause === 'refused' || first.cause === 'dropped';
   const remedies = [
     isClosed
-      ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
+      ? { text: 'if that is intended', command: `holdfast ${turnOff}` }
       : { text: 'to repair it once', command: `holdfast resource restart ${server}` },
     { text: 'to let the cluster act', command: setHealth(first) },
   ];
@@ -93,6 +99,6 @@ function faultText(report: PortReport, cause: PortCause): string {
   return texts[cause];
 }
 
-function setHealth({ server, health }: PortReport): string {
-  return `holdfast resource set ${server} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
+function setHealth({ server, checkedBy = server, health }: PortReport): string {
+  return `holdfast resource set ${checkedBy} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
 }

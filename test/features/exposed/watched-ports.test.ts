@@ -37,9 +37,11 @@ describe('the watched resources', () => {
   it.each([
     [site(), ['web', 'db']],
     [site(', health: http'), ['db']],
+    [site(', health: killall -0 nginx'), ['web', 'db']],
+    [site(', health: "unix:/run/web.sock"'), ['web', 'db']],
     [site(', health: off'), ['db']],
     [site('', 'options: { watch-ports: false }'), []],
-  ])('are those that are placed with an address and have no health (%#)', (text, ids) => {
+  ])('are those that are placed with an address and have no check of a port (%#)', (text, ids) => {
     expect([...watchedServers(configOf(text)).keys()]).toEqual(ids);
   });
 
@@ -49,7 +51,7 @@ describe('the watched resources', () => {
     [address, 3306, 'mariadb-admin ping || mysqladmin ping'],
   ])('get a line for %s port %i that the configuration accepts', (at, port, line) => {
     expect(healthLine({ address: at, port }, server)).toBe(line);
-    expect(watchedServers(configOf(site(`, health: "${line}"`))).has(web)).toBe(false);
+    expect(watchedServers(configOf(site(`, health: "${line}"`))).has(web)).toBe(port === 3306);
   });
 });
 

@@ -11,11 +11,13 @@ import { chainTo } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
 import { balancerName } from '../../farms/model.ts';
 
-/** A resource that is placed with floating addresses, and has no `health`. */
+/** A resource that is placed with floating addresses, and has no `health` that asks a port. */
 export interface WatchedServer {
   readonly primitive: PrimitiveConfig;
   /** In the order in which `health` chooses among them. */
   readonly floating: readonly Floating[];
+  /** The resource whose `health` checks it by a command or a socket. */
+  readonly checkedBy?: ResourceId | undefined;
 }
 
 type Servers = ReadonlyMap<ResourceId, WatchedServer>;
@@ -33,7 +35,7 @@ export function watchedServers(config: ClusterConfig | undefined): Servers {
 function serversIn(config: ClusterConfig): Servers {
   // A balancer would pass each question on to a back end.
   const others = new Set<string>([
-    ...healthChecks(config).map(({ server }) => server),
+    ...healthChecks(config).flatMap(({ server, form }) => ('port' in form ? server : [])),
     ...(config.farms ?? []).map(({ name }) => balancerName(name)),
   ]);
   const withAddresses = config.resources.filter((top) => floatingOf([top]).length > 0);
@@ -44,7 +46,8 @@ function serversIn(config: ClusterConfig): Servers {
     for (const primitive of primitivesOf(top)) {
       if (isFloatingAddress(primitive) || others.has(primitive.id)) continue;
       const isOff = chainTo([top], primitive.id).some(({ meta }) => meta.health?.check === 'off');
-      if (!isOff) servers.set(primitive.id, { primitive, floating });
+      const checkedBy = healthChecks(config).find(({ server }) => server === primitive.id)?.subject;
+      if (!isOff) servers.set(primitive.id, { primitive, floating, checkedBy });
     }
   }
   return servers;
