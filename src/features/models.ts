@@ -8,4 +8,5 @@ export { featureModel as files } from './files/model.ts';
 export { featureModel as gateways } from './gateways/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
+export { featureModel as providers } from './providers/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';

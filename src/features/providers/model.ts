@@ -1,4 +1,7 @@
+import type { ConnectionState } from '../../model/connections.ts';
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import type { Texts } from '../../model/kinds/parameters.ts';
 
 export const PROVIDERS_LEVEL = 16;
 
@@ -18,6 +21,26 @@ export function isProvider(via: string | undefined): via is ProviderName {
 
 /** The attribute of a node with the name or number of its server at the provider. By default that is the name of the node. */
 export const SERVER_ATTRIBUTE = 'provider-server';
+
+/** The feature level from which on an address avoids the nodes whose calls fail. */
+export const ACCESS_LEVEL = 19;
+
+/** The attribute in which a node lists the addresses for which its calls fail: `203.0.113.5/32=down`, separated by commas. */
+export const ACCESS_ATTRIBUTE = 'provider-access';
+
+export function accessItem({ ip = '' }: Texts, state: ConnectionState): string {
+  return `${ip.trim()}=${state}`;
+}
+
+/** Undefined: nothing is known against the calls of the node with these attributes. */
+export function accessIn(parameters: Texts, attributes: Texts = {}): ConnectionState | undefined {
+  const items = attributes[ACCESS_ATTRIBUTE]?.split(',');
+  return (['down', 'unsteady'] as const).find((it) => items?.includes(accessItem(parameters, it)));
+}
+
+export const featureModel: FeatureModel = {
+  isRepeatedAttribute: (name) => name === ACCESS_ATTRIBUTE,
+};
 
 /** Where the provider sends an address, as seen from one node. */
 export type Destination =

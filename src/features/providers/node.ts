@@ -9,7 +9,7 @@ import type { ResourceId } from '../../model/ids.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { assignedAddresses } from './model/assigned-addresses.ts';
 import { providerProtocol, type Target } from './model/protocol.ts';
-import type { NodeFinding } from './model.ts';
+import { ACCESS_ATTRIBUTE, ACCESS_LEVEL, accessItem, type NodeFinding } from './model.ts';
 import { addressReports } from './node/address-reports.ts';
 import { Assigner, type AssignerInput, type Duty } from './node/assigner.ts';
 import { ownDuties } from './node/own-duties.ts';
@@ -34,16 +34,18 @@ interface Work {
  * fails stops nothing. Findings go to the log; while the node continues without a quorum, to the state that it assumes.
  */
 class ProviderWork implements NodePart {
-  readonly #around: Pick<PartAround, 'proposals' | 'assumed'>;
+  readonly #around: Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>;
   #works = new Map<ResourceId, Work>();
   /** The text of each finding that is on its way to the log. */
   readonly #proposed = new Map<ResourceId, string>();
   #followed: readonly unknown[] = [];
   #view: NodeContext['view'];
   #members = '';
+  /** The reports of other nodes about calls that fail. */
+  #failing: ReadonlySet<string> = new Set();
   #lastId = 0;
 
-  constructor(around: Pick<PartAround, 'proposals' | 'assumed'>) {
+  constructor(around: Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>) {
     this.#around = around;
   }
 
@@ -55,6 +57,7 @@ class ProviderWork implements NodePart {
 
   wake(context: NodeContext): void {
     for (const work of this.#works.values()) this.#step(work, { kind: 'wake' }, context);
+    this.#reportAccess(context);
   }
 
   answered(input: PortAnswer, context: NodeContext): void {
@@ -62,6 +65,7 @@ class ProviderWork implements NodePart {
     const work = got && this.#works.get(got.resource);
     if (got === undefined || work === undefined) return;
     this.#step(work, { kind: 'answer', id: got.id, answer: got.answer }, context);
+    this.#reportAccess(context);
   }
 
   advance(context: NodeContext): void {
@@ -98,6 +102,27 @@ class ProviderWork implements NodePart {
     for (const work of this.#works.values()) {
       this.#step(work, { kind: 'duty', duty: work.duty }, context);
     }
+    this.#reportAccess(context);
+    const failing = failingPeers(state, context);
+    const isNews = !failing.isSubsetOf(this.#failing);
+    this.#failing = failing;
+    if (!isNews) return;
+    for (const work of this.#works.values()) this.#step(work, { kind: 'peer-fails' }, context);
+  }
+
+  #reportAccess(context: NodeContext): void {
+    const { state, self, incarnation } = context;
+    const member = state.member(self);
+    const isMember = member?.presence === 'joined' && member.incarnation === incarnation;
+    if (!isMember || state.level < ACCESS_LEVEL) return;
+    const items = [...this.#works.values()].flatMap((work) => {
+      const { access } = work.assigner;
+      if (access === undefined) return [];
+      // A new agent knows only from the log that clients are served.
+      const isServed = findingOf(work, state, context).destination.kind === 'here';
+      return accessItem(work.target.parameters, isServed ? 'unsteady' : access);
+    });
+    this.#around.attributes.setOwn(ACCESS_ATTRIBUTE, items.join() || undefined, context);
   }
 
   #step(work: Work, input: AssignerInput, context: NodeContext): void {
@@ -122,6 +147,15 @@ class ProviderWork implements NodePart {
   #drop(resource: ResourceId): void {
     if (this.#proposed.delete(resource)) this.#around.proposals.drop(proposalKey(resource));
   }
+}
+
+function failingPeers(state: ClusterState, { self }: NodeContext): ReadonlySet<string> {
+  return new Set(
+    state.members().flatMap(({ node, attributes }) => {
+      const report = attributes?.[ACCESS_ATTRIBUTE];
+      return report === undefined || node === self ? [] : `${node} ${report}`;
+    }),
+  );
 }
 
 function proposalKey(resource: ResourceId): string {

@@ -3,7 +3,7 @@ import { isIpv4, isLoopback } from '../../model/ip-address.ts';
 import type { AddressWay } from '../../model/kinds/address-way.ts';
 import type { KindParameter, ParameterProblem, Texts } from '../../model/kinds/parameters.ts';
 import { SECRET_SCHEME, secretOfParameter } from '../../model/secret-names.ts';
-import { isProvider, PROVIDERS_LEVEL, type ProviderName, providerTitles } from './model.ts';
+import { ACCESS_ATTRIBUTE, accessIn, isProvider, PROVIDERS_LEVEL, type ProviderName, providerTitles } from './model.ts';
 
 const declared: readonly KindParameter[] = [
   { name: 'token', summary: 'API token of the provider, as secret://NAME; OVH: the consumer key' },
@@ -34,6 +34,11 @@ export const addressWay: AddressWay = {
   problems: (parameters) => [...keyProblems(parameters), ...valueProblems(parameters)],
   needs: ({ program }) => (program === undefined ? [] : [{ kind: 'program', what: program }]),
   followsLater: true,
+  attributes: [ACCESS_ATTRIBUTE],
+  missing(parameters, attributes) {
+    const state = accessIn(parameters, attributes);
+    return state && { state, what: 'access to the API of the provider' };
+  },
 };
 
 function keyProblems(parameters: Texts): readonly ParameterProblem[] {

@@ -28,6 +28,8 @@ export class ProviderHost implements SimulatedPort<ProviderCall> {
   readonly provider: SimulatedProvider;
   /** Why the calls of this host fail. */
   trouble: string | undefined;
+  /** The provider answers reads, and refuses to assign an address to this server. */
+  isLocked = false;
   readonly #host: PortHost;
   readonly #world: World;
 
@@ -61,6 +63,7 @@ export class ProviderHost implements SimulatedPort<ProviderCall> {
         destination: isHere ? { kind: 'here' } : { kind: 'elsewhere', server },
       };
     }
+    if (this.isLocked) return { kind: 'failed', text: 'the server is locked' };
     this.provider.servers.set(target.resource, target.server);
     return { kind: 'done' };
   }

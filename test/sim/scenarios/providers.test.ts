@@ -84,17 +84,62 @@ describe('an address that a provider assigns', () => {
     former.killAgent();
     cluster.run(15_000);
     expect(problemsOn(cluster, cluster.otherThan(former))).toEqual([
-      `warning vip may be unable to move, because the calls of ${former.id} to the provider fail: it is down`,
+      'warning vip may be unable to move, because the calls of alpha, bravo and charlie to the provider fail: it is down',
     ]);
     former.powerOff();
     cluster.run(12_000);
     const owner = cluster.ownerOf('web');
     expect(problemsOn(cluster, cluster.otherThan(former, owner))).toEqual([
       `critical vip: the provider has not confirmed that it sends 10.0.0.100 to ${owner.id}: it is down`,
+      expect.stringMatching(/^warning vip may be unable to move/),
     ]);
     breakApi(cluster, undefined);
     cluster.run(16_000);
-    expect([serverOf(cluster), problemsOn(cluster, owner)]).toEqual([owner.id, []]);
+    expect(serverOf(cluster)).toBe(cluster.ownerOf('vip').id);
+    cluster.run(45_000);
+    expect(problemsOn(cluster, owner)).toEqual([]);
+  });
+
+  it('does not fail over to a node that is known not to reach the API', () => {
+    const cluster = started(3);
+    cluster.host(1).ports.of(ProviderHost).trouble = 'no route';
+    cluster.host(1).killAgent();
+    cluster.run(8000);
+    cluster.host(0).powerOff();
+    cluster.run(2000);
+    expect(serverOf(cluster)).toBe('charlie');
+  });
+
+  it.each([{ trouble: 'no route' }, { isLocked: true }])('leaves a node that cannot assign it: %o', (fault) => {
+    const cluster = started(3);
+    Object.assign(cluster.host(1).ports.of(ProviderHost), fault);
+    cluster.host(0).powerOff();
+    cluster.run(2000);
+    expect(cluster.ownerOf('vip').id).toBe('bravo');
+    cluster.run(13_000);
+    expect(serverOf(cluster)).toBe('charlie');
+  });
+
+  it.each([
+    [{ trouble: 'it is down' }, 2000],
+    [{ isLocked: true }, 15_000],
+  ])('is not chased if no node can assign it: %o', (fault, settleMs) => {
+    const cluster = started(3);
+    for (const { ports } of cluster.simulation.hosts) Object.assign(ports.of(ProviderHost), fault);
+    cluster.host(0).powerOff();
+    cluster.run(settleMs);
+    cluster.calmly(() => cluster.run(45_000));
+  });
+
+  it('stays on a node that has it assigned and then loses the API, also with a new agent', () => {
+    const cluster = started(3);
+    const owner = cluster.ownerOf('vip');
+    owner.ports.of(ProviderHost).trouble = 'no route';
+    cluster.calmly(() => {
+      cluster.run(25_000);
+      owner.killAgent();
+      cluster.run(20_000);
+    });
   });
 
   it('moves to the node of a pair that continues alone, and to the owner when the partition ends', () => {

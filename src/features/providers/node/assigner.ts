@@ -1,5 +1,6 @@
 import { addMs, type Instant, instant, latest, msBetween } from '../../../base/instant.ts';
 import type { Machine } from '../../../base/machine.ts';
+import type { ConnectionState } from '../../../model/connections.ts';
 import { type ApiAnswer, type ApiCall, type ApiFault, CALL_MAX_MS } from '../model/protocol.ts';
 import type { Destination, Finding } from '../model.ts';
 import { CallPace } from './call-pace.ts';
@@ -17,6 +18,8 @@ export type AssignerInput =
   | { readonly kind: 'duty'; readonly duty: Duty }
   /** A node has come or gone. It may have sent a late call, or may have given up its claim. */
   | { readonly kind: 'members-changed' }
+  /** The calls of another node have begun to fail. */
+  | { readonly kind: 'peer-fails' }
   | { readonly kind: 'answer'; readonly id: number; readonly answer: ApiAnswer }
   | { readonly kind: 'wake' };
 
@@ -41,6 +44,8 @@ const SETTING_POLL_MS = 20;
 /** Failures are reported after this time: soon if clients may get nothing. */
 const URGENT_TROUBLE_MS = 5000;
 const TROUBLE_MS = 60_000;
+/** Number of failed calls from which on a node reports that, and gives an address up. The other nodes test their access in between. */
+const FAILURES = { reported: 2, givenUp: 5 } as const;
 
 const unknown: Destination = { kind: 'unknown' };
 const longAgo: Instant = instant(Number.NEGATIVE_INFINITY);
@@ -76,6 +81,8 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
   #compareMs = FIRST_COMPARE_MS;
   #reads: Failures | undefined;
   #assigns: Failures | undefined;
+  /** This standby could not assign the address when it had it. A read does not show that, for example with a locked server. */
+  #wasRefused = false;
   #contests = 0;
   #contestAt: Instant = longAgo;
 
@@ -97,6 +104,16 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     return { destination, trouble: lasting?.fault.text, isContested: isContested || undefined };
   }
 
+  /** Undefined: the calls work. `unsteady`: the node keeps the address, because clients may still be served. */
+  get access(): ConnectionState | undefined {
+    const all = [this.#assigns, this.#reads].filter((it) => it !== undefined);
+    const count = all.reduce((sum, it) => sum + it.count, 0);
+    if (count < FAILURES.reported && !this.#wasRefused) return undefined;
+    if (this.#duty?.kind === 'standby') return 'down';
+    const isLong = all.some((it) => msBetween(latest(it.since, this.#dutySince), it.lastAt) >= URGENT_TROUBLE_MS);
+    return this.#assigns !== undefined && isLong && count >= FAILURES.givenUp ? 'down' : 'unsteady';
+  }
+
   deadline(): Instant | undefined {
     if (this.#next === undefined) return this.#open?.lostAt;
     const isUrgent = this.#duty?.kind === 'assign' && this.#destination.kind !== 'here';
@@ -111,6 +128,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     }
     if (input.kind === 'duty') this.#follow(input.duty, now);
     else if (input.kind === 'members-changed') this.#membersChanged(now);
+    else if (input.kind === 'peer-fails') this.#testAccess(now);
     else if (input.kind === 'answer' && input.id === open?.id) {
       this.#answered(open.call, input.answer, now);
     } else if (open !== undefined && now >= open.lostAt) {
@@ -134,6 +152,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     const isTakeover = former?.kind === 'standby' && this.#destination.kind === 'elsewhere';
     const isHandOver = former !== undefined && duty.kind === 'standby';
     if (former?.assignment !== duty.assignment) this.#destination = unknown;
+    this.#wasRefused = isHandOver && this.#reads === undefined && this.access === 'down';
     this.#dutySince = now;
     this.#wasOurs = false;
     this.#assigns = undefined;
@@ -141,6 +160,11 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     this.#compareMs = FIRST_COMPARE_MS;
     if (duty.kind === 'assign' && isTakeover) this.#plan({ kind: 'assign' }, now);
     else this.#plan({ kind: 'read' }, addMs(now, isHandOver ? this.#pace.compareMs : 0));
+  }
+
+  /** If the API is down for all nodes, the address must not move to one that has not noticed it. */
+  #testAccess(now: Instant): void {
+    if (this.#duty?.kind === 'standby' && this.#next !== undefined) this.#plan(this.#next.call, now);
   }
 
   #membersChanged(now: Instant): void {
@@ -183,6 +207,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     const { compareMs, standbyMs } = this.#pace;
     const kind = this.#duty?.kind;
     this.#reads = undefined;
+    if (msBetween(this.#dutySince, now) >= standbyMs) this.#wasRefused = false;
     this.#destination = destination;
     if (destination.kind === 'here') {
       this.#wasOurs = true;
