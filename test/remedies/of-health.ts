@@ -48,6 +48,27 @@ export const ofHealth: readonly RemedyCase[] = [
     proposes: 'holdfast resource cleanup web',
   },
   {
+    status: 'standby-closed',
+    cause: async (scene) => {
+      await scene.type(checked);
+      scene.wait(2000);
+      breaking({ drops: 'others' }, scene.cluster.ownerOf('ip').id)(scene);
+      scene.wait(5000);
+    },
+    before: repair,
+    proposes: 'after a repair: holdfast resource cleanup web',
+  },
+  {
+    status: 'standby-closed',
+    cause: async (scene) => {
+      await scene.type('resource set site warm-standby=true', checked, 'resource move site alpha');
+      scene.wait(3000);
+      breaking({ isNodeAddressClosed: true }, 'bravo')(scene);
+      scene.wait(16_000);
+    },
+    proposes: 'if only the floating address is meant to be open: holdfast resource cleanup web --node bravo',
+  },
+  {
     status: 'copy-unanswered',
     cause: async (scene) => {
       await scene.type('resource set site warm-standby=true', checked);

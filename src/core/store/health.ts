@@ -1,6 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type HealthCheck, healthChecks, questionKey } from '../../model/health/health-checks.ts';
 import {
+  CLOSED_LEVEL,
   type HealthCommand,
   type HealthNews,
   type HealthStatus,
@@ -10,6 +11,8 @@ import {
   incidentOf,
   isStopping,
   ofMembers,
+  type StandbyPort,
+  standbyPortOf,
 } from '../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
@@ -58,6 +61,7 @@ function statusAfter(
 ): HealthStatus | undefined {
   const { node, incarnation, news } = command;
   if (news.kind === 'answers') return undefined;
+  if (news.kind === 'standby') return afterStandby(state, status, news);
   if (news.kind === 'passed') {
     const { passed } = status;
     return passed.includes(news.vantage)
@@ -88,6 +92,16 @@ function statusAfter(
     record(state, command.atMs, { kind: 'brake-released', resource: status.resource, node });
   }
   return rest;
+}
+
+/** A port that has never answered may be closed on purpose. */
+function afterStandby(state: State, status: HealthStatus, { node, failure }: StandbyPort): HealthStatus | undefined {
+  if (failure !== undefined && standbyPortOf(status, node) === undefined) return undefined;
+  const others = (status.standbys ?? []).filter((it) => it.node !== node && state.members.has(it.node));
+  const avoided = status.avoided.map((it) =>
+    it.node === node && failure === undefined ? { ...it, isClosed: undefined } : it,
+  );
+  return { ...status, standbys: [...others, { node, failure }], avoided };
 }
 
 function afterVerdict(
@@ -135,7 +149,8 @@ function afterVerdict(
     state.instances.set(instanceKey(instance, node), { ...server, failed });
     record(state, atMs, { kind: 'failed', ...what, text, uncheckedMs: agoMs });
   }
-  const left = { node, incarnation, sinceMs: atMs, text };
+  const isClosed = state.level >= CLOSED_LEVEL && news.isClosed;
+  const left = { node, incarnation, sinceMs: atMs, text, ...(isClosed && { isClosed }) };
   const avoided = step === 'move' ? [...without(status, node), left] : status.avoided;
   return { ...status, incidents: [...status.incidents, incident], avoided };
 }
@@ -206,11 +221,15 @@ interface Asked {
   readonly node: NodeId | undefined;
 }
 
-/** A cleanup: all repairs may be tried again. An outage keeps its beginning. Returns whether there was anything to clear. */
+/**
+ * A cleanup: all repairs may be tried again. An outage keeps its beginning. One that names a node also accepts that its port is
+ * closed to the other nodes. Returns whether there was anything to clear.
+ */
 export function releaseBrakes(state: State, asked: Asked): boolean {
   const isHere = ({ node }: { readonly node: NodeId }): boolean => (asked.node ?? node) === node;
+  const isAccepted = ({ node, failure }: StandbyPort): boolean => node === asked.node && failure !== undefined;
   const isTouched = (status: HealthStatus): boolean =>
-    isMeant(state, status, asked) && [...status.incidents, ...status.avoided].some(isHere);
+    isMeant(state, status, asked) && ([...status.incidents, ...status.avoided].some(isHere) || (status.standbys ?? []).some(isAccepted));
   if (!state.health?.some(isTouched)) return false;
   const released = (incident: Incident): readonly Incident[] => {
     if (!isHere(incident)) return [incident];
@@ -222,7 +241,8 @@ export function releaseBrakes(state: State, asked: Asked): boolean {
   state.health = state.health.map((status) => {
     if (!isTouched(status)) return status;
     const avoided = status.avoided.filter((item) => !isHere(item));
-    return { ...status, incidents: status.incidents.flatMap(released), avoided };
+    const standbys = status.standbys?.filter((it) => !isAccepted(it));
+    return { ...status, incidents: status.incidents.flatMap(released), avoided, standbys };
   });
   return true;
 }

@@ -29,6 +29,17 @@ export interface CheckReport
   readonly node?: NodeId | undefined;
   /** The nodes of a clone without a floating address. */
   readonly copies?: readonly NodeId[] | undefined;
+  /** The nodes that may take the service, and on which clients would not reach it. */
+  readonly closed?: readonly ClosedNode[] | undefined;
+  /** With `closed`: a further node may take it. */
+  readonly hasOpenNode?: boolean | undefined;
+}
+
+export interface ClosedNode {
+  readonly node: NodeId;
+  readonly text: string;
+  /** Its standby fails the checks of another node now. Otherwise the service has left it, and no check can show a repair. */
+  readonly isAsked: boolean;
 }
 
 declare module '../../api/requests.ts' {
@@ -47,6 +58,7 @@ type HealthProblemCode =
   | 'service-unanswered'
   | 'service-braked'
   | 'copy-unanswered'
+  | 'standby-closed'
   | 'check-doubtful';
 
 export const featureStatus: FeatureStatus<HealthProblemCode> = {
@@ -61,6 +73,7 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
     'service-braked':
       'a service answers again, and the cluster does not repeat the repairs that did not help.',
     'copy-unanswered': 'a warm standby or a copy of a clone does not answer its check.',
+    'standby-closed': 'a node may take a service, but other nodes get no answer from its port there, or got none when the service left it.',
     'check-doubtful': 'a node cannot check a service, or gets no answer while another node does.',
   },
 };
@@ -78,10 +91,21 @@ function problemsOf(check: CheckReport): readonly StatusProblem[] {
   return [
     ...(check.sightings.some(isVoid) ? [problem('note', 'check-doubtful', resource, text)] : []),
     ...incidents.flatMap((incident) => incidentProblem(check, incident) ?? []),
+    ...(check.closed ?? []).map((closed) => closedProblem(check, closed)),
     ...[...Map.groupBy(open, ({ node }) => node)].flatMap(([node, list]) =>
       sightingProblems(check, node, list),
     ),
   ];
+}
+
+function closedProblem({ resource, hasOpenNode }: CheckReport, { node, text: found, isAsked }: ClosedNode): StatusProblem {
+  const cleanup = `holdfast resource cleanup ${resource}`;
+  const fact = isAsked
+    ? `the copy of ${resource} on ${node} does not answer other nodes: ${found}`
+    : `${resource} has left ${node}, where it could not be reached (${found}), and no check has shown a repair`;
+  const text = `${fact}. Check the firewall of ${node}${hasOpenNode ? '' : ': a failover would leave clients without answers'}`;
+  const next = isAsked ? `if only the floating address is meant to be open: ${cleanup} --node ${node}` : `after a repair: ${cleanup}`;
+  return problem(isAsked || !hasOpenNode ? 'warning' : 'note', 'standby-closed', resource, text, next);
 }
 
 function incidentProblem(check: CheckReport, incident: Incident): StatusProblem | undefined {

@@ -10,6 +10,8 @@ import type { FailureCause } from './question.ts';
 
 /** The feature level from which on the log has the command `health`. */
 export const HEALTH_LEVEL = 14;
+/** The feature level from which on it knows the ports that are closed to other nodes. */
+export const CLOSED_LEVEL = 19;
 
 /** `own`: a node asks its server without a floating address. `owner`, `others`: at the floating address. */
 export type Vantage = 'own' | 'owner' | 'others';
@@ -27,10 +29,18 @@ export interface HealthStatus {
   readonly incidents: readonly Incident[];
   /** Nodes that the service has left because it did not answer there, oldest first. */
   readonly avoided: readonly AvoidedNode[];
+  /** The nodes of a warm standby whose server has ever answered another node at the address of its own node. */
+  readonly standbys?: readonly StandbyPort[] | undefined;
   /** Number of the outages of the service that have ended, the sum of their times, and the time of the last one. */
   readonly outages: number;
   readonly downMs: number;
   readonly lastDownMs?: number | undefined;
+}
+
+export interface StandbyPort {
+  readonly node: NodeId;
+  /** Why it no longer does. That outlasts the node that has asked, whose loss is the moment in which it matters. */
+  readonly failure?: string | undefined;
 }
 
 /** What a node gets from a server. Passed checks are reported only while another node's check fails. */
@@ -110,6 +120,8 @@ export interface AvoidedNode {
   readonly incarnation: number;
   readonly sinceMs: number;
   readonly text: string;
+  /** Its port was closed, which no restart repairs, and no other node has had an answer from it since. */
+  readonly isClosed?: true | undefined;
 }
 
 /** `follows` is the index of the incident on which the node has decided; 0: there was none. */
@@ -119,6 +131,8 @@ export type IncidentNews = { readonly isCopy: boolean; readonly follows: number 
       readonly verdict: HealthVerdict;
       readonly instance: InstanceId;
       readonly assignment: number;
+      /** As in `AvoidedNode`. */
+      readonly isClosed?: true | undefined;
       /** The server is stopped as a failed one. With a time: it hangs, and is killed after it. */
       readonly stop?: { readonly withinMs?: number | undefined } | undefined;
     }
@@ -135,6 +149,8 @@ export type HealthNews =
       readonly isOwn: boolean;
       readonly sighting?: SightingNews | undefined;
     }
+  /** Since feature level 19. */
+  | ({ readonly kind: 'standby' } & StandbyPort)
   | IncidentNews;
 
 export interface HealthCommand {
@@ -186,6 +202,10 @@ export function incidentOf(
 /** Whether the last verdict has had the server stopped, and it has not answered since. */
 export function isStopping({ isDown, hold, node, restartedOn }: Incident): boolean {
   return isDown && hold === undefined && restartedOn.includes(node);
+}
+
+export function standbyPortOf(status: HealthStatus | undefined, node: NodeId): StandbyPort | undefined {
+  return status?.standbys?.find((it) => it.node === node);
 }
 
 export function isFailing({ result }: SightingNews): boolean {
@@ -250,13 +270,17 @@ export const unansweringCopies: (facts: Facts) => readonly UnansweringCopy[] =
 function findUnanswering(facts: Facts): readonly UnansweringCopy[] {
   return (facts.health ?? []).flatMap((status) => {
     const sightings = currentSightings(status, facts);
-    if (!sightings.some(isFailing)) return [];
+    if (!sightings.some(isFailing) && !status.standbys?.some((it) => it.failure)) return [];
+    const holder = status.address && workingCopies(status.address, facts)[0]?.node;
     const copies = workingCopies(status.server, facts);
     const byNode = Map.groupBy(sightings, ({ node }) => node);
     const silent = copies.flatMap(({ instance, node }): readonly UnansweringCopy[] => {
       const here = byNode.get(node) ?? [];
       const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
-      if (own === undefined || !status.passed.includes(own.vantage)) return [];
+      if (own === undefined || !status.passed.includes(own.vantage)) {
+        const text = node === holder ? undefined : standbyPortOf(status, node)?.failure;
+        return text === undefined ? [] : [{ instance, node, text }];
+      }
       const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
       return isReached ? [] : [{ instance, node, text: own.text }];
     });

@@ -53,6 +53,8 @@ export interface HealthFaults {
   hasErrors?: boolean;
   /** A firewall drops its port: for other hosts, or also for its own. */
   drops?: 'others' | 'all';
+  /** A firewall admits other hosts only at the floating address. */
+  isNodeAddressClosed?: boolean;
   /** The time of each answer; overload makes it vary. */
   answerMs?: (prng: Prng) => number;
   /** It refuses connections for this time after its start. */
@@ -165,7 +167,10 @@ export class HealthHost implements SimulatedPort<HealthCall> {
       agoMs: cause.startsWith('no-') ? timeoutMs : between(this.#prng, 1, 5),
       isSaturated: isSaturated === true && cause === 'no-answer',
     });
-    const at = peer === undefined ? index : holderOfAddress(world);
+    const address = 'to' in question && 'host' in question.to ? question.to.host : undefined;
+    const named = this.#host.agent?.state?.members().find(({ addresses }) => addresses.some(({ host }) => host === address));
+    const far = named ? hostsOf.get(world)?.findIndex((it) => it.#host.id === named.node) : holderOfAddress(world);
+    const at = peer === undefined ? index : far;
     const target = hostsOf.get(world)?.[at ?? -1];
     if (sight === 'blind')
       return { finding: { kind: 'unasked', cause: 'no-route', text: 'blind' }, agoMs: timeoutMs };
@@ -176,9 +181,9 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     if (target === undefined || isCut || (sight === 'wrong-route' && at !== index)) {
       return { ...failed('no-connection'), isVague: true };
     }
-    const isLoopback =
-      'to' in question && 'host' in question.to && question.to.host === '127.0.0.1';
-    const cause = isLoopback && this.faults.isBound ? 'refused' : target.#failure(at !== index);
+    if (named && target.faults.isNodeAddressClosed) return failed('no-connection');
+    const isFloating = address !== '127.0.0.1' && named === undefined;
+    const cause = !isFloating && target.faults.isBound ? 'refused' : target.#failure(at !== index);
     if (cause !== undefined) return failed(cause);
     const agoMs = target.faults.answerMs?.(this.#prng) ?? between(this.#prng, 1, 5);
     if (agoMs <= timeoutMs) return { finding: passed, agoMs };
@@ -247,7 +252,7 @@ export class FrontWatch {
       });
     }
     return (found ?? []).filter(({ code }) =>
-      /-unanswered$|^service-braked$|^check-doubtful$/.test(code),
+      /-unanswered$|^service-braked$|^standby-closed$|^check-doubtful$/.test(code),
     );
   }
 

@@ -269,6 +269,74 @@ describe('a copy that does not answer', () => {
   });
 });
 
+describe('a standby whose port is closed to other nodes', () => {
+  const FOUND_MS = 16_000;
+  const leftOut = (cluster: Cluster) => unansweringCopies(statusOf(cluster, cluster.host(0)).facts).map(({ node }) => node);
+
+  it('is reported from the move until the repair, also after a cleanup', () => {
+    const { cluster, owner, codes } = start(2, warm());
+    port(owner).faults = { drops: 'others' };
+    cluster.run(REPORT_MS);
+    expect(codes()).toEqual(['warning standby-closed']);
+    cleanUp(cluster);
+    cluster.run(6000);
+    expect([codes(), leftOut(cluster)]).toEqual([['warning standby-closed'], [owner.id]]);
+    port(owner).faults = {};
+    cluster.run(REPORT_MS);
+    expect([codes(), leftOut(cluster)]).toEqual([[], []]);
+  });
+
+  it.each([1, 2])('is not chosen when the node with the address fails (host %i)', (at) => {
+    const { cluster, owner, front } = start(3, warm());
+    port(cluster.host(at)).faults = { drops: 'others' };
+    cluster.calmly(() => cluster.run(FOUND_MS));
+    owner.powerOff();
+    cluster.run(3000);
+    expect(front.starts('vip')).toEqual([cluster.host(3 - at).id]);
+  });
+
+  it('does not get the address of a server that a restart repairs', () => {
+    const { cluster, owner, other, front } = start(2, warm());
+    port(other).faults = { drops: 'others' };
+    cluster.run(FOUND_MS);
+    port(owner).hang();
+    cluster.run(5000);
+    expect([front.starts('vip'), port(owner).serves]).toEqual([[], true]);
+  });
+
+  it('is used if the firewalls have always admitted only the floating address', () => {
+    const { cluster, owner, everywhere, codes, front } = start(2, frontGroup({ overlap: 'allowed' }, true));
+    everywhere({ isNodeAddressClosed: true });
+    cluster.configure(() => ({ resources: [warm()] }));
+    cluster.run(20_000);
+    expect(codes()).toEqual([]);
+    port(owner).hang();
+    cluster.run(REPORT_MS);
+    expect(front.starts('vip')).toHaveLength(1);
+  });
+
+  it.each(['blind', 'wrong-route'] as const)('is not made up by a node that is %s', (sight) => {
+    const { cluster, owner, codes } = start(2, warm());
+    port(owner).faults = { sight };
+    cluster.run(FOUND_MS);
+    expect(codes()).not.toContain('warning standby-closed');
+  });
+
+  it.each([
+    [2, 'others', 'warning'],
+    [2, 'all', 'warning'],
+    [3, 'others', 'note'],
+  ] as const)('is reported until a cleanup if it is cold (%i nodes, for %s)', (nodes, drops, severity) => {
+    const { cluster, owner, codes } = start(nodes, cold());
+    port(owner).faults = { drops };
+    cluster.run(HEALTHY_MS + 10_000);
+    expect(codes()).toEqual([`${severity} standby-closed`]);
+    cleanUp(cluster);
+    cluster.run(100);
+    expect(codes()).toEqual([]);
+  });
+});
+
 describe('a promoted copy', () => {
   function database(hasAddress: boolean) {
     const address = `  vip: { agent: address, with: { ip: 10.0.0.100/24 } }\nrules:\n  - together: { dependent: vip, with: promoted webs }`;

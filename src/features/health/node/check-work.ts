@@ -24,6 +24,7 @@ import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, resultOf, STRAIN_FACTOR } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
 import { outageOf } from './outage.ts';
+import { StandbyCheck } from './standby-check.ts';
 import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
 
 /** Something that belongs in the log; `agoMs` as in `HealthCommand`. */
@@ -53,6 +54,7 @@ export class CheckWork {
   readonly #nextId: () => number;
   readonly #judge = new Judge();
   readonly #watches = new Map<Side, Watch>();
+  readonly #standby: StandbyCheck;
   #check: HealthCheck;
   #placement: Placement = { servers: [], holder: undefined, observers: [] };
   /** The own server, also after it has failed. */
@@ -71,6 +73,7 @@ export class CheckWork {
   constructor(check: HealthCheck, nextId: () => number) {
     this.#check = check;
     this.#nextId = nextId;
+    this.#standby = new StandbyCheck(`${check.subject} standby`, nextId);
   }
 
   deadline(): Instant | undefined {
@@ -101,6 +104,7 @@ export class CheckWork {
     aim('other', isObserved ? { ...holder, vantage: 'others' } : undefined);
     aim('trial', this.#trial(context));
     aim('last', this.#condemned(state));
+    if (!isAlone) this.#standby.follow(check, this.#placement, context);
     if (doubt === 0) this.#doubtedAt = undefined;
     else if (this.#doubt === 0 || isMoved) this.#doubtedAt = now;
     const isNews = doubt !== 0 && doubt !== this.#doubt;
@@ -115,6 +119,7 @@ export class CheckWork {
   /** Ends all checks. */
   close(context: NodeContext): void {
     for (const side of sides) this.#aim(side, undefined, context);
+    this.#standby.close(context);
   }
 
   /** Returns whether the answer was for this check. */
@@ -137,7 +142,7 @@ export class CheckWork {
       if (side !== 'trial' || series.seen === undefined) this.#ask(side, watch, state, context);
       return true;
     }
-    return false;
+    return this.#standby.answered(answer, context);
   }
 
   /** What the log lacks, by keys that name the subject of each report. */
@@ -156,6 +161,8 @@ export class CheckWork {
     }
     for (const news of this.#firstAnswers(state))
       wanted.set(`answers ${news.instance}`, { news, agoMs: 0 });
+    const standby = this.#standby.news(context);
+    if (standby !== undefined) wanted.set('standby', { news: standby, agoMs: 0 });
     const ruling = this.#rule(state, context);
     return ruling === undefined ? wanted : wanted.set('incident', ruling);
   }

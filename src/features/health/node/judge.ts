@@ -9,6 +9,7 @@ import {
   type IncidentNews,
   incidentOf,
   type Sighting,
+  standbyPortOf,
 } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { onFailOf } from '../../../model/on-fail.ts';
@@ -203,6 +204,8 @@ export class Judge {
     const isStopped =
       next.step === 'restart' || (next.step === 'move' && refuge === 'cold' && !fault.isOutside);
     const stop = isStopped ? { withinMs: isSilent ? 2 * check.timeoutMs : undefined } : undefined;
+    // A copy that keeps running finds a firewall for all packets by its own check.
+    const isClosed = fault.isOutside || (cause === 'no-connection' && check.runs === 'once');
     const verdict = { ...found, ...next };
     const news = {
       kind: 'down',
@@ -212,6 +215,7 @@ export class Judge {
       instance,
       assignment,
       stop,
+      isClosed: isClosed || undefined,
     } as const;
     return { news, agoMs };
   }
@@ -239,8 +243,10 @@ export class Judge {
     if (standbys.length === 0 || check.floating === undefined) return 'none';
     // The address follows the promoted copy, so a restart of that must come first.
     const refuge = target.server.role === 'promoted' ? 'cold' : 'standby';
+    const open = standbys.filter((node) => standbyPortOf(status, node)?.failure === undefined);
+    if (open.length === 0) return 'silent-standbys';
     if (status?.passed.includes('own') !== true) return refuge;
-    const reports = standbys.map((node) =>
+    const reports = open.map((node) =>
       sightings.find((it) => it.by === node && it.node === node),
     );
     const passed = reports.flatMap((it) => (it?.result === 'passed' ? [wallMs - it.sinceMs] : []));

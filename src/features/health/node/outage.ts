@@ -5,7 +5,7 @@
 
 import { addMs, type Instant, latest } from '../../../base/instant.ts';
 import type { Outage } from '../../../core/node/node-part.ts';
-import { incidentOf, isFailing, type Sighting } from '../../../model/health/health-status.ts';
+import { incidentOf, isFailing, type Sighting, standbyPortOf } from '../../../model/health/health-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { type CheckSeries, resultOf } from './check-series.ts';
 import { type Case, configuredHold, seriesMs } from './judge.ts';
@@ -72,5 +72,5 @@ function hasRefuge({ self, check, status, placement, target, sightings, own }: S
     node === self
       ? own?.last?.kind === 'passing'
       : !sightings.some((it) => it.by === node && it.node === node && isFailing(it));
-  return placement.servers.some((it) => it !== target && answers(it.server.node));
+  return placement.servers.some((it) => it !== target && answers(it.server.node) && !standbyPortOf(status, it.server.node)?.failure);
 }
