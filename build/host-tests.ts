@@ -16,6 +16,7 @@ export const measuring: readonly string[] = [
 
 /** Tests of the soak that limit times, load the machine, or run releases that lose their leases on a busy one. */
 export const aloneInSoak: readonly string[] = [
+  'test/e2e/gray/pair.test.ts',
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/many-nodes.test.ts',
   'test/machines/former-releases.test.ts',

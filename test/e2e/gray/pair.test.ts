@@ -1,7 +1,9 @@
 /** Two nodes, which commit nothing while the disk of a voter hangs. */
 import { expect, it, onTestFinished } from 'vitest';
+import { STEADY_MS } from '../../../src/core/membership/crash-loop.ts';
 import { moveSite } from '../../bench/bench-cluster.ts';
 import { freezeLoopDisk, mountLoopDisk } from '../../lab/loop-disk.ts';
+import { webConfiguration } from '../../lab/web.ts';
 import { floatingIp, holdfast, TestCluster, webConfig } from '../cluster.ts';
 import { TwoNodeCluster } from '../two-node-cluster.ts';
 import { killServer, RECOVERY_MAX_MS } from './drills.ts';
@@ -33,6 +35,43 @@ it('the only voter makes way when its disk hangs and its web server dies', async
   await cluster.untilCalm();
   await observer.waitForAnswer({ from: other.name });
   expect((await observer.stop()).overlaps).toEqual([]);
+});
+
+it.each([
+  ['alpha', 'beta'],
+  ['beta', 'alpha'],
+])('clients wait less than 5 s when the disk of %s hangs, and nginx with it', async (name, otherName) => {
+  const cluster = await TestCluster.up({
+    name: `grayh-${process.pid % 100_000}`,
+    hosts: 2,
+    config: webConfig('default').replace('web] }', 'web], overlap: allowed, warm-standby: true, health: http }'),
+    prepare: async (host) => {
+      await mountLoopDisk(host, stateDirectory);
+      const logging = `s|access_log off|access_log ${stateDirectory}/access.log|`;
+      await host.execOrThrow(['sed', '-i', logging, webConfiguration]);
+    },
+  });
+  onTestFinished(() => cluster.down());
+  const sick = cluster.host(name);
+  await moveSite(cluster, sick);
+  await cluster.until(
+    'the check has passed from everywhere, and both agents are steady',
+    ({ checks, facts, wallMs }) =>
+      checks?.[0]?.passed.length === 3 &&
+      facts.health?.[0]?.standbys?.length === 2 &&
+      facts.members.every(({ sinceMs }) => wallMs - sinceMs > STEADY_MS),
+  );
+  const observer = await cluster.lab.observe({ address: floatingIp, intervalMs: 50 });
+  await observer.waitForAnswer({ from: name });
+  const thaw = await freezeLoopDisk(sick, stateDirectory);
+  const frozenAt = performance.now();
+  await observer.waitForAnswer({ from: otherName, timeoutMs: 30_000 }).finally(thaw);
+  const waitedMs = Math.round(performance.now() - frozenAt);
+  console.log(`the client waited ${waitedMs} ms`);
+  await cluster.untilCalm();
+  await observer.waitForAnswer({ from: otherName });
+  expect((await observer.stop()).overlaps).toEqual([]);
+  expect(waitedMs).toBeLessThan(5000);
 });
 
 it('of two voters with a blocked port, the one whose web server dies is fenced', async () => {
