@@ -53,7 +53,7 @@ export function nodeNoteText(note: NodeNote): Line | undefined {
         text: `transferring leadership to ${note.to}: this node is behind`,
       };
     case 'not-evicted': {
-      const text = `work waits for ${note.node}, which is behind. It keeps its lease, because no other node can take over ${note.resources.join(', ')}`;
+      const text = `work waits for ${note.node}, which is behind. It keeps its lease: ${note.refusal}`;
       return { urgency: 'error', text };
     }
     case 'being-fenced':

@@ -66,7 +66,8 @@ export const ofHealth: readonly RemedyCase[] = [
       breaking({ isNodeAddressClosed: true }, 'bravo')(scene);
       scene.wait(16_000);
     },
-    proposes: 'if only the floating address is meant to be open: holdfast resource cleanup web --node bravo',
+    proposes:
+      'if only the floating address is meant to be open: holdfast resource cleanup web --node bravo',
   },
   {
     status: 'copy-unanswered',

@@ -233,11 +233,11 @@ export type NodeNote =
   /** The same, because it has no contact with a member that the other voter reaches. */
   | { readonly kind: 'cut-leader'; readonly node: NodeId; readonly to: NodeId }
   | { readonly kind: 'behind-leader'; readonly to: NodeId }
-  /** R20: a member that is behind keeps its lease, because no other node can take these resources over safely. */
+  /** R20: a member that is behind keeps its lease, because the guard refuses its loss. */
   | {
       readonly kind: 'not-evicted';
       readonly node: NodeId;
-      readonly resources: readonly ResourceId[];
+      readonly refusal: string;
     }
   | { readonly kind: 'loss'; readonly note: LossNote }
   | {

@@ -95,9 +95,15 @@ function statusAfter(
 }
 
 /** A port that has never answered may be closed on purpose. */
-function afterStandby(state: State, status: HealthStatus, { node, failure }: StandbyPort): HealthStatus | undefined {
+function afterStandby(
+  state: State,
+  status: HealthStatus,
+  { node, failure }: StandbyPort,
+): HealthStatus | undefined {
   if (failure !== undefined && standbyPortOf(status, node) === undefined) return undefined;
-  const others = (status.standbys ?? []).filter((it) => it.node !== node && state.members.has(it.node));
+  const others = (status.standbys ?? []).filter(
+    (it) => it.node !== node && state.members.has(it.node),
+  );
   const avoided = status.avoided.map((it) =>
     it.node === node && failure === undefined ? { ...it, isClosed: undefined } : it,
   );
@@ -227,9 +233,12 @@ interface Asked {
  */
 export function releaseBrakes(state: State, asked: Asked): boolean {
   const isHere = ({ node }: { readonly node: NodeId }): boolean => (asked.node ?? node) === node;
-  const isAccepted = ({ node, failure }: StandbyPort): boolean => node === asked.node && failure !== undefined;
+  const isAccepted = ({ node, failure }: StandbyPort): boolean =>
+    node === asked.node && failure !== undefined;
   const isTouched = (status: HealthStatus): boolean =>
-    isMeant(state, status, asked) && ([...status.incidents, ...status.avoided].some(isHere) || (status.standbys ?? []).some(isAccepted));
+    isMeant(state, status, asked) &&
+    ([...status.incidents, ...status.avoided].some(isHere) ||
+      (status.standbys ?? []).some(isAccepted));
   if (!state.health?.some(isTouched)) return false;
   const released = (incident: Incident): readonly Incident[] => {
     if (!isHere(incident)) return [incident];

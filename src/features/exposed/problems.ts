@@ -71,8 +71,12 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
   const [first] = failing;
   if (first?.cause === undefined) return [];
   const { server, checkedBy } = first;
-  const effect = checkedBy === undefined ? `${server} has no health check, so nothing is restarted or moved` : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
-  const turnOff = checkedBy === undefined ? `resource set ${server} health=off` : 'set watch-ports=false';
+  const effect =
+    checkedBy === undefined
+      ? `${server} has no health check, so nothing is restarted or moved`
+      : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
+  const turnOff =
+    checkedBy === undefined ? `resource set ${server} health=off` : 'set watch-ports=false';
   const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
   const text = `${faultText(first, first.cause)}${more}. ${effect}`;
   const isClosed = first.cause === 'refused' || first.cause === 'dropped';

@@ -29,6 +29,8 @@ export interface CheckReport
   readonly node?: NodeId | undefined;
   /** The nodes of a clone without a floating address. */
   readonly copies?: readonly NodeId[] | undefined;
+  /** The node with the floating address cannot report what it gets. */
+  readonly isBehind?: true | undefined;
   /** The nodes that may take the service, and on which clients would not reach it. */
   readonly closed?: readonly ClosedNode[] | undefined;
   /** With `closed`: a further node may take it. */
@@ -73,7 +75,8 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
     'service-braked':
       'a service answers again, and the cluster does not repeat the repairs that did not help.',
     'copy-unanswered': 'a warm standby or a copy of a clone does not answer its check.',
-    'standby-closed': 'a node may take a service, but other nodes get no answer from its port there, or got none when the service left it.',
+    'standby-closed':
+      'a node may take a service, but other nodes get no answer from its port there, or got none when the service left it.',
     'check-doubtful': 'a node cannot check a service, or gets no answer while another node does.',
   },
 };
@@ -98,14 +101,25 @@ function problemsOf(check: CheckReport): readonly StatusProblem[] {
   ];
 }
 
-function closedProblem({ resource, hasOpenNode }: CheckReport, { node, text: found, isAsked }: ClosedNode): StatusProblem {
+function closedProblem(
+  { resource, hasOpenNode }: CheckReport,
+  { node, text: found, isAsked }: ClosedNode,
+): StatusProblem {
   const cleanup = `holdfast resource cleanup ${resource}`;
   const fact = isAsked
     ? `the copy of ${resource} on ${node} does not answer other nodes: ${found}`
     : `${resource} has left ${node}, where it could not be reached (${found}), and no check has shown a repair`;
   const text = `${fact}. Check the firewall of ${node}${hasOpenNode ? '' : ': a failover would leave clients without answers'}`;
-  const next = isAsked ? `if only the floating address is meant to be open: ${cleanup} --node ${node}` : `after a repair: ${cleanup}`;
-  return problem(isAsked || !hasOpenNode ? 'warning' : 'note', 'standby-closed', resource, text, next);
+  const next = isAsked
+    ? `if only the floating address is meant to be open: ${cleanup} --node ${node}`
+    : `after a repair: ${cleanup}`;
+  return problem(
+    isAsked || !hasOpenNode ? 'warning' : 'note',
+    'standby-closed',
+    resource,
+    text,
+    next,
+  );
 }
 
 function incidentProblem(check: CheckReport, incident: Incident): StatusProblem | undefined {
@@ -156,6 +170,15 @@ function sightingProblems(
   if (first === undefined) return blind;
   const askers = failing.map(({ by }) => by).join(', ');
   const answered = check.sightings.find((it) => it.node === node && it.result === 'passed');
+  if (
+    check.isBehind &&
+    node === check.node &&
+    answered === undefined &&
+    passed.includes('others')
+  ) {
+    const text = `${resource} on ${node} does not answer ${askers}: ${first.text}. ${node} is behind, and cannot repair that`;
+    return [...blind, problem('critical', 'service-unanswered', resource, text, logs)];
+  }
   if (own === undefined || answered !== undefined) {
     const suspect = passed.includes('others') || answered !== undefined ? first.by : node;
     const because =

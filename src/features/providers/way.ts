@@ -3,7 +3,14 @@ import { isIpv4, isLoopback } from '../../model/ip-address.ts';
 import type { AddressWay } from '../../model/kinds/address-way.ts';
 import type { KindParameter, ParameterProblem, Texts } from '../../model/kinds/parameters.ts';
 import { SECRET_SCHEME, secretOfParameter } from '../../model/secret-names.ts';
-import { ACCESS_ATTRIBUTE, accessIn, isProvider, PROVIDERS_LEVEL, type ProviderName, providerTitles } from './model.ts';
+import {
+  ACCESS_ATTRIBUTE,
+  accessIn,
+  isProvider,
+  PROVIDERS_LEVEL,
+  type ProviderName,
+  providerTitles,
+} from './model.ts';
 
 const declared: readonly KindParameter[] = [
   { name: 'token', summary: 'API token of the provider, as secret://NAME; OVH: the consumer key' },

@@ -78,6 +78,8 @@ export type HealthHold =
   | 'on-fail'
   /** Since feature level 18. */
   | 'patience'
+  /** Since feature level 19. */
+  | 'last-copy'
   | 'move-did-not-help'
   | 'restart-did-not-help'
   | 'fails-everywhere'
@@ -88,6 +90,8 @@ export interface HealthVerdict {
   readonly hold?: HealthHold | undefined;
   /** For the hold `patience`: how long the outage may last, and why. */
   readonly patience?: Patience | undefined;
+  /** For the hold `last-copy`: the words of the guard. */
+  readonly refusal?: string | undefined;
   /** What the check has found. */
   readonly text: string;
   /** The nodes that got no answer. */
@@ -204,7 +208,10 @@ export function isStopping({ isDown, hold, node, restartedOn }: Incident): boole
   return isDown && hold === undefined && restartedOn.includes(node);
 }
 
-export function standbyPortOf(status: HealthStatus | undefined, node: NodeId): StandbyPort | undefined {
+export function standbyPortOf(
+  status: HealthStatus | undefined,
+  node: NodeId,
+): StandbyPort | undefined {
   return status?.standbys?.find((it) => it.node === node);
 }
 

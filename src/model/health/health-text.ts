@@ -9,6 +9,7 @@ const holdTexts: Readonly<Record<HealthHold, string>> = {
   unmanaged: 'it is in maintenance or unmanaged',
   'on-fail': 'its on-fail forbids a restart',
   patience: 'a restart is costly',
+  'last-copy': 'it could not start again',
   'move-did-not-help': 'a move did not help',
   'restart-did-not-help': 'a restart did not help',
   'fails-everywhere': 'no other node has a copy that answers',
@@ -32,7 +33,8 @@ export function verdictText(what: Place & HealthVerdict): string {
   return `${subjectText(what)} on ${node} does not answer${whom}: ${text}. ${stepText(what)}`;
 }
 
-function stepText({ step, hold, patience }: HealthVerdict): string {
+function stepText({ step, hold, patience, refusal }: HealthVerdict): string {
+  if (refusal !== undefined) return `It is not restarted: ${refusal}`;
   if (patience !== undefined)
     return `It gets ${secondsText(patience.ms)} to answer, because ${patienceCause(patience)}`;
   if (hold === undefined) return step === 'move' ? 'It moves' : 'It is restarted';

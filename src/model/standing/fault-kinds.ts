@@ -18,6 +18,7 @@ export type FaultKind =
   | 'no-server'
   | 'no-answer'
   | 'unfit'
+  | 'closed-port'
   | 'behind'
   | 'cannot-start'
   | 'update'
@@ -47,6 +48,11 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
   },
   'no-answer': { prevents: 'service', drivesAway: true, text: 'it fails its `health` there' },
   unfit: { prevents: 'service', drivesAway: true, text: 'its copy does not meet `fit`' },
+  'closed-port': {
+    prevents: 'service',
+    drivesAway: false,
+    text: 'it has left the node because its port was closed, and nothing has shown a repair',
+  },
   behind: { prevents: 'start', drivesAway: false, text: 'the node is behind' },
   'cannot-start': {
     prevents: 'start',

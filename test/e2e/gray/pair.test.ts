@@ -40,39 +40,44 @@ it('the only voter makes way when its disk hangs and its web server dies', async
 it.each([
   ['alpha', 'beta'],
   ['beta', 'alpha'],
-])('clients wait less than 5 s when the disk of %s hangs, and nginx with it', async (name, otherName) => {
-  const cluster = await TestCluster.up({
-    name: `grayh-${process.pid % 100_000}`,
-    hosts: 2,
-    config: webConfig('default').replace('web] }', 'web], overlap: allowed, warm-standby: true, health: http }'),
-    prepare: async (host) => {
-      await mountLoopDisk(host, stateDirectory);
-      const logging = `s|access_log off|access_log ${stateDirectory}/access.log|`;
-      await host.execOrThrow(['sed', '-i', logging, webConfiguration]);
-    },
-  });
-  onTestFinished(() => cluster.down());
-  const sick = cluster.host(name);
-  await moveSite(cluster, sick);
-  await cluster.until(
-    'the check has passed from everywhere, and both agents are steady',
-    ({ checks, facts, wallMs }) =>
-      checks?.[0]?.passed.length === 3 &&
-      facts.health?.[0]?.standbys?.length === 2 &&
-      facts.members.every(({ sinceMs }) => wallMs - sinceMs > STEADY_MS),
-  );
-  const observer = await cluster.lab.observe({ address: floatingIp, intervalMs: 50 });
-  await observer.waitForAnswer({ from: name });
-  const thaw = await freezeLoopDisk(sick, stateDirectory);
-  const frozenAt = performance.now();
-  await observer.waitForAnswer({ from: otherName, timeoutMs: 30_000 }).finally(thaw);
-  const waitedMs = Math.round(performance.now() - frozenAt);
-  console.log(`the client waited ${waitedMs} ms`);
-  await cluster.untilCalm();
-  await observer.waitForAnswer({ from: otherName });
-  expect((await observer.stop()).overlaps).toEqual([]);
-  expect(waitedMs).toBeLessThan(5000);
-});
+])(
+  'clients wait less than 5 s when the disk of %s hangs, and nginx with it',
+  async (name, otherName) => {
+    const cluster = await TestCluster.up({
+      name: `grayh-${process.pid % 100_000}`,
+      hosts: 2,
+      config: webConfig('default').replace(
+        'web] }',
+        'web], overlap: allowed, warm-standby: true, health: http }',
+      ),
+      prepare: (host) => mountLoopDisk(host, stateDirectory),
+    });
+    onTestFinished(() => cluster.down());
+    const sick = cluster.host(name);
+    const logging = `s|access_log off|access_log ${stateDirectory}/access.log|`;
+    await sick.execOrThrow(['sed', '-i', logging, webConfiguration]);
+    await sick.execOrThrow(['sh', '-c', 'kill -HUP $(cat /run/web.pid)']);
+    await moveSite(cluster, sick);
+    await cluster.until(
+      'the check has passed from everywhere, and both agents are steady',
+      ({ checks, facts, wallMs }) =>
+        checks?.[0]?.passed.length === 3 &&
+        facts.health?.[0]?.standbys?.length === 2 &&
+        facts.members.every(({ sinceMs }) => wallMs - sinceMs > STEADY_MS),
+    );
+    const observer = await cluster.lab.observe({ address: floatingIp, intervalMs: 50 });
+    await observer.waitForAnswer({ from: name });
+    const thaw = await freezeLoopDisk(sick, stateDirectory);
+    const frozenAt = performance.now();
+    await observer.waitForAnswer({ from: otherName, timeoutMs: 30_000 }).finally(thaw);
+    const waitedMs = Math.round(performance.now() - frozenAt);
+    console.log(`the client waited ${waitedMs} ms`);
+    await cluster.untilCalm();
+    await observer.waitForAnswer({ from: otherName });
+    expect((await observer.stop()).overlaps).toEqual([]);
+    expect(waitedMs).toBeLessThan(5000);
+  },
+);
 
 it('of two voters with a blocked port, the one whose web server dies is fenced', async () => {
   const pair = await TwoNodeCluster.up(`grayf-${process.pid % 100_000}`);

@@ -168,8 +168,12 @@ export class HealthHost implements SimulatedPort<HealthCall> {
       isSaturated: isSaturated === true && cause === 'no-answer',
     });
     const address = 'to' in question && 'host' in question.to ? question.to.host : undefined;
-    const named = this.#host.agent?.state?.members().find(({ addresses }) => addresses.some(({ host }) => host === address));
-    const far = named ? hostsOf.get(world)?.findIndex((it) => it.#host.id === named.node) : holderOfAddress(world);
+    const named = this.#host.agent?.state
+      ?.members()
+      .find(({ addresses }) => addresses.some(({ host }) => host === address));
+    const far = named
+      ? hostsOf.get(world)?.findIndex((it) => it.#host.id === named.node)
+      : holderOfAddress(world);
     const at = peer === undefined ? index : far;
     const target = hostsOf.get(world)?.[at ?? -1];
     if (sight === 'blind')

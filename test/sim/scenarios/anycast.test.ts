@@ -5,7 +5,11 @@ import { HealthHost } from '../features/health.ts';
 import { grayFaults } from '../gray-faults.ts';
 import { Cluster } from '../support/cluster.ts';
 
-const { resources, rules, bgp = [] } = configOf(`cluster: demo
+const {
+  resources,
+  rules,
+  bgp = [],
+} = configOf(`cluster: demo
 bgp: { router: { at: 192.0.2.254, as: 65000, local-as: 65010 } }
 resources:
   any: { agent: address, with: { ip: 203.0.113.5, via: bgp } }
@@ -16,7 +20,12 @@ clones: { pods: { of: pod } }`);
 it.each(['disk hangs', 'port blocked'] as const)(
   'a node that is behind announces an anycast route only while its server answers: %s',
   (fault) => {
-    const cluster = new Cluster({ nodes: 3, resources, rules, change: (it) => ({ ...it, bgp }) }).start();
+    const cluster = new Cluster({
+      nodes: 3,
+      resources,
+      rules,
+      change: (it) => ({ ...it, bgp }),
+    }).start();
     const host = cluster.host(1);
     const useAfter = (ms: number) => {
       cluster.run(ms);

@@ -33,7 +33,8 @@ describe.each([0, 1])('a pair with a warm standby, and a disk that hangs on host
     cluster.run(ms);
     const repair = hangDisk(simulation, owner);
     port(owner).hang();
-    const isMoved = () => String(cluster.ownersOf('vip')) === `${other.index}` && port(other).serves;
+    const isMoved = () =>
+      String(cluster.ownersOf('vip')) === `${other.index}` && port(other).serves;
     expect(simulation.waitFor(ANSWER_MS, isMoved, 5)).toBe(true);
     expect(simulation.waitFor(10_000, () => !isMoved(), 5)).toBe(false);
     repair();
@@ -55,7 +56,9 @@ describe.each([0, 1])('a pair with a warm standby, and a disk that hangs on host
     cluster.run(5000);
     port(owner).faults = own;
     port(other).faults = others;
-    expect(simulation.waitFor(12_000, () => String(cluster.ownersOf('vip')) !== `${at}`)).toBe(false);
+    expect(simulation.waitFor(12_000, () => String(cluster.ownersOf('vip')) !== `${at}`)).toBe(
+      false,
+    );
   });
 
   it('restarts a server that hangs on the other node', () => {
@@ -96,6 +99,18 @@ describe('a server that hangs on a node that is behind', () => {
     port(owner).hang();
     cluster.calmly(() => cluster.run(ms));
     expect(front.untilServed(ANSWER_MS)).toBe(true);
+  });
+
+  it('is reported, and stays while a command holds the guard', () => {
+    const { cluster, simulation, owner, front } = start(1, [warm], { nodes: 3 });
+    const hold = { kind: 'disruption', id: '1', by: 'test' } as const;
+    cluster.askAndWait(0, { ...hold, what: 'drill charlie' }, 1000);
+    grayFaults['port blocked'](simulation, owner);
+    port(owner).hang();
+    cluster.calmly(() => cluster.run(RECOVERY_MS));
+    expect(front.problems()).toMatchObject([{ severity: 'critical' }]);
+    cluster.askAndWait(0, { ...hold, what: undefined }, 1000);
+    expect(front.untilServed(2000)).toBe(true);
   });
 
   it('stays while one other node gets answers', () => {

@@ -271,7 +271,8 @@ describe('a copy that does not answer', () => {
 
 describe('a standby whose port is closed to other nodes', () => {
   const FOUND_MS = 16_000;
-  const leftOut = (cluster: Cluster) => unansweringCopies(statusOf(cluster, cluster.host(0)).facts).map(({ node }) => node);
+  const leftOut = (cluster: Cluster) =>
+    unansweringCopies(statusOf(cluster, cluster.host(0)).facts).map(({ node }) => node);
 
   it('is reported from the move until the repair, also after a cleanup', () => {
     const { cluster, owner, codes } = start(2, warm());
@@ -305,7 +306,10 @@ describe('a standby whose port is closed to other nodes', () => {
   });
 
   it('is used if the firewalls have always admitted only the floating address', () => {
-    const { cluster, owner, everywhere, codes, front } = start(2, frontGroup({ overlap: 'allowed' }, true));
+    const { cluster, owner, everywhere, codes, front } = start(
+      2,
+      frontGroup({ overlap: 'allowed' }, true),
+    );
     everywhere({ isNodeAddressClosed: true });
     cluster.configure(() => ({ resources: [warm()] }));
     cluster.run(20_000);
@@ -326,15 +330,18 @@ describe('a standby whose port is closed to other nodes', () => {
     [2, 'others', 'warning'],
     [2, 'all', 'warning'],
     [3, 'others', 'note'],
-  ] as const)('is reported until a cleanup if it is cold (%i nodes, for %s)', (nodes, drops, severity) => {
-    const { cluster, owner, codes } = start(nodes, cold());
-    port(owner).faults = { drops };
-    cluster.run(HEALTHY_MS + 10_000);
-    expect(codes()).toEqual([`${severity} standby-closed`]);
-    cleanUp(cluster);
-    cluster.run(100);
-    expect(codes()).toEqual([]);
-  });
+  ] as const)(
+    'is reported until a cleanup if it is cold (%i nodes, for %s)',
+    (nodes, drops, severity) => {
+      const { cluster, owner, codes } = start(nodes, cold());
+      port(owner).faults = { drops };
+      cluster.run(HEALTHY_MS + 10_000);
+      expect(codes()).toEqual([`${severity} standby-closed`]);
+      cleanUp(cluster);
+      cluster.run(100);
+      expect(codes()).toEqual([]);
+    },
+  );
 });
 
 describe('a promoted copy', () => {
@@ -429,6 +436,34 @@ describe('a broken observer', () => {
       cluster.run(3111);
     }
     expect(front.events).toEqual([]);
+  });
+});
+
+describe('a server that could not start again', () => {
+  function lack(cluster: Cluster, ...texts: readonly string[]): void {
+    const lacks = texts.map((text) => ({ resources: [resourceId('web')], text, fix: '' }));
+    for (const { agent } of cluster.simulation.hosts)
+      agent?.deliver({ kind: 'readiness', lacks, listening: [] });
+    cluster.run(500);
+  }
+
+  it.each([
+    ['a warm standby', warm()],
+    ['a cold standby', cold()],
+  ])('is not restarted beside %s that is as bad, until it could', (_name, resource) => {
+    const { cluster, front, everywhere } = start(2, resource);
+    lack(cluster, 'its file is bad');
+    everywhere({ hasErrors: true });
+    cluster.calmly(() => cluster.run(8000));
+    expect(
+      front
+        .problems()
+        .map(({ text }) => text)
+        .join(),
+    ).toMatch(/It is not restarted: web would not work on any node, because .*its file is bad/);
+    lack(cluster);
+    cluster.run(2000);
+    expect(front.starts('web')).toHaveLength(1);
   });
 });
 

@@ -110,7 +110,7 @@ describe('an address that prefers its node infinitely', () => {
     cluster.host(ALPHA).ports.of(HealthHost).faults = { drops: 'all' };
     cluster.run(8000);
     cluster.host(ALPHA).ports.of(HealthHost).faults = {};
-    expect(await type('why vip --all-nodes')).toContain('alpha has a fault (past-no-answer)');
+    expect(await type('why vip --all-nodes')).toContain('alpha has a fault (closed-port)');
     await type('resource move front --wait');
     cluster.run(3000);
     expect(cluster.ownersOf('vip')).toEqual([ALPHA]);
@@ -123,6 +123,13 @@ describe('the guard', () => {
     'is off': [() => cluster.host(BRAVO).powerOff(), 'bravo is lost'],
     'cannot start its server': [() => breakServer(BRAVO), 'web .* on bravo'],
     'answers with errors': [() => answerWithErrors(BRAVO), 'front did not answer on bravo'],
+    'has a closed port': [
+      () => {
+        cluster.host(BRAVO).ports.of(HealthHost).faults = { drops: 'others' };
+        cluster.run(7000);
+      },
+      'front did not answer on bravo',
+    ],
     'has no carrier': [() => unplug(BRAVO), 'no carrier on \\w+ of bravo'],
     'is behind': [
       () => grayFaults['port blocked'](cluster.simulation, cluster.host(BRAVO)),

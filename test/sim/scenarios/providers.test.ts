@@ -110,15 +110,18 @@ describe('an address that a provider assigns', () => {
     expect(serverOf(cluster)).toBe('charlie');
   });
 
-  it.each([{ trouble: 'no route' }, { isLocked: true }])('leaves a node that cannot assign it: %o', (fault) => {
-    const cluster = started(3);
-    Object.assign(cluster.host(1).ports.of(ProviderHost), fault);
-    cluster.host(0).powerOff();
-    cluster.run(2000);
-    expect(cluster.ownerOf('vip').id).toBe('bravo');
-    cluster.run(13_000);
-    expect(serverOf(cluster)).toBe('charlie');
-  });
+  it.each([{ trouble: 'no route' }, { isLocked: true }])(
+    'leaves a node that cannot assign it: %o',
+    (fault) => {
+      const cluster = started(3);
+      Object.assign(cluster.host(1).ports.of(ProviderHost), fault);
+      cluster.host(0).powerOff();
+      cluster.run(2000);
+      expect(cluster.ownerOf('vip').id).toBe('bravo');
+      cluster.run(13_000);
+      expect(serverOf(cluster)).toBe('charlie');
+    },
+  );
 
   it.each([
     [{ trouble: 'it is down' }, 2000],

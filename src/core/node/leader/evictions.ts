@@ -1,10 +1,13 @@
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
 import { holdsUp } from '../../../model/behind.ts';
+import type { Command } from '../../../model/command.ts';
 import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isOwnFault, type Progress } from '../../../model/progress.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import { holdsOnlyOverlap } from '../../../model/runs-alone.ts';
+import { presentDisruption } from '../../../model/standing/disruption.ts';
+import { refusalText } from '../../../model/standing/harm.ts';
 import type { MemberStatus, Order } from '../../../model/status.ts';
 import { isHeard, isWorker, type NodeContext, progressOf } from '../context.ts';
 import type { Outages } from '../members/outages.ts';
@@ -69,7 +72,10 @@ export class Evictions implements NodePart {
     const members = isLeading && state.level >= EVICTION_LEVEL ? state.members() : [];
     const marked = members.filter(
       ({ node, presence, behind, evicted }) =>
-        presence === 'joined' && evicted === undefined && node !== self && (behind !== undefined || this.#isUrgent(node, context)),
+        presence === 'joined' &&
+        evicted === undefined &&
+        node !== self &&
+        (behind !== undefined || this.#isUrgent(node, context)),
     );
     if (marked.length === 0 && this.#stuckSince.size === 0) return;
     const stuckSince = new Map<NodeId, Instant>();
@@ -77,7 +83,8 @@ export class Evictions implements NodePart {
       const eviction = this.#reason(member, context);
       if (eviction === undefined || this.#troubles.areMostBehind(context)) continue;
       const since = this.#stuckSince.get(member.node) ?? now;
-      const isDue = this.#isUrgent(member.node, context) || this.#hasCome(addMs(since, CONFIRM_MS), context);
+      const isDue =
+        this.#isUrgent(member.node, context) || this.#hasCome(addMs(since, CONFIRM_MS), context);
       if (isDue && this.#evict(member, eviction, context)) continue;
       stuckSince.set(member.node, since);
     }
@@ -129,14 +136,18 @@ export class Evictions implements NodePart {
 
   /** Returns whether it has appended the entry. */
   #evict({ node, incarnation }: MemberStatus, eviction: Eviction, context: NodeContext): boolean {
-    const resources = this.#heirs.lackingFor(node, context);
-    if (resources.length === 0) {
+    if (isGuardTaken(context)) return false;
+    const harm = this.#heirs.harmOf(node, context);
+    if (harm === undefined) {
       const index = context.append({ kind: 'evict', node, incarnation, eviction });
       this.#appended = index ?? this.#appended;
       return index !== undefined;
     }
     if (this.#spared.get(node) !== incarnation) {
-      context.emit({ kind: 'note', note: { kind: 'not-evicted', node, resources } });
+      context.emit({
+        kind: 'note',
+        note: { kind: 'not-evicted', node, refusal: refusalText(harm) },
+      });
     }
     this.#spared.set(node, incarnation);
     return false;
@@ -154,4 +165,13 @@ export class Evictions implements NodePart {
     if (at > now) this.#lookAt = earliest(this.#lookAt, at);
     return at <= now;
   }
+}
+
+/** Whether another voluntary stop has begun that the table of faults does not show yet (docs/dev/adr/0139). */
+function isGuardTaken({ state, raft, wallMs }: NodeContext): boolean {
+  if (presentDisruption(state.facts(), wallMs) !== undefined) return true;
+  const takers: readonly Command['kind'][] = ['disruption', 'update'];
+  return raft
+    .entriesAfter(state.index)
+    .some((it) => it.kind === 'command' && takers.includes((it.command as Command).kind));
 }

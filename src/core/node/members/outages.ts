@@ -26,7 +26,8 @@ export class Outages {
     if (state.level < OUTAGE_LEVEL) return undefined;
     let since: Instant | undefined;
     for (const part of this.#sources) {
-      for (const it of part.outages?.() ?? []) if (it.node === node) since = earliest(since, it.since);
+      for (const it of part.outages?.() ?? [])
+        if (it.node === node) since = earliest(since, it.since);
     }
     if (since === undefined || node === self) return since;
     return (this.#writtenAt() ?? since) > since ? since : undefined;

@@ -167,7 +167,13 @@ export class OwnStatement implements NodePart {
     };
     const { applied: index, completeUntil: until } = progress;
     if (until !== undefined) this.#testimony = { index, until };
-    const has = [progress.completeUntil, progress.ableAt, since, progress.waitingSince, progress.asksForWay];
+    const has = [
+      progress.completeUntil,
+      progress.ableAt,
+      since,
+      progress.waitingSince,
+      progress.asksForWay,
+    ];
     const said = [progress.behind, isLate, ...has.map((at) => at !== undefined)].join();
     if (said === this.#said) return;
     this.#said = said;

@@ -44,7 +44,9 @@ export class StuckPeer {
     this.lookAt = undefined;
     if (isOwnFault(progressOf(context, self)?.behind)) this.#ownFaultAt = now;
     const mayJudge = peer !== undefined && state.level >= EVICTION_LEVEL && !this.isUnsteady(now);
-    const found = mayJudge ? suspicion(peer, this.#outages.since(peer, context), context) : undefined;
+    const found = mayJudge
+      ? suspicion(peer, this.#outages.since(peer, context), context)
+      : undefined;
     this.#since = found && (this.#since ?? now);
     if (peer === undefined || found === undefined || this.#since === undefined) return undefined;
     const graceMs = state.config?.options.agentGraceMs ?? 0;
@@ -55,7 +57,11 @@ export class StuckPeer {
   }
 }
 
-function suspicion(peer: NodeId, outageSince: Instant | undefined, context: NodeContext): Stuck | undefined {
+function suspicion(
+  peer: NodeId,
+  outageSince: Instant | undefined,
+  context: NodeContext,
+): Stuck | undefined {
   const seen = peerView(context, peer);
   const own = progressOf(context, context.self);
   if (own === undefined || seen?.heard !== true || seen.progress === undefined) return undefined;

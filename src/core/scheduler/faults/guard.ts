@@ -46,6 +46,8 @@ export interface Restart {
    * count as one that can start it while another node should have a copy.
    */
   readonly isProven: boolean;
+  /** Nodes that may restart their own copies at any moment, so that these are no substitutes. */
+  readonly restarting?: readonly NodeId[];
 }
 
 /** Why a node is no substitute. A lower rank is a better explanation. */
@@ -106,7 +108,7 @@ export class Guard {
   }
 
   /** For the restart of what runs on one node. Undefined: it may begin. */
-  againstRestart({ resource, node, isProven }: Restart): Harm | undefined {
+  againstRestart({ resource, node, isProven, restarting = [] }: Restart): Harm | undefined {
     const { situation, faults, ties } = this.#seen;
     const unit = this.#unitOf(resource);
     if (unit === undefined || !faults.runs(unit, node) || this.#copiesOn(unit, node) > 1)
@@ -122,7 +124,9 @@ export class Guard {
         .filter(({ rank }) => rank !== BY_RULE),
     ];
     const isHeir = ({ id }: NodeView): boolean =>
-      obstacles.every((it) => it.node !== id) && (!hasCopies || faults.runs(unit, id));
+      !restarting.includes(id) &&
+      obstacles.every((it) => it.node !== id) &&
+      (!hasCopies || faults.runs(unit, id));
     if (this.#nodesBeside(node).some(isHeir)) return undefined;
     const own = faults.of(unit, node).filter(({ kind }) => kind === 'cannot-start');
     const barred = new Set(obstacles.flatMap((it) => (it.rank === BY_RULE ? it.node : [])));

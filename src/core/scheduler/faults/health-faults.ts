@@ -43,13 +43,17 @@ function ofVerdicts(
   const forMs = incident
     ? Number.POSITIVE_INFINITY
     : (unit.parts[0]?.settings.failureWindowMs ?? 0);
-  return ofMembers(status.avoided, ({ node }) => node, facts)
-    .filter(({ sinceMs }) => sinceMs + forMs > wallMs)
-    .map((left) => ({
-      ...faultOf(status, unit, left),
-      kind: left.node === leaving ? 'no-answer' : 'past-no-answer',
-      untilMs: left.sinceMs + forMs,
-    }));
+  const current = ofMembers(status.avoided, ({ node }) => node, facts);
+  return status.avoided.flatMap((left): readonly Fault[] => {
+    const fault = faultOf(status, unit, left);
+    if (left.node === leaving && current.includes(left)) return [fault];
+    // Neither time nor a reboot opens a firewall.
+    if (left.isClosed) return [{ ...fault, kind: 'closed-port' }];
+    const untilMs = left.sinceMs + forMs;
+    return current.includes(left) && untilMs > wallMs
+      ? [{ ...fault, kind: 'past-no-answer', untilMs }]
+      : [];
+  });
 }
 
 function faultOf(

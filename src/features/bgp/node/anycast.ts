@@ -4,7 +4,12 @@ import type { ClusterConfig, ResourceConfig } from '../../../model/config.ts';
 import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
 import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
 import { type HealthCheck, healthChecks, placedWith } from '../../../model/health/health-checks.ts';
-import { currentSightings, healthOf, isFailing, type SightingNews } from '../../../model/health/health-status.ts';
+import {
+  currentSightings,
+  healthOf,
+  isFailing,
+  type SightingNews,
+} from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources.ts';
@@ -49,7 +54,12 @@ export function unloggedIn(waiting: readonly { readonly command: Command }[]): U
  * Why the copy of a server on a node must get no clients, as a clause; undefined: nothing is known against it. It does not matter
  * whether other copies are better, because another cluster may announce the same address.
  */
-export function faultOf(state: ClusterState, node: NodeId, server: ResourceId, unlogged: Unlogged): string | undefined {
+export function faultOf(
+  state: ClusterState,
+  node: NodeId,
+  server: ResourceId,
+  unlogged: Unlogged,
+): string | undefined {
   const copy = copyOn(state, node, server);
   if (copy === undefined || state.config === undefined) return `${server} does not run`;
   const facts = state.facts();

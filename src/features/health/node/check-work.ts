@@ -24,6 +24,7 @@ import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, resultOf, STRAIN_FACTOR } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
 import { outageOf } from './outage.ts';
+import { RestartGuard } from './restart-guard.ts';
 import { StandbyCheck } from './standby-check.ts';
 import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
 
@@ -53,6 +54,7 @@ interface Watch {
 export class CheckWork {
   readonly #nextId: () => number;
   readonly #judge = new Judge();
+  readonly #guard = new RestartGuard();
   readonly #watches = new Map<Side, Watch>();
   readonly #standby: StandbyCheck;
   #check: HealthCheck;
@@ -172,7 +174,8 @@ export class CheckWork {
     const { self, now, wallMs, state } = context;
     const target = this.#placement.servers.find(({ isCopy }) => !isCopy);
     if (target === undefined || state.actingConfig === undefined) return undefined;
-    if (target.server.node === self && (!isUnreported || this.#isStarting(context))) return undefined;
+    if (target.server.node === self && (!isUnreported || this.#isStarting(context)))
+      return undefined;
     const outage = outageOf({
       self,
       now,
@@ -383,6 +386,7 @@ export class CheckWork {
       hasAnswered: this.#answeredUnder === target.server.assignment,
       isStarting: this.#isStarting(context),
       patience: (isMoved) => this.#patience(state, target, isMoved),
+      refusal: () => this.#guard.refusal(this.#check, state, context),
       hasOtherNode: workersOf(state).some(
         (node) => node !== self && state.config?.nodes[node]?.standby !== true,
       ),

@@ -1,7 +1,12 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { type HealthCheck, healthChecks, targetText } from '../../../model/health/health-checks.ts';
-import { currentSightings, healthOf, standbyPortOf, workingCopies } from '../../../model/health/health-status.ts';
+import {
+  currentSightings,
+  healthOf,
+  standbyPortOf,
+  workingCopies,
+} from '../../../model/health/health-status.ts';
 import { nodesThatMayRun } from '../../../model/may-run.ts';
 import type { CheckReport, ClosedNode } from '../problems.ts';
 import { type Placement, placementOf, workersOf } from './targets.ts';
@@ -35,22 +40,32 @@ function checkReport(check: HealthCheck, state: ClusterState): CheckReport {
       ({ isCopy, node }) => !isCopy || nodes.includes(node),
     ),
     ...closedNodes(check, placement, state),
+    isBehind: holder && state.member(holder.server.node)?.behind && true,
     outages: status?.outages ?? 0,
     downMs: status?.downMs ?? 0,
     lastDownMs: status?.lastDownMs,
   };
 }
 
-function closedNodes(check: HealthCheck, { servers }: Placement, state: ClusterState): Pick<CheckReport, 'closed' | 'hasOpenNode'> {
+function closedNodes(
+  check: HealthCheck,
+  { servers }: Placement,
+  state: ClusterState,
+): Pick<CheckReport, 'closed' | 'hasOpenNode'> {
   const { config } = state;
   const status = healthOf(state.facts(), check.subject);
-  if (!status?.avoided.some((it) => it.isClosed) && !status?.standbys?.some((it) => it.failure)) return {};
+  if (!status?.avoided.some((it) => it.isClosed) && !status?.standbys?.some((it) => it.failure))
+    return {};
   const top = config?.resources.find(({ id }) => id === check.resource);
   const active = servers.find(({ isCopy }) => !isCopy)?.server.node;
   if (config === undefined || top === undefined || active === undefined) return {};
-  const others = nodesThatMayRun(config, top, workersOf(state)).filter((node) => node !== active && !config.nodes[node]?.standby);
+  const others = nodesThatMayRun(config, top, workersOf(state)).filter(
+    (node) => node !== active && !config.nodes[node]?.standby,
+  );
   const closed = others.flatMap((node): readonly ClosedNode[] => {
-    const failure = servers.some(({ server }) => server.node === node) ? standbyPortOf(status, node)?.failure : undefined;
+    const failure = servers.some(({ server }) => server.node === node)
+      ? standbyPortOf(status, node)?.failure
+      : undefined;
     const text = failure ?? status.avoided.find((it) => it.node === node && it.isClosed)?.text;
     return text === undefined ? [] : [{ node, text, isAsked: failure !== undefined }];
   });

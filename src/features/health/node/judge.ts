@@ -55,6 +55,8 @@ export interface Case {
   readonly hasOtherNode: boolean;
   /** The wait before a restart of the server, or before a move that stops it. */
   readonly patience: (isMoved: boolean) => Patience | undefined;
+  /** Why the guard does not let the server be stopped. */
+  readonly refusal: () => string | undefined;
 }
 
 export interface Ruling {
@@ -184,7 +186,9 @@ export class Judge {
     const { instance, assignment } = target.server;
     const onFail = onFailOf(config, { instance, action: 'monitor' });
     const isProven = fault.isOutside || known.status?.passed.includes(target.vantage) === true;
-    const hold: HealthHold | undefined = isProven ? configuredHold(config, target.server, known.wallMs) : 'never-passed';
+    const hold: HealthHold | undefined = isProven
+      ? configuredHold(config, target.server, known.wallMs)
+      : 'never-passed';
     const means = {
       self,
       hold,
@@ -220,17 +224,20 @@ export class Judge {
     return { news, agoMs };
   }
 
-  /** A step that stops the server waits until the fault has outlasted the patience. */
+  /** A step that stops the server waits until the fault has outlasted the patience, and for the guard. */
   #delayed(
     next: Remedy,
     refuge: Means['refuge'],
     since: Instant,
     known: Case,
-  ): Pick<HealthVerdict, 'step' | 'hold' | 'patience'> {
+  ): Pick<HealthVerdict, 'step' | 'hold' | 'patience' | 'refusal'> {
     const isMoved = next.step === 'move' && refuge === 'cold';
-    const patience = isMoved || next.step === 'restart' ? known.patience(isMoved) : undefined;
-    if (patience === undefined || this.#hasLasted(since, patience.ms, known.now)) return next;
-    return { step: 'watch', hold: 'patience', patience };
+    if (!isMoved && next.step !== 'restart') return next;
+    const patience = known.patience(isMoved);
+    if (patience !== undefined && !this.#hasLasted(since, patience.ms, known.now))
+      return { step: 'watch', hold: 'patience', patience };
+    const refusal = known.refusal();
+    return refusal === undefined ? next : { step: 'watch', hold: 'last-copy', refusal };
   }
 
   /** Undefined: a standby still has time to report. */
@@ -246,9 +253,7 @@ export class Judge {
     const open = standbys.filter((node) => standbyPortOf(status, node)?.failure === undefined);
     if (open.length === 0) return 'silent-standbys';
     if (status?.passed.includes('own') !== true) return refuge;
-    const reports = open.map((node) =>
-      sightings.find((it) => it.by === node && it.node === node),
-    );
+    const reports = open.map((node) => sightings.find((it) => it.by === node && it.node === node));
     const passed = reports.flatMap((it) => (it?.result === 'passed' ? [wallMs - it.sinceMs] : []));
     if (isDown && passed.length > 0) {
       // After a fault of all copies the standby may just be the first to recover.

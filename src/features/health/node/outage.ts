@@ -5,7 +5,12 @@
 
 import { addMs, type Instant, latest } from '../../../base/instant.ts';
 import type { Outage } from '../../../core/node/node-part.ts';
-import { incidentOf, isFailing, type Sighting, standbyPortOf } from '../../../model/health/health-status.ts';
+import {
+  incidentOf,
+  isFailing,
+  type Sighting,
+  standbyPortOf,
+} from '../../../model/health/health-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { type CheckSeries, resultOf } from './check-series.ts';
 import { type Case, configuredHold, seriesMs } from './judge.ts';
@@ -13,7 +18,20 @@ import { witnessAmong } from './verdict.ts';
 
 /** What a node knows about `target`, the server that has the clients. */
 export interface Sight
-  extends Pick<Case, 'self' | 'now' | 'wallMs' | 'config' | 'check' | 'status' | 'placement' | 'target' | 'observers' | 'doubtedAt' | 'patience'> {
+  extends Pick<
+    Case,
+    | 'self'
+    | 'now'
+    | 'wallMs'
+    | 'config'
+    | 'check'
+    | 'status'
+    | 'placement'
+    | 'target'
+    | 'observers'
+    | 'doubtedAt'
+    | 'patience'
+  > {
   /** The reports of all members. */
   readonly sightings: readonly Sighting[];
   /** The checks of this node against its own server. */
@@ -31,7 +49,8 @@ export function outageOf(sight: Sight): ComingOutage | undefined {
   const found = node === self ? fromInside(sight) : fromOutside(sight);
   if (found === undefined || configuredHold(config, target.server, wallMs)) return undefined;
   const incident = incidentOf(status);
-  const isBraked = incident?.isDown && incident.step === 'brake' && incident.hold !== 'fails-everywhere';
+  const isBraked =
+    incident?.isDown && incident.step === 'brake' && incident.hold !== 'fails-everywhere';
   if (isBraked || !hasRefuge(sight)) return undefined;
   const isStarting = sightings.some(({ by, result }) => by === node && result === 'starting');
   const startedAt = addMs(now, isStarting ? Math.ceil(sinceMs + check.startPeriodMs - wallMs) : 0);
@@ -47,13 +66,17 @@ type Found = Omit<ComingOutage, 'node'>;
 function fromInside({ own, observers, status, target }: Sight): Found | undefined {
   const { passed = [] } = status ?? {};
   const isObserved = observers.length > 0 && passed.includes('others');
-  if (isObserved || own?.seen?.kind !== 'failing' || !passed.includes(target.vantage)) return undefined;
+  if (isObserved || own?.seen?.kind !== 'failing' || !passed.includes(target.vantage))
+    return undefined;
   return { since: own.seen.since, dueAt: own.seen.since };
 }
 
 function fromOutside(sight: Sight): Found | undefined {
   const { now, wallMs, check, status, target, sightings, observers, doubtedAt, other } = sight;
-  const logged = sightings.filter(({ by, node, run }) => observers.includes(by) && node === target.server.node && run === target.run);
+  const logged = sightings.filter(
+    ({ by, node, run }) =>
+      observers.includes(by) && node === target.server.node && run === target.run,
+  );
   const seen = other?.seen;
   const reports = seen === undefined ? logged : [{ result: resultOf(seen, false) }];
   // The outage begins when the last observer fails. Its time depends on wall clocks, so it is no earlier than the first report.
@@ -72,5 +95,8 @@ function hasRefuge({ self, check, status, placement, target, sightings, own }: S
     node === self
       ? own?.last?.kind === 'passing'
       : !sightings.some((it) => it.by === node && it.node === node && isFailing(it));
-  return placement.servers.some((it) => it !== target && answers(it.server.node) && !standbyPortOf(status, it.server.node)?.failure);
+  return placement.servers.some(
+    (it) =>
+      it !== target && answers(it.server.node) && !standbyPortOf(status, it.server.node)?.failure,
+  );
 }

@@ -1,6 +1,13 @@
 import { isBehind, isInterrupted, isSilent, type NodeContext } from '../../../core/node/context.ts';
 import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
-import { CLOSED_LEVEL, currentSightings, type HealthNews, healthOf, isFailing, standbyPortOf } from '../../../model/health/health-status.ts';
+import {
+  CLOSED_LEVEL,
+  currentSightings,
+  type HealthNews,
+  healthOf,
+  isFailing,
+  standbyPortOf,
+} from '../../../model/health/health-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, STRAIN_FACTOR } from './check-series.ts';
 import type { Placement, Target } from './targets.ts';
@@ -41,7 +48,8 @@ export class StandbyCheck {
   }
 
   close(context: NodeContext): void {
-    if (this.#watch !== undefined) context.emit(healthProtocol.call({ key: this.#key, asking: undefined }));
+    if (this.#watch !== undefined)
+      context.emit(healthProtocol.call({ key: this.#key, asking: undefined }));
     this.#watch = undefined;
   }
 
@@ -64,7 +72,8 @@ export class StandbyCheck {
     const logged = standbyPortOf(status, node);
     const isOpen = logged !== undefined && logged.failure === undefined;
     if (seen?.kind === 'passing') {
-      const wasLeft = target.isCopy && status?.avoided.some((it) => it.node === node && it.isClosed);
+      const wasLeft =
+        target.isCopy && status?.avoided.some((it) => it.node === node && it.isClosed);
       return isOpen && !wasLeft ? undefined : { kind: 'standby', node };
     }
     if (!isOpen || seen?.kind !== 'failing' || seen.isVague) return undefined;
@@ -80,7 +89,11 @@ export class StandbyCheck {
     const isKnown = standbyPortOf(healthOf(state.facts(), check.subject), node) !== undefined;
     const port = series.last?.kind === 'passing' ? 'open' : isKnown ? 'closed' : 'unknown';
     // No client waits for this check, so it gives a busy host all the time that the others may get.
-    const slow = { ...check, everyMs: Math.max(check.everyMs, EVERY_MS[port]), timeoutMs: STRAIN_FACTOR * check.timeoutMs };
+    const slow = {
+      ...check,
+      everyMs: Math.max(check.everyMs, EVERY_MS[port]),
+      timeoutMs: STRAIN_FACTOR * check.timeoutMs,
+    };
     const { timeoutMs: _, ...timing } = series.next(slow, false, now);
     this.#askedId = this.#nextId();
     const asking = { id: this.#askedId, question: questionOf(slow, first.host), ...timing, peer };
@@ -88,9 +101,19 @@ export class StandbyCheck {
   }
 }
 
-function targetOf(check: HealthCheck, { servers }: Placement, context: NodeContext): Target | undefined {
+function targetOf(
+  check: HealthCheck,
+  { servers }: Placement,
+  context: NodeContext,
+): Target | undefined {
   const { state, self } = context;
-  if (check.runs !== 'warm' || !check.isRemote || state.level < CLOSED_LEVEL || isInterrupted(context)) return undefined;
+  if (
+    check.runs !== 'warm' ||
+    !check.isRemote ||
+    state.level < CLOSED_LEVEL ||
+    isInterrupted(context)
+  )
+    return undefined;
   const ring = servers.slice(0, SERVERS_MAX);
   const at = ring.findIndex(({ server }) => server.node === self);
   const target = at < 0 || ring.length < 2 ? undefined : ring[(at + 1) % ring.length];
@@ -98,7 +121,9 @@ function targetOf(check: HealthCheck, { servers }: Placement, context: NodeConte
   const { node } = target.server;
   const status = healthOf(state.facts(), check.subject);
   // The node of a server finds its recovery sooner than another one.
-  const failsItself = currentSightings(status, state.facts()).some((it) => it.by === node && it.node === node && isFailing(it));
+  const failsItself = currentSightings(status, state.facts()).some(
+    (it) => it.by === node && it.node === node && isFailing(it),
+  );
   const logged = standbyPortOf(status, node);
   const isProven = !target.isCopy && logged !== undefined && logged.failure === undefined;
   return failsItself || isProven ? undefined : target;

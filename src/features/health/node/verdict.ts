@@ -61,7 +61,9 @@ export function diagnose({ self, own, others, isAwaited, wasReached }: Evidence)
 }
 
 /** The report that proves a fault. One node that reaches nothing at the address may have a wrong route; two of them hardly have. */
-export function witnessAmong<Report extends Pick<Sighting, 'result'>>(reports: readonly Report[]): Report | undefined {
+export function witnessAmong<Report extends Pick<Sighting, 'result'>>(
+  reports: readonly Report[],
+): Report | undefined {
   const vague = reports.filter(({ result }) => result === 'vague');
   return reports.find(({ result }) => result === 'failed') ?? vague[1];
 }

@@ -110,7 +110,9 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     const count = all.reduce((sum, it) => sum + it.count, 0);
     if (count < FAILURES.reported && !this.#wasRefused) return undefined;
     if (this.#duty?.kind === 'standby') return 'down';
-    const isLong = all.some((it) => msBetween(latest(it.since, this.#dutySince), it.lastAt) >= URGENT_TROUBLE_MS);
+    const isLong = all.some(
+      (it) => msBetween(latest(it.since, this.#dutySince), it.lastAt) >= URGENT_TROUBLE_MS,
+    );
     return this.#assigns !== undefined && isLong && count >= FAILURES.givenUp ? 'down' : 'unsteady';
   }
 
@@ -164,7 +166,8 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
 
   /** If the API is down for all nodes, the address must not move to one that has not noticed it. */
   #testAccess(now: Instant): void {
-    if (this.#duty?.kind === 'standby' && this.#next !== undefined) this.#plan(this.#next.call, now);
+    if (this.#duty?.kind === 'standby' && this.#next !== undefined)
+      this.#plan(this.#next.call, now);
   }
 
   #membersChanged(now: Instant): void {
