@@ -123,16 +123,14 @@ describe('a server that hangs on a node that is behind', () => {
   });
 
   it.each([0, 1])('stays on host %i while all disks hang, and afterwards', (at) => {
-    const { cluster, simulation, owner } = start(at, [cold({ overlap: 'allowed' })]);
-    cluster.calmly(() => {
-      const repair = onAll(simulation, hangDisk);
-      port(owner).hang();
-      cluster.run(10_000);
-      port(owner).resume();
-      cluster.run(600);
-      repair();
-      cluster.run(5000);
-    });
+    const { cluster, simulation, owner, front } = start(at, [cold({ overlap: 'allowed' })]);
+    const repair = onAll(simulation, hangDisk);
+    port(owner).hang();
+    cluster.calmly(() => cluster.run(10_000));
+    port(owner).resume();
+    repair();
+    cluster.run(5000);
+    expect([front.starts('vip'), port(owner).serves]).toEqual([[], true]);
   });
 
   it('stays until an upgrade is finished', () => {

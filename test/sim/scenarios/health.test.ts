@@ -132,6 +132,7 @@ describe('a service that runs and does not answer', () => {
     cluster.run(2 * HEALTHY_MS);
     expect(front.starts('vip')).toEqual(['bravo']);
     port(owner).faults = {};
+    cluster.run(REPORT_MS);
     const move = {
       kind: 'move',
       resource: resourceId('front'),
@@ -451,9 +452,11 @@ describe('a server that could not start again', () => {
     ['a warm standby', warm()],
     ['a cold standby', cold()],
   ])('is not restarted beside %s that is as bad, until it could', (_name, resource) => {
-    const { cluster, front, everywhere } = start(2, resource);
+    const { cluster, owner, other, front } = start(2, resource);
+    port(other).faults = { drops: 'all' };
+    cluster.run(8000);
     lack(cluster, 'its file is bad');
-    everywhere({ hasErrors: true });
+    port(owner).faults = { hasErrors: true };
     cluster.calmly(() => cluster.run(8000));
     expect(
       front
@@ -463,7 +466,7 @@ describe('a server that could not start again', () => {
     ).toMatch(/It is not restarted: web would not work on any node, because .*its file is bad/);
     lack(cluster);
     cluster.run(2000);
-    expect(front.starts('web')).toHaveLength(1);
+    expect(front.starts('web')).toContain(owner.id);
   });
 });
 

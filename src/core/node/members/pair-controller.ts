@@ -217,7 +217,7 @@ export class PairController implements NodePart {
   #runRace(peer: NodeId, facts: PairFacts, incarnation: number, context: NodeContext): void {
     const { state, self, now, wallMs } = context;
     // The peer falls silent when the device has switched it off.
-    if (isHeard(context, peer)) this.#eviction = this.#stuck?.eviction;
+    if (isHeard(context, peer) && this.#claim === undefined) this.#eviction = this.#stuck?.eviction;
     const mayFence =
       facts.isWanted &&
       state.disarmed?.phase !== 'on' &&

@@ -140,7 +140,7 @@ function standbysOf(
       const { state, order } = localAt(locals, node.index);
       const key = copyKey({ instance: id, node: node.id });
       const isHolder = holders.has(node.index);
-      if (isHolder && isRestartedAfterMove(situation, primitiveOf(id), node.id)) return false;
+      if (isHolder && isRestartedInPlace(situation, primitiveOf(id), node.id)) return false;
       // Only a verdict takes the address from a server that does not answer.
       const isUnfit = leftOut.has(key) || (silent.has(key) && !isHolder);
       return state !== 'started' || order?.action === 'stop' || isUnfit;
@@ -155,11 +155,12 @@ function standbysOf(
   });
 }
 
-/** Whether a server is restarted for its check on the node to which its address has moved. The address waits for that. */
-function isRestartedAfterMove({ facts }: Situation, server: ResourceId, node: NodeId): boolean {
+/** Whether a server is restarted for its check after a move of its address, or beside a closed standby. The address waits for that. */
+function isRestartedInPlace({ facts }: Situation, server: ResourceId, node: NodeId): boolean {
   return (facts.health ?? []).some((status) => {
     const incident = status.server === server ? incidentOf(status) : undefined;
-    if (incident?.node !== node || incident.firstNode === node) return false;
+    if (incident?.node !== node) return false;
+    if (incident.firstNode === node && !status.standbys?.some((it) => it.failure)) return false;
     const hasFailed = facts.failures.some(
       (it) =>
         it.node === node && primitiveOf(it.instance) === server && it.atMs >= incident.sinceMs,
