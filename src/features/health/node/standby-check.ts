@@ -114,9 +114,9 @@ function targetOf(
     isInterrupted(context)
   )
     return undefined;
-  const ring = servers.slice(0, SERVERS_MAX);
-  const at = ring.findIndex(({ server }) => server.node === self);
-  const target = at < 0 || ring.length < 2 ? undefined : ring[(at + 1) % ring.length];
+  const asked = servers.slice(0, SERVERS_MAX);
+  const at = asked.findIndex(({ server }) => server.node === self);
+  const target = at < 0 || asked.length < 2 ? undefined : asked[(at + 1) % asked.length];
   if (target === undefined || isSilent(context, target.server.node)) return undefined;
   const { node } = target.server;
   const status = healthOf(state.facts(), check.subject);
