@@ -52,7 +52,7 @@ export const ofHealth: readonly RemedyCase[] = [
     cause: async (scene) => {
       await scene.type(checked);
       scene.wait(2000);
-      breaking({ drops: 'others' }, scene.cluster.ownerOf('ip').id)(scene);
+      breaking({ drops: 'all' }, scene.cluster.ownerOf('ip').id)(scene);
       scene.wait(5000);
     },
     before: repair,

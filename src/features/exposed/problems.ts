@@ -75,19 +75,15 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
     checkedBy === undefined
       ? `${server} has no health check, so nothing is restarted or moved`
       : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
-  const turnOff =
-    checkedBy === undefined
-      ? `holdfast resource set ${server} health=off`
-      : 'holdfast set watch-ports=false';
   const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
   const text = `${faultText(first, first.cause)}${more}. ${effect}`;
   const isClosed = first.cause === 'refused' || first.cause === 'dropped';
-  const remedies = [
-    isClosed
-      ? { text: 'if that is intended', command: turnOff }
-      : { text: 'to repair it once', command: `holdfast resource restart ${server}` },
-    { text: 'to let the cluster act', command: setHealth(first) },
-  ];
+  const once = isClosed
+    ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
+    : { text: 'to repair it once', command: `holdfast resource restart ${server}` };
+  const lasting = { text: 'to let the cluster act', command: setHealth(first) };
+  // `health=off` would also remove the check that the resource has.
+  const remedies = isClosed && checkedBy !== undefined ? [lasting] : [once, lasting];
   return [{ ...problem('warning', 'port-fails', server, text, setHealth(first)), remedies }];
 }
 

@@ -61,6 +61,14 @@ describe.each([0, 1])('a pair with a warm standby, and a disk that hangs on host
     );
   });
 
+  it('answers within 5 s also if the processors of the other node are saturated', () => {
+    const { simulation, owner, other, front } = start(at, [warm]);
+    port(other).faults = { isSaturated: true };
+    hangDisk(simulation, owner);
+    port(owner).hang();
+    expect(front.untilServed(ANSWER_MS)).toBe(true);
+  });
+
   it('restarts a server that hangs on the other node', () => {
     const { simulation, owner, other, front } = start(1 - at, [warm]);
     hangDisk(simulation, other);

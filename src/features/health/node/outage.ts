@@ -77,7 +77,8 @@ function fromOutside(sight: Sight): Found | undefined {
     ({ by, node, run }) =>
       observers.includes(by) && node === target.server.node && run === target.run,
   );
-  const seen = other?.seen;
+  // The time of a series counts in place of `fall`, because each check of a saturated host takes longer than that.
+  const seen = other?.last;
   const reports = seen === undefined ? logged : [{ result: resultOf(seen, false) }];
   // The outage begins when the last observer fails. Its time depends on wall clocks, so it is no earlier than the first report.
   const agoMs = wallMs - Math.max(0, ...logged.filter(isFailing).map(({ sinceMs }) => sinceMs));
