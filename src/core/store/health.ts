@@ -100,10 +100,9 @@ function afterStandby(
   status: HealthStatus,
   { node, failure }: StandbyPort,
 ): HealthStatus | undefined {
+  if (!state.members.has(node)) return undefined;
   if (failure !== undefined && standbyPortOf(status, node) === undefined) return undefined;
-  const others = (status.standbys ?? []).filter(
-    (it) => it.node !== node && state.members.has(it.node),
-  );
+  const others = (status.standbys ?? []).filter((it) => it.node !== node);
   const avoided = status.avoided.map((it) =>
     it.node === node && failure === undefined ? { ...it, isClosed: undefined } : it,
   );
@@ -220,6 +219,19 @@ export function forgetChangedChecks(state: State, before: ClusterConfig | undefi
 /** The whole cluster stops, which is no outage. */
 export function forgetIncidents(state: State): void {
   state.health &&= state.health.map((status) => ({ ...status, incidents: [] }));
+}
+
+/** A node was removed. A new one with the same name must not inherit its faults. */
+export function forgetChecksOn(state: State, node: NodeId): void {
+  if (state.level < CLOSED_LEVEL) return;
+  const isElsewhere = (item: { readonly node: NodeId }): boolean => item.node !== node;
+  state.health &&= state.health.map((status) => ({
+    ...status,
+    sightings: status.sightings.filter((it) => isElsewhere(it) && it.by !== node),
+    incidents: status.incidents.filter(isElsewhere),
+    avoided: status.avoided.filter(isElsewhere),
+    standbys: status.standbys?.filter(isElsewhere),
+  }));
 }
 
 interface Asked {

@@ -21,6 +21,7 @@ import { confirmUnarmed, isUnarmed, noteArrival, noteMemberEnds } from './disarm
 import { record } from './event-log.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
+import { forgetChecksOn } from './health.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
@@ -98,6 +99,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   endFencing(state, command.node, 'it was removed from the cluster', command.atMs);
   state.members.delete(command.node);
   if (keepsRuns(state)) forgetFindings(state, command.node);
+  forgetChecksOn(state, command.node);
   noteNodeRemoved(state, command.node);
   state.sections.removed(command.node);
   if (command.newDatagramSecret !== undefined) {

@@ -297,6 +297,22 @@ describe('a standby whose port is closed to other nodes', () => {
     expect(front.starts('vip')).toEqual([cluster.host(3 - at).id]);
   });
 
+  it('is forgotten with its node', () => {
+    const { cluster, owner, other } = start(3, warm());
+    port(owner).faults = { drops: 'others' };
+    cluster.run(REPORT_MS);
+    port(owner).faults = { drops: 'all' };
+    cluster.run(HEALTHY_MS + 5000);
+    owner.powerOff();
+    cluster.run(REPORT_MS);
+    const removal = { node: owner.id, newDatagramSecret: undefined, by: 'test' };
+    expect(cluster.askAndWait(other.index, { kind: 'remove-node', ...removal }, 5000)?.kind).toBe(
+      'done',
+    );
+    cluster.run(100);
+    expect(JSON.stringify(statusOf(cluster, other).facts.health)).not.toContain(owner.id);
+  });
+
   it('does not get the address of a server that a restart repairs', () => {
     const { cluster, owner, other, front } = start(2, warm());
     port(other).faults = { drops: 'others' };
