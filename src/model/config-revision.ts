@@ -33,9 +33,10 @@ export const APPLIED = 'applied ';
 /** The same for `config rollback`, before the number of the revision. */
 export const ROLLBACK = 'config rollback ';
 
-/** The earlier revision that this one has restored, if any. */
+/** The earlier revision that this one has restored as a whole, if any. */
 export function restoredBy({ what }: Pick<ConfigRevision, 'what'>): number | undefined {
-  return what.startsWith(ROLLBACK) ? Number(what.slice(ROLLBACK.length)) : undefined;
+  const rest = what.startsWith(ROLLBACK) ? what.slice(ROLLBACK.length) : '';
+  return /^\d+$/.test(rest) ? Number(rest) : undefined;
 }
 
 /** Whether a whole file became the configuration then, and not a change that a command made to it. */

@@ -7,13 +7,16 @@ import { diffLines, unifiedLines } from '../../model/line-diff.ts';
 import { utcText } from '../../model/utc-time.ts';
 import { safeJson, safeText } from '../../screen/safe-text.ts';
 import type { WholeFile } from '../applied-file.ts';
+import { isLoss, lossLines, previewOf } from '../apply-preview.ts';
 import { changeConfig, generatedText } from '../change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
 import { checkedText, refusedText } from '../checked-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
+import { configFor } from '../config-for.ts';
 import { readInput } from '../config-input.ts';
-import { linesFlag } from '../flags.ts';
+import { confirm, isAtTerminal } from '../confirm.ts';
+import { linesFlag, yesFlag } from '../flags.ts';
 import { checkPartName } from '../known-names.ts';
 import { risksOf } from '../planned-survival.ts';
 import { UserError } from '../user-error.ts';
@@ -181,23 +184,81 @@ class ConfigSchema extends ClusterCommand {
 class ConfigRollback extends ChangeCommand {
   static override summary = 'Restore an earlier revision of the configuration.';
   static override description =
-    '`config history` lists the revisions; --dry-run shows what would start and stop.';
-  static override examples = ['config rollback 41 --dry-run', 'config rollback 41 --wait'];
+    '`config history` lists the revisions; --dry-run shows what would start and stop. It names what it removes or stops, and at a terminal it asks first.';
+  static override examples = [
+    'config rollback 41 --dry-run',
+    'config rollback 41 --wait',
+    'config rollback 41 --part shop',
+  ];
   static override args = {
     revision: integerArg({ description: 'number of the revision', required: true, min: 1 }),
+  };
+  static override flags = {
+    part: stringFlag({ description: 'restore only this part', helpValue: 'NAME' }),
+    yes: yesFlag(),
   };
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ConfigRollback);
-    const { text } = await this.client.revision(args.revision);
-    const trouble = `revision ${args.revision} is not valid in this version`;
-    const edit = (now: string): string => (now === text ? now : checkedText(text, trouble));
-    const what = `${ROLLBACK}${args.revision}`;
-    const check = async (): Promise<void> => this.doubt(await risksOf(this.client, text));
+    const [{ revision }, { part }] = [args, flags];
+    const { text } = await this.client.revision(revision);
+    const restore = await restorerOf(text, revision, part);
+    const trouble = `revision ${revision} ${part === undefined ? 'is not valid in this version' : `of ${part} does not fit the other parts`}`;
+    const edit = (now: string): string => {
+      const restored = restore(now);
+      return now === restored ? now : checkedText(restored, trouble);
+    };
+    const what = `${ROLLBACK}${revision}${part === undefined ? '' : ` --part ${part}`}`;
+    const check = (edited: string): Promise<void> =>
+      this.#check(edited, flags.yes || flags['dry-run']);
     const result = await changeConfig(this.client, what, edit, { ...changeOptions(flags), check });
-    const before = `the configuration already equals revision ${args.revision}`;
-    return this.report(result, `restored revision ${args.revision} of the configuration`, before);
+    const subject = part === undefined ? 'the configuration' : `the part ${part}`;
+    return this.report(
+      result,
+      `restored revision ${revision} of ${subject}`,
+      `${subject} already equals revision ${revision}`,
+    );
   }
+
+  async #check(text: string, isConfirmed: boolean): Promise<void> {
+    const { client } = this;
+    this.doubt(await risksOf(client, text));
+    const present = await client.config();
+    const after = await configFor(text, present, await client.status());
+    if (after === undefined) return;
+    const preview = await previewOf(client, present.config, after);
+    const lines = lossLines(preview).map((line) => safeText(line));
+    if (isLoss(preview) && !isConfirmed && isAtTerminal())
+      await confirm(lines.join('; '), present.config.name, false);
+    else for (const line of lines) this.log(line);
+  }
+}
+
+/** The edit that gives the present text the contents of a former one: all of them, or those of a part. */
+async function restorerOf(
+  former: string,
+  revision: number,
+  part: string | undefined,
+): Promise<(present: string) => string> {
+  if (part === undefined) return () => former;
+  const { textOfPart, withPart } = await import(
+    '../../model/config-file/named-parts/edit-named-parts.ts'
+  );
+  const { plainFile } = await import('../../model/config-file/kept-settings.ts');
+  const { checkClaims } = await import('../added-file.ts');
+  const name = `revision ${revision}`;
+  if (!Object.hasOwn(Object(plainFile(former).parts), part)) {
+    throw new UserError(
+      'not-found',
+      `${name} has no part '${part}'`,
+      `holdfast config show --revision ${revision}`,
+    );
+  }
+  const input = { name, part, text: textOfPart(former, part) };
+  return (present) => {
+    checkClaims(present, input, false);
+    return withPart(present, input);
+  };
 }
 
 /** The text of one part of a configuration; without a part, all of it. */
