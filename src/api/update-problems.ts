@@ -1,6 +1,8 @@
+import { lackNotices } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
+import { refusalAdvice } from '../model/standing/harm.ts';
 import type { Remedy } from '../model/survival.ts';
-import type { UpdateProgress, UpdateStatus } from '../model/updates/update-status.ts';
+import type { UpdateProgress, UpdateStatus, UpdateWait } from '../model/updates/update-status.ts';
 import { progressText, revisionsText, updateName } from '../model/updates/update-text.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -25,14 +27,36 @@ export function updateProblem(shown: ShownUpdate): StatusProblem {
   const { update, progress } = shown;
   const { resource, halt } = update;
   if (halt !== undefined) {
-    const remedies = remediesOf(update);
+    const remedies = remediesOf(shown);
     const next = remedies[0]?.command;
     return { ...problem('warning', 'update-stopped', resource, haltText(shown), next), remedies };
   }
   const text = `${updateName(update)}: ${progressText(update, progress)}`;
   if (!needsHelp(progress)) return problem('note', 'update-running', resource, text);
-  const next = `if an interruption is acceptable: holdfast resource restart ${resource} --together`;
-  return problem('warning', 'update-waits', resource, text, next);
+  const next = waitRemedy(resource, progress.wait);
+  const waits = problem('warning', 'update-waits', resource, text, next);
+  const { wait } = progress;
+  const harm = wait?.kind === 'last-copy' ? wait.harm : undefined;
+  if (wait?.kind !== 'unprepared' && harm === undefined) return waits;
+  const remedies = [
+    { text: 'it continues after a repair', command: harm ? refusalAdvice(harm) : next },
+    ...wayBack(shown),
+    {
+      text: harm
+        ? 'if an interruption is acceptable'
+        : 'if the report is wrong, restart without the check',
+      command: `holdfast resource restart ${resource} --together`,
+    },
+  ];
+  return { ...waits, remedies };
+}
+
+export function waitRemedy(resource: string, wait: UpdateWait | undefined): string {
+  const [notice] = lackNotices(wait?.kind === 'unprepared' ? [wait.lack] : []);
+  return (
+    notice?.next ??
+    `if an interruption is acceptable: holdfast resource restart ${resource} --together`
+  );
 }
 
 /** An update continues after these by itself. */
@@ -64,14 +88,19 @@ function haltText({ update, progress }: ShownUpdate): string {
   return sentences.map((sentence) => sentence.replace(/\.$/, '')).join('. ');
 }
 
-function remediesOf({ resource, isNew, former }: UpdateStatus): readonly Remedy[] {
+function remediesOf(shown: ShownUpdate): readonly Remedy[] {
   const again = {
     text: 'after a repair on the nodes, try again',
-    command: `holdfast resource cleanup ${resource}`,
+    command: `holdfast resource cleanup ${shown.update.resource}`,
   };
-  const back = {
-    text: `correct the configuration, or restore it as a whole`,
-    command: `holdfast config rollback ${former}`,
-  };
-  return isNew ? [back, again] : [again];
+  return [...wayBack(shown), again];
+}
+
+function wayBack({
+  update: { isNew, former },
+  progress: { part },
+}: ShownUpdate): readonly Remedy[] {
+  const text = `correct the configuration, or restore ${part === undefined ? 'it as a whole' : `its part ${part}`}`;
+  const command = `holdfast config rollback ${former}${part === undefined ? '' : ` --part ${part}`}`;
+  return isNew ? [{ text, command }] : [];
 }

@@ -1,11 +1,14 @@
+import { waitRemedy } from '../api/update-problems.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { Unstamped } from '../forecast/dry-run.ts';
 import type { Question } from '../forecast/question.ts';
 import type { Command } from '../model/command.ts';
 import { reasonText } from '../model/reason-text.ts';
 import type { SavedState } from '../model/saved-state.ts';
+import { waitText } from '../model/updates/update-text.ts';
 import type { Done } from './change.ts';
 import { configFor } from './config-for.ts';
+import { askLacks } from './lacks-with.ts';
 import { stepText } from './render/forecast-text.ts';
 
 /** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */
@@ -16,7 +19,7 @@ export async function previewCommand(
   const { wouldChange } = await import('../forecast/preview-command.ts');
   const saved = await client.state();
   return wouldChange(saved, command)
-    ? effectsOf(saved, { commands: [command] })
+    ? effectsOf(client, saved, { commands: [command] })
     : { changed: false };
 }
 
@@ -25,7 +28,7 @@ export async function previewEvent(
   client: ControlClient,
   question: Partial<Question>,
 ): Promise<Done> {
-  return effectsOf(await client.state(), question);
+  return effectsOf(client, await client.state(), question);
 }
 
 /** The same about a new text of the configuration that the agent has accepted, and commands that follow it. */
@@ -39,15 +42,30 @@ export async function previewText(
 }
 
 /** All steps until the cluster has settled. Probes change nothing, and there are many. */
-async function effectsOf(saved: SavedState, question: Partial<Question>): Promise<Done> {
+async function effectsOf(
+  client: ControlClient,
+  saved: SavedState,
+  question: Partial<Question>,
+): Promise<Done> {
   const { previewOf } = await import('../forecast/preview-command.ts');
-  const { steps, unfulfilled } = previewOf(saved, question);
+  const { preparationsFor } = await import('../forecast/update-waits.ts');
+  const reports = preparationsFor(saved, question).map(async ({ node, needs, reportsWith }) =>
+    reportsWith(needs.length === 0 ? [] : await askLacks(client, node, needs)),
+  );
+  const commands = [...(question.commands ?? []), ...(await Promise.all(reports)).flat()];
+  const { steps, unfulfilled, waiting = [] } = previewOf(saved, { ...question, commands });
+  const waits = waiting.map(
+    ({ resource, wait }) =>
+      `the update of ${resource} would not finish: ${waitText(wait)}; ${waitRemedy(resource, wait)}`,
+  );
   return {
     changed: true,
     steps: steps.filter(({ action }) => action !== 'probe').map(stepText),
-    notRunning: unfulfilled.map(({ instance, action, reason }) => {
-      const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;
-      return `${what}: ${reasonText(reason)}`;
-    }),
+    notRunning: unfulfilled
+      .map(({ instance, action, reason }) => {
+        const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;
+        return `${what}: ${reasonText(reason)}`;
+      })
+      .concat(waits),
   };
 }

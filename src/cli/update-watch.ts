@@ -4,6 +4,8 @@ import { progressText } from '../model/updates/update-text.ts';
 import { safeText } from '../screen/safe-text.ts';
 import { UserError } from './user-error.ts';
 
+const QUIET_MS = 2000;
+
 /** Follows the updates of a change with `--wait`. On a terminal their progress is one line that changes. */
 export class UpdateWatch {
   readonly #output: NodeJS.WriteStream;
@@ -18,7 +20,9 @@ export class UpdateWatch {
   see(status: StatusReport): boolean {
     const active = updatesIn(status).filter(({ progress }) => progress.isActive);
     this.#show(
-      active.map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
+      active
+        .filter((it) => isWorthALine(it, status.wallMs))
+        .map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
     );
     const before = this.#mark;
     this.#mark = active
@@ -39,6 +43,12 @@ export class UpdateWatch {
     if (isTTY) this.#output.write(`\r\u{1b}[2K${line.slice(0, Math.max(10, columns - 1))}`);
     else if (line !== '') this.#output.write(`${line}\n`);
   }
+}
+
+/** The restart of a single resource has no progress, except for a long download. */
+function isWorthALine({ update, progress }: ShownUpdate, wallMs: number): boolean {
+  if (progress.copies.length > 1 || update.turns.length > 0) return true;
+  return progress.wait?.kind === 'preparing' && wallMs - update.sinceMs > QUIET_MS;
 }
 
 /**

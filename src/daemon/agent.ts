@@ -71,6 +71,7 @@ import { RemnantSweeper, resourceRemnants } from './remnants.ts';
 import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
+import { UpdatePreparer } from './update-preparer.ts';
 import { WatchdogTrials } from './watchdog-trials.ts';
 
 export interface AgentOptions {
@@ -116,6 +117,7 @@ export class Agent {
   readonly #copied: CopiedNodes;
   readonly #load: LoadMeter;
   readonly #readiness: ReadinessWatch;
+  readonly #preparer: UpdatePreparer;
   readonly #writeCheck: WriteCheck;
   readonly #formerBoots: FormerBoots;
   readonly #machine: NodeMachine;
@@ -265,6 +267,11 @@ export class Agent {
       self: node.node,
       state: () => this.#machine.state,
       devices: () => this.#resources.devices(),
+      feed: (input) => this.#driver.feed(input),
+    });
+    this.#preparer = new UpdatePreparer({
+      devices: () => this.#resources.devices(),
+      ports: this.#ports,
       feed: (input) => this.#driver.feed(input),
     });
     this.#control = new ControlServer({
@@ -492,6 +499,10 @@ export class Agent {
         return;
       case 'connections':
         return this.#resources.followConnections(effect.needs);
+      case 'prepare-update':
+        return void this.#preparer.prepare(effect.attempt);
+      case 'cancel-preparation':
+        return this.#preparer.cancel(effect.id);
       case 'fence-run': {
         const { run } = effect;
         return this.#fenceDevices.run(run, (result) =>

@@ -3,9 +3,10 @@ import type { ApiResponse } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
 import type { HeartView } from '../core/membership/heart-protocol.ts';
 import * as features from '../features/ports.ts';
-import type { NodeId } from '../model/ids.ts';
+import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
+import type { Lack } from '../model/readiness/lacks.ts';
 import { ocf, result } from '../runtime/resources/result.ts';
 import type { NodeQuestion } from './peer-questions.ts';
 import type { FeaturePort, Port, PortAround, PortMessage, Remnant } from './port.ts';
@@ -52,6 +53,11 @@ export class FeaturePorts {
     const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
     if (waits.length === 0) begin();
     else void Promise.all(waits).then((ends) => begin(ends.flatMap(resultIn)[0]));
+  }
+
+  async test(resource: ResourceId): Promise<Lack | undefined> {
+    const lacks = await Promise.all(this.#ports.map((port) => port.test?.(resource)));
+    return lacks.find((lack) => lack !== undefined);
   }
 
   finished(operation: Operation, result: OperationResult): void {

@@ -3,10 +3,11 @@ import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { Ranked } from '../base/ranked.ts';
 import type { HeartView } from '../core/membership/heart-protocol.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import type { NodeId } from '../model/ids.ts';
+import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
+import type { Lack } from '../model/readiness/lacks.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import type { NodeQuestion } from './peer-questions.ts';
@@ -31,6 +32,8 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   viewed?(view: HeartView): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason; with an `OperationResult`, it ends with that. */
   prepare?(operation: Operation): Promise<unknown> | undefined;
+  /** An update is about to restart a primitive on this node: finds out now why its start would fail. */
+  test?(resource: ResourceId): Promise<Lack | undefined>;
   /** An operation of a resource has ended, and the machine has its result. */
   finished?(operation: Operation, result: OperationResult): void;
   /** A message of the port of another node. Every port gets it, and ignores those of other features. */

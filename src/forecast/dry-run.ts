@@ -89,7 +89,12 @@ export class DryRun {
       ]),
       this.state.changes(),
       this.input().unprobed,
-      updates?.map(({ turns, passed, skipped }) => [turns, passed, skipped]),
+      updates?.map(({ turns, passed, skipped, isReleased }) => [
+        turns,
+        passed,
+        skipped,
+        isReleased,
+      ]),
       this.state.leaving,
       this.state.wishes.map(({ id }) => id),
     ]);

@@ -24,6 +24,7 @@ import { DryRun } from './dry-run.ts';
 import { type InstancePlaces, placesIn, placesOf } from './instance-places.ts';
 import { askAll, type Question } from './question.ts';
 import { type ForecastStep, StepLog } from './steps.ts';
+import { type WaitingUpdate, waitingUpdates } from './update-waits.ts';
 import { afterTheLeaseEnds, quorumFate } from './without-quorum.ts';
 
 /** Version of the JSON form. */
@@ -50,6 +51,8 @@ export interface Forecast {
   readonly faults?: readonly (NodeFault & { readonly resource: ResourceId })[];
   /** Resources that move without their data, as they did before an upgrade; absent: there is none. */
   readonly withoutData?: readonly ResourceId[] | undefined;
+  /** Updates that would not get to their end; absent: there is none. */
+  readonly waiting?: readonly WaitingUpdate[] | undefined;
   readonly end: ForecastEnd;
 }
 
@@ -140,7 +143,9 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   );
   const changes = lasting === undefined ? planned : withRestarts(planned, after, lasting);
   const unfulfilled = unfulfilledOf(plan, after);
+  const waiting = waitingUpdates(plan, dryRun);
   const troubles = {
+    ...(waiting.length > 0 && { waiting }),
     ...lacksFor(steps, state),
     ...withoutDataIn(changes, dryRun),
     ...faultsIn(seen),

@@ -33,11 +33,15 @@ export function wouldChange(saved: SavedState, command: Unstamped<Command>): boo
 export function previewOf(
   saved: SavedState,
   change: Partial<Question>,
-): Pick<Forecast, 'steps' | 'unfulfilled'> {
-  const { steps, unfulfilled } = forecast(saved, { ...noQuestion, ...change });
+): Pick<Forecast, 'steps' | 'unfulfilled' | 'waiting'> {
+  const { steps, unfulfilled, waiting } = forecast(saved, { ...noQuestion, ...change });
   const anyway = unfulfilled.length === 0 ? [] : forecast(saved, noQuestion).unfulfilled;
   const known = new Set(anyway.map(({ instance }) => instance));
-  return { steps, unfulfilled: unfulfilled.filter(({ instance }) => !known.has(instance)) };
+  return {
+    steps,
+    waiting,
+    unfulfilled: unfulfilled.filter(({ instance }) => !known.has(instance)),
+  };
 }
 
 /** What runs now and would run nowhere once a change has been carried out. */

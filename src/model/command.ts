@@ -19,6 +19,7 @@ import type {
   OrderAnswer,
   Unfit,
 } from './status.ts';
+import type { PreparedCommand } from './updates/preparation.ts';
 import type { UpdateCommand } from './updates/update-status.ts';
 
 /** The feature level from which on ends follow a step of the clock too, and the leader's clock needs the agreement of others. */
@@ -280,6 +281,7 @@ type CoreCommand =
     }
   /** Since feature level 16. */
   | UpdateCommand
+  | PreparedCommand
   | { readonly kind: 'wish-done'; readonly id: number; readonly fulfilled: boolean }
   | { readonly kind: 'order'; readonly decision: number; readonly orders: readonly NewOrder[] }
   | ({ readonly kind: 'result' } & OrderAnswer)

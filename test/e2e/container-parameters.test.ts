@@ -46,17 +46,28 @@ async function failureOf(id: string, cause: () => Promise<unknown>): Promise<str
   );
 }
 
-/** A registry that only serves the image of the example, as `shop:1`. */
+/** A registry that only serves the image of the example, as `shop:1` and `shop:2`. */
 const registry = `set -eu
+[ ! -e /var/registry ] || exit 0
 podman save --quiet --format oci-dir -o /var/registry ${exampleImage}
 cd /var/registry; mkdir -p v2/shop/manifests v2/shop/blobs
 for blob in blobs/sha256/*; do cp "$blob" "v2/shop/blobs/sha256:\${blob##*/}"; done
 cp "v2/shop/blobs/$(grep -o 'sha256:[0-9a-f]*' index.json)" v2/shop/manifests/1
+cp v2/shop/manifests/1 v2/shop/manifests/2
 echo '{}' >v2/index.html; chmod -R a+rX .
 printf '[[registry]]\\nlocation = "127.0.0.1:5000"\\ninsecure = true\\n' >/etc/containers/registries.conf
 echo 'pid /run/registry.pid; events {} http { default_type application/vnd.oci.image.manifest.v1+json;
   server { listen 127.0.0.1:5000; root /var/registry; } }' >nginx.conf
 `;
+
+async function startRegistry(): Promise<void> {
+  await host.execOrThrow(['sh', '-c', registry]);
+  const argv = ['nginx', '-g', 'daemon off;', '-c', '/var/registry/nginx.conf'];
+  await host.startUnit({ name: 'registry', argv });
+  await expect
+    .poll(async () => (await host.exec(['curl', '-fs', '127.0.0.1:5000/v2/'])).stdout)
+    .toBe('{}\n');
+}
 
 describe('the agent container', () => {
   it('passes variables, secrets, user and volumes, and no value in an argument', async () => {
@@ -178,12 +189,7 @@ describe('the agent container', () => {
   });
 
   it('names a missing image, and downloads it only as `pull` says', async () => {
-    await host.execOrThrow(['sh', '-c', registry]);
-    const argv = ['nginx', '-g', 'daemon off;', '-c', '/var/registry/nginx.conf'];
-    await host.startUnit({ name: 'registry', argv });
-    await expect
-      .poll(async () => (await host.exec(['curl', '-fs', '127.0.0.1:5000/v2/'])).stdout)
-      .toBe('{}\n');
+    await startRegistry();
     const image = '127.0.0.1:5000/shop:1';
     const shop = (pull: string): Promise<void> =>
       configure({ shop: { image, pull, network: 'none' } });
@@ -199,6 +205,42 @@ describe('the agent container', () => {
     await host.stopUnit('registry');
     await shop('newer');
     await holdfast(host, ['resource', 'restart', 'shop', '--wait']);
-    expect(await failureOf('shop', () => shop('always'))).toContain('connection refused');
+    await shop('always');
+    await expect
+      .poll(() => holdfast(host, ['status', '--all']).catch(String))
+      .toMatch(/cannot be downloaded: .*connection\s+refused/s);
+    const restart = () => holdfast(host, ['resource', 'restart', 'shop', '--together']);
+    expect(await failureOf('shop', restart)).toContain('connection refused');
+  });
+
+  it('keeps a container until its next image is there, and takes back a version that never ran', {
+    timeout: 240_000,
+  }, async () => {
+    const set = (...words: readonly string[]): Promise<string> =>
+      holdfast(host, ['resource', 'set', 'kept', ...words]).catch(String);
+    const running = (): Promise<string> =>
+      host.execOrThrow([
+        'podman',
+        'ps',
+        '--filter=name=holdfast-kept',
+        '--format={{.Image}} {{.ID}}',
+      ]);
+    await configure({ kept: { pull: 'never', network: 'none' } });
+    await untilRunning('kept');
+    const [first, image] = [await running(), '127.0.0.1:5000/shop:2'];
+    for (const flag of ['--dry-run', '--wait']) {
+      expect(await set(`with.image=${image}`, flag)).toMatch(
+        /waits, because .* no image .*on alpha: podman pull/s,
+      );
+    }
+    expect(await set('with.pull=missing', '--wait')).toContain('cannot be downloaded');
+    expect(await running()).toBe(first);
+    await startRegistry();
+    await holdfast(host, ['resource', 'cleanup', 'kept', '--wait']);
+    expect(await running()).toContain(image);
+    expect(await set('with.options=--no-such-option', '--wait')).toMatch(
+      /has stopped: .*Now revision \d+ runs on alpha/s,
+    );
+    expect(await running()).toContain(image);
   });
 });

@@ -104,6 +104,11 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
       case 'prepare':
         this.#outlets.runner.prepare(effect.operation);
         break;
+      case 'prepare-update':
+        this.#outlets.runner.prepareUpdate(effect.attempt, (lack) =>
+          this.deliver({ kind: 'update-prepared', id: effect.attempt.id, lack }),
+        );
+        break;
       case 'watch':
         this.#outlets.runner.watch(effect.instance, effect.on);
         break;
@@ -139,6 +144,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
           response: apiError('not-found', 'nothing is kept here'),
         });
         break;
+      case 'cancel-preparation':
       case 'links':
       case 'decided':
       case 'changed':

@@ -114,6 +114,8 @@ export class Host {
   isKeptOff = false;
   /** The id of the value that it has of a secret. */
   secret: (name: string) => string | undefined = () => undefined;
+  /** The first names of the resources that cannot start with their files on this host. */
+  readonly badFiles: Set<string> = new Set();
   memory: HeartMemory | undefined;
   /** What its next agent finds out about the host. */
   examined: Pick<NodeStart, 'formerBoots' | 'weaknesses'> = {};
@@ -644,6 +646,7 @@ export class Host {
         toHeart: (message) => this.#toHeart(message),
         connections: (facts) => agent().deliver({ kind: 'connections', facts }),
         secret: (name) => this.secret(name),
+        hasBadFiles: (family) => this.badFiles.has(family),
         hasCarrier: () => this.#world.network.hasCarrier(this.index, 0),
         reaches: (other) =>
           this.#world.network.reaches(this.index, other) &&

@@ -4,11 +4,14 @@ import type { ConnectionFacts, ConnectionNeeds } from '../../src/core/node/node-
 import { gateNumber, gateOf } from '../../src/model/gate-number.ts';
 import { type InstanceId, primitiveOf } from '../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../src/model/operation.ts';
-import { handleOf, serviceOf } from './definitions.ts';
+import { fileLack } from '../../src/model/readiness/file-readiness.ts';
+import type { Lack } from '../../src/model/readiness/lacks.ts';
+import type { PreparationAttempt } from '../../src/model/updates/preparation.ts';
+import { familyOf, handleOf, serviceOf } from './definitions.ts';
 import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
-import { DIES_AFTER_MS, flawOf, versionOf } from './updates/versions.ts';
+import { DIES_AFTER_MS, flawOf, versionOf, WRONG_SECRET } from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
 /** An address that still answers elsewhere is waited for this long when its owner was lost. */
@@ -16,6 +19,9 @@ const DUPLICATE_WAIT_MS = 2200;
 const DUPLICATE_ASK_MS = 100;
 /** How long an answer counts that was asked for in advance. */
 const PREPARED_MS = 3000;
+
+/** Longer than a decision of the leader, so that an update which does not wait for it is noticed. */
+const PREPARATION_MS = 150;
 
 const brokenVersion = { exitCode: 1, reason: 'this version is broken' };
 
@@ -29,6 +35,8 @@ export interface RunnerOutlets {
   connections(facts: ConnectionFacts): void;
   /** The id of the value that the host has of a secret. */
   secret(name: string): string | undefined;
+  /** Whether the files of the resource with this first name fail its test and its start. */
+  hasBadFiles(family: string): boolean;
   /** Whether the device of floating addresses has a carrier. */
   hasCarrier(): boolean;
   /** Whether the other host could answer a question from this one. */
@@ -108,7 +116,12 @@ export class ResourceRunner {
     });
     const fails = operation.action === 'start' && this.#cannotStart(operation);
     const broken = fails ? brokenVersion : this.#quality().broken?.(operation);
-    if (broken !== undefined) {
+    const flaw = operation.action === 'start' && flawOf(versionOf(operation.parameters));
+    if (flaw === 'absent' || flaw === 'invalid') {
+      this.#later(script.durationMs, () =>
+        this.#finish(operation.id, 'not-installed', 5, `this version is ${flaw}`),
+      );
+    } else if (broken !== undefined) {
       const { exitCode, reason } = broken;
       this.#later(script.durationMs, () => {
         this.#finish(operation.id, 'done', exitCode, reason);
@@ -123,6 +136,18 @@ export class ResourceRunner {
     if (agent.kind !== 'address') return;
     this.#later(DUPLICATE_ASK_MS, () => {
       if (this.#holderOf(operation) === undefined) this.#foundFree.set(instance, this.#now());
+    });
+  }
+
+  prepareUpdate({ definitions }: PreparationAttempt, done: (lack: Lack | undefined) => void): void {
+    this.#later(PREPARATION_MS, () => {
+      const [lack] = definitions.flatMap(({ id, parameters, meta }): readonly Lack[] => {
+        if (flawOf(versionOf(parameters)) === 'absent')
+          return [{ resources: [id], text: 'this version is absent', fix: 'install it' }];
+        const fails = meta.files?.test !== undefined && this.#outlets.hasBadFiles(familyOf(id));
+        return fails ? [fileLack(id, 'its test fails: bad file')] : [];
+      });
+      done(lack);
     });
   }
 
@@ -207,7 +232,8 @@ export class ResourceRunner {
 
   #cannotStart(operation: Operation): boolean {
     const { secret } = this.#marks(operation);
-    const lacksSecret = secret !== undefined && secret.id === undefined;
+    const lacksSecret = secret !== undefined && (secret.id?.startsWith(WRONG_SECRET) ?? true);
+    if (this.#outlets.hasBadFiles(familyOf(operation.instance))) return true;
     return lacksSecret || flawOf(versionOf(operation.parameters)) === 'fails';
   }
 

@@ -54,7 +54,9 @@ class ResourceRestart extends ResourceCommand {
   static override summary = 'Restart a resource on its node.';
   static override description = 'Copies restart one after the other.';
   static override examples = ['resource restart web --wait'];
-  static override flags = { together: switchFlag('restart all copies at the same time') };
+  static override flags = {
+    together: switchFlag('restart all copies at the same time, without a preparation'),
+  };
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceRestart);

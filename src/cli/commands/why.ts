@@ -3,6 +3,7 @@ import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { endOfMaintenance } from '../../api/disarm-problems.ts';
 import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { updateProblem, updatesIn } from '../../api/update-problems.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
 import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
@@ -16,6 +17,7 @@ import { reasonText } from '../../model/reason-text.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
 import { nodeViews } from '../../screen/node-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
+import { remedyLines } from '../../screen/survival-lines.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import { switchFlag } from '../flags.ts';
@@ -78,6 +80,12 @@ export default class Why extends ClusterCommand {
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
+    for (const shown of updatesIn(status)) {
+      if (!shown.update.primitives.some((id) => parts.includes(id))) continue;
+      const { text, next, remedies } = updateProblem(shown);
+      const advice = remedies ? remedyLines(remedies, this.width) : next ? [`  ${next}`] : [];
+      this.log([...wrap(safeText(text), this.width), ...advice].join('\n'));
+    }
     const { resource, explanation, placements, patience } = answer;
     const nodes = Object.fromEntries(
       placements.map((item) => [item.instance, explainNodes(item, resources)]),

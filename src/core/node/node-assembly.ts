@@ -55,6 +55,7 @@ import { FailureTimes } from './work/failure-times.ts';
 import { Observer } from './work/observer.ts';
 import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
+import { OwnPreparations } from './work/own-preparations.ts';
 import { OwnReadiness } from './work/own-readiness.ts';
 import { OwnRuns } from './work/own-runs.ts';
 import { OwnWork } from './work/own-work.ts';
@@ -73,6 +74,7 @@ export class NodeAssembly {
   readonly connections: Connections = new Connections(this.attributes);
   readonly load: OwnLoad = new OwnLoad(this.attributes);
   readonly readiness: OwnReadiness;
+  readonly preparations: OwnPreparations = new OwnPreparations(this.proposals);
   readonly requests: Requests;
   readonly progress: OwnStatement;
   readonly statements: PeerStatements = new PeerStatements();
@@ -222,6 +224,7 @@ export class NodeAssembly {
       this.load,
       this.history,
       this.readiness,
+      this.preparations,
       this.expected,
       new ShorterSelfStop(this.heartLink, this.gates, this.proposals),
       this.proposals,

@@ -13,6 +13,7 @@ import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { FormerBoot } from '../../model/reset-note.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
+import type { PreparationAttempt } from '../../model/updates/preparation.ts';
 import type { Weakness } from '../../model/weaknesses.ts';
 import type { ExecutorEffect, ExecutorInput } from '../executor/executor-io.ts';
 import type { AgentToHeart, HeartToAgent, HeldPromise } from '../membership/heart-protocol.ts';
@@ -54,6 +55,7 @@ export type NodeInput =
       readonly lacks: readonly Lack[];
       readonly listening: readonly Listening[];
     }
+  | { readonly kind: 'update-prepared'; readonly id: number; readonly lack: Lack | undefined }
   | { readonly kind: 'fence-done'; readonly run: number; readonly result: FenceRunResult }
   | PortAnswer
   | { readonly kind: 'request'; readonly id: number; readonly request: ApiRequest }
@@ -72,6 +74,9 @@ export type NodeEffect =
   | Extract<ExecutorEffect, { readonly kind: 'operate' | 'cancel' | 'prepare' | 'watch' }>
   /** The connections to follow from now on; answered by inputs `connections`. */
   | { readonly kind: 'connections'; readonly needs: ConnectionNeeds }
+  /** Answered by `update-prepared`, also after a cancellation. */
+  | { readonly kind: 'prepare-update'; readonly attempt: PreparationAttempt }
+  | { readonly kind: 'cancel-preparation'; readonly id: number }
   /** Runs a fence agent's program; answered by `fence-done`. */
   | { readonly kind: 'fence-run'; readonly run: FenceRun }
   /** That run is no longer needed: it is ended, and not answered. */

@@ -198,6 +198,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#parts.load.take(input.load);
       case 'readiness':
         return this.#parts.readiness.take(input.lacks, input.listening);
+      case 'update-prepared':
+        return this.#parts.preparations.take(input.id, input.lack, this.#context);
       case 'fence-done':
         return this.#parts.fencing.runDone(input.run, input.result, this.#context);
       case 'port-answer':

@@ -14,6 +14,7 @@ import type { FencingStatus } from '../../model/fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
+import type { Need } from '../../model/readiness/needs.ts';
 import type { RunRecord } from '../../model/runs/run-record.ts';
 import type { StateImage } from '../../model/saved-state.ts';
 import type {
@@ -23,6 +24,7 @@ import type {
   MemberStatus,
   Order,
 } from '../../model/status.ts';
+import type { PreparationJob } from '../../model/updates/preparation.ts';
 import { updateOf } from '../../model/updates/update-status.ts';
 import { type Digest, shownConfig } from '../../model/witness-view.ts';
 import { kept } from '../../sections/kept/kept.ts';
@@ -85,6 +87,7 @@ import { emptyState, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
 import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
+import { needsOfJobs, preparationsOn, prepared } from './updates/preparations.ts';
 import { followDoubts, restartTurnTimes, updateSteps } from './updates/update-turns.ts';
 
 /** From this feature level on, all nodes take the time of a voter set from its entry. */
@@ -309,6 +312,14 @@ export class ClusterState {
   /** The present definition of the resource, with the parameters that apply on that node. */
   present(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
     return definitionOn(this.#state, instance, node);
+  }
+
+  preparationsOn(node: NodeId): readonly PreparationJob[] {
+    return preparationsOn(this.#state, node);
+  }
+
+  needsOfJobs(node: NodeId, jobs: readonly PreparationJob[]): readonly (readonly Need[])[] {
+    return needsOfJobs(this.#state, node, jobs);
   }
 
   /** Running instances whose agent or parameters differ from the present configuration; of an update those in their turn. */
@@ -543,6 +554,8 @@ export class ClusterState {
         return wishDone(state, command);
       case 'update':
         return updateSteps(state, command);
+      case 'prepared':
+        return prepared(state, command);
       case 'order':
         return order(state, command);
       case 'result':

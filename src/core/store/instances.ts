@@ -48,6 +48,7 @@ import { endLocks } from './shutdown-locks.ts';
 import { isGivenUpElsewhere } from './silent.ts';
 import type { State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
+import { noteNewStart, noteStartAnswer } from './updates/new-starts.ts';
 import { noteUpdateFailure } from './updates/update-turns.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
@@ -88,6 +89,7 @@ export function order(state: State, command: Of<'order'>): Outcome {
     pending.add(given);
     if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
     noteOrder(state, given);
+    noteNewStart(state, given);
     record(state, command.atMs, {
       kind: 'ordered',
       decision: command.decision,
@@ -122,6 +124,7 @@ export function result(state: State, command: Of<'result'>): Outcome {
 export function settleAnswer(state: State, answered: Order, command: StampedAnswer): Outcome {
   state.orders.delete(answered.id);
   noteDataAnswer(state, answered, command);
+  const neverRan = noteStartAnswer(state, answered, command);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
   const definition = state.runs.definitions.get(instanceKey(answered.instance, answered.node));
   if (isOutdatedProbe(state, answered, command)) return forgetFormer(state, answered, command);
@@ -162,7 +165,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   if (failure !== undefined && failure !== before?.failed) {
     recordFailure(state, failure, command);
     if (answered.action !== 'probe' && command.status !== 'refused')
-      noteUpdateFailure(state, failure, after.assignment ?? answered.id);
+      noteUpdateFailure(state, failure, after.assignment ?? answered.id, neverRan);
     // An instance that was found running needs a repair; it is not a failure that counts.
     if (answered.action !== 'probe' || failure.check === 'probe')
       addFailure(state, failure, definition);

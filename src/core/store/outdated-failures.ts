@@ -1,6 +1,6 @@
 /** Failures belong to a definition: those of a removed or corrected resource must not delay its next start. */
 
-import type { PrimitiveConfig } from '../../model/config.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { isLasting } from '../../model/on-fail.ts';
 import type { Failure } from '../../model/status.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
@@ -19,22 +19,23 @@ export function forgetOutdatedFailures(state: State, former: State): void {
   });
 }
 
-/**
- * Whether a failure says nothing about the present definition. `failed`: the one that has failed, if it is known. A failed
- * stop, and a failure that has an effect until a cleanup (`on-fail`), end only with the resource.
- */
+/** A failed stop, and a failure that has an effect until a cleanup (`on-fail`), end only with the resource. */
+export function outlastsChanges(config: ClusterConfig, failure: Failure): boolean {
+  return failure.action === 'stop' || failure.fences === true || isLasting(config, failure);
+}
+
+/** Whether a failure says nothing about the present definition. `failed`: the one that has failed, if it is known. */
 export function isOutdated(
   state: State,
   failure: Failure,
   failed: PrimitiveConfig | undefined,
 ): boolean {
   const { config, level } = state;
-  const { instance, node, action, fences } = failure;
+  const { instance, node, action } = failure;
   if (config === undefined || level < OUTDATED_LEVEL) return false;
   const present = definitionOn(state, instance, node);
   if (present === undefined) return true;
-  if (failed === undefined || action === 'stop' || fences === true || isLasting(config, failure))
-    return false;
+  if (failed === undefined || outlastsChanges(config, failure)) return false;
   const hasMoreTime =
     action === 'start' && present.operations.startTimeoutMs > failed.operations.startTimeoutMs;
   return hasMoreTime || changeOf(failed, present) !== 'none';

@@ -28,6 +28,7 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
   installed: () => ({ what: 'podman', program: 'podman' }),
   hasLightMonitor: ({ health }) => health === undefined,
   hasOwnNetwork: ({ network }) => network !== 'host',
+  downloads: ({ pull }) => pull === 'newer' || pull === 'always',
   publishesPorts: ({ ports }) => ports !== undefined,
   checkParameter: { name: 'health', where: 'in the container' },
   healthHint: (line) =>

@@ -14,6 +14,9 @@ export const featureRunner: FeatureRunner = {
   async lack(need, installHint) {
     return await (await import('./host/host-trouble.ts')).containerTrouble(need, installHint);
   },
+  async download(definition, signal) {
+    return await (await import('./host/download.ts')).downloadImage(definition, signal);
+  },
   async keptLines(runDirectory, instance) {
     const { containerLogPath, readContainerLog } = await import('./host/log-file.ts');
     return readContainerLog(containerLogPath(runDirectory, instance));

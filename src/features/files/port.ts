@@ -2,10 +2,11 @@ import type { Topic } from '../../api/declared/declaration.ts';
 import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
 import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
-import { primitiveOf } from '../../model/ids.ts';
+import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 import { fileResources } from '../../model/readiness/file-readiness.ts';
+import type { Lack } from '../../model/readiness/lacks.ts';
 import { removeBase, resourcesWithBase } from './host/bases.ts';
 import { filesDirectory, hasJournal } from './host/journal-place.ts';
 import type { FileKeeper } from './port/keeper.ts';
@@ -46,6 +47,11 @@ class FilePort implements Port {
     );
     const mayWait = hasFiles || (this.#wasInterrupted && !kindOf(operation.agent).isInstant);
     return mayWait ? this.#load().then((keeper) => keeper.prepare(operation)) : undefined;
+  }
+
+  async test(resource: ResourceId): Promise<Lack | undefined> {
+    const { test } = fileResources(this.#around.state().config).get(resource)?.files ?? {};
+    return test === undefined ? undefined : await (await this.#load()).test(resource);
   }
 
   finished(operation: Operation): void {

@@ -92,6 +92,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly setsAddresses?: true;
   /** Whether it has a network namespace of its own, so that the sockets of the host only reserve its ports. */
   hasOwnNetwork?(parameters: Texts): boolean;
+  /** Whether each start downloads something, so that a restart needs a preparation. */
+  downloads?(parameters: Texts): boolean;
   /** Whether NAT takes connections from ports of the host to it. */
   publishesPorts?(parameters: Texts): boolean;
   /** Its parameter with the line of a check (`readReady`), and where a command in it runs. */

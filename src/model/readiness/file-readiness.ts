@@ -9,7 +9,7 @@ import type { ResourceId } from '../ids.ts';
 import { allPrimitives } from '../resources.ts';
 import type { MemberStatus } from '../status.ts';
 import { plainPath } from './file-paths.ts';
-import type { NodeLack } from './lacks.ts';
+import type { Lack, NodeLack } from './lacks.ts';
 
 export type FilesConfig = NonNullable<MetaConfig['files']>;
 
@@ -90,10 +90,11 @@ export function fileLacks(
     members.flatMap(({ node, presence, attributes }): readonly NodeLack[] => {
       if (presence !== 'joined' || attributes?.[filesAttribute(resource)] === undefined) return [];
       const text = fileVerdictIn(attributes, resource)?.text;
-      const fix = `holdfast files diff ${resource}`;
-      return text === undefined
-        ? []
-        : [{ node, resources: [resource], text, fix, isOfFiles: true }];
+      return text === undefined ? [] : [{ node, ...fileLack(resource, text) }];
     }),
   );
+}
+
+export function fileLack(resource: ResourceId, text: string): Lack {
+  return { resources: [resource], text, fix: `holdfast files diff ${resource}`, isOfFiles: true };
 }

@@ -39,6 +39,8 @@ export interface Need {
   /** For an address: the parameters of these names. */
   readonly device?: string | undefined;
   readonly prefix?: string | undefined;
+  /** For an image: it is downloaded if it is missing. */
+  readonly mayPull?: boolean;
   /** For the need of an agent: its configuration, if that is not in the usual place. */
   readonly file?: string | undefined;
 }

@@ -32,9 +32,14 @@ const passingPath = /^(?:\/var)?\/(?:run|tmp)(?:\/|$)/;
 
 /**
  * What a node must have for the resources that may run on it. Needs that another resource may meet by its start, such as
- * a path on a file system that it mounts, are left out: in doubt, there is no alarm.
+ * a path on a file system that it mounts, are left out: in doubt, there is no alarm. With `definitions`, only these count,
+ * in place of the configured ones.
  */
-export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[] {
+export function needsOn(
+  config: ClusterConfig,
+  facts: NodeFacts,
+  definitions?: readonly PrimitiveConfig[],
+): readonly Need[] {
   const { node } = facts;
   if (config.nodes[node]?.role === 'witness') return [];
   const attributes = { ...config.nodes[node]?.attributes, ...facts.attributes };
@@ -51,7 +56,7 @@ export function needsOn(config: ClusterConfig, facts: NodeFacts): readonly Need[
   const ports = portsOf(config, facts.listening);
   const apart = apartFrom(config, names);
   const holders = new Map(primitives.map((primitive) => [primitive.id, holderNames(primitive)]));
-  return primitives
+  return (definitions ?? primitives)
     .filter(({ id }) => !excluded.has(id))
     .flatMap((primitive) => {
       const { id: resource } = primitive;
@@ -95,7 +100,7 @@ function isCertain(
 }
 
 /** The names under which the processes of a resource hold a port. */
-function holderNames({ id, agent }: PrimitiveConfig): readonly string[] {
+export function holderNames({ id, agent }: PrimitiveConfig): readonly string[] {
   const unit = fullUnitOf(agent);
   if (unit === undefined) return [id];
   return [id, unit, unit.replace(/\.service$/, '.socket')];

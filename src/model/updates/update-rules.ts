@@ -16,6 +16,8 @@ export interface UpdateRule extends Omit<Complete<typeof updateSettings>, 'onFai
   readonly primitives: readonly PrimitiveConfig[];
   /** It is neither a clone nor a warm standby. */
   readonly isSingle: boolean;
+  /** Otherwise it restarts as a whole when its node is prepared, and the update does not watch the result. */
+  readonly hasTurns: boolean;
   readonly goesBack: boolean;
   readonly followsSecrets: boolean;
 }
@@ -25,7 +27,7 @@ type Configured = Pick<ClusterConfig, 'resources' | 'defaults'>;
 /** Made once for each configuration, which never changes. */
 const known = new WeakMap<Configured, ReadonlyMap<ResourceId, UpdateRule>>();
 
-/** The resources whose changes the cluster follows step by step. All others restart as a whole. */
+/** The resources whose changes the cluster follows step by step. All others restart immediately. */
 export function updateRules(config: Configured): ReadonlyMap<ResourceId, UpdateRule> {
   const found =
     known.get(config) ??
@@ -49,6 +51,9 @@ function rulesOf(config: Configured, resource: ResourceConfig): readonly UpdateR
     (resource.kind === 'clone' && (resource.promotable !== undefined || resource.unique === true));
   const goesBack = onFail === undefined ? !ownsData : onFail === 'back';
   const followsSecrets = onSecret === undefined ? !isSingle : onSecret === 'restart';
-  if (rest.copiesMax === UNLIMITED || (isSingle && !goesBack && !followsSecrets)) return [];
-  return [{ ...rest, resource: resource.id, primitives, isSingle, goesBack, followsSecrets }];
+  if (rest.copiesMax === UNLIMITED) return [];
+  const hasTurns = !isSingle || goesBack || followsSecrets;
+  return [
+    { ...rest, resource: resource.id, primitives, isSingle, hasTurns, goesBack, followsSecrets },
+  ];
 }

@@ -4,7 +4,10 @@
  */
 
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import type { NodeLack } from '../readiness/lacks.ts';
 import type { Reason } from '../reason.ts';
+import type { Harm } from '../standing/harm.ts';
+import type { Preparation } from './preparation.ts';
 
 /** From a change until all copies have it. One that has halted stays, because it keeps the copies on their revisions. */
 export interface UpdateStatus {
@@ -30,6 +33,10 @@ export interface UpdateStatus {
   /** Copies that worked neither before their turn nor in it. They say nothing about the change. */
   readonly skipped: readonly number[];
   readonly halt?: UpdateHalt | undefined;
+  /** Absent: it has begun below `PREPARATION_LEVEL`. */
+  readonly preparation?: Preparation | undefined;
+  /** For a resource without turns: it restarts now. */
+  readonly isReleased?: true | undefined;
 }
 
 /** Instances of these primitives are restarted, unless a newer order has started them. */
@@ -89,6 +96,7 @@ export type UpdateStep =
       readonly copy: number;
     }
   | { readonly kind: 'fail'; readonly copy: number; readonly text: string }
+  | { readonly kind: 'release' }
   | { readonly kind: 'end' };
 
 /** `follows` is the `index` of the update on which the leader has decided. */
@@ -119,17 +127,21 @@ export interface InstanceRevision {
   readonly lacks?: string | undefined;
 }
 
-/** Why an update does not go on. `busy` ends by itself. */
+/** Why an update does not go on. `busy` and `preparing` end by themselves. `harm` is the objection of the guard. */
 export type UpdateWait =
-  | { readonly kind: 'busy' }
+  | { readonly kind: 'busy'; readonly harm?: Harm }
+  | { readonly kind: 'preparing'; readonly node: NodeId }
+  | { readonly kind: 'unprepared'; readonly lack: NodeLack }
   | { readonly kind: 'secret'; readonly secret: string; readonly node: NodeId }
   | { readonly kind: 'held'; readonly reason: Reason }
   /** The copy would be the last one that works, or is the first with a definition that cannot be taken back. */
-  | { readonly kind: 'last-copy' | 'first-copy'; readonly node: NodeId };
+  | { readonly kind: 'last-copy' | 'first-copy'; readonly node: NodeId; readonly harm?: Harm };
 
 /** Where an update stands, by the present plan. */
 export interface UpdateProgress {
   readonly resource: ResourceId;
+  /** The part of the configuration that has the resource. */
+  readonly part?: string | undefined;
   /** It goes on without help, so the cluster has not settled. */
   readonly isActive: boolean;
   readonly wait?: UpdateWait | undefined;
@@ -155,7 +167,9 @@ export function updateOf<Update extends UpdateStatus>(
   { updates }: { readonly updates?: readonly Update[] | undefined },
   instance: InstanceId,
 ): Update | undefined {
-  return updates?.find(({ primitives }) => primitives.includes(primitiveOf(instance)));
+  if (updates === undefined) return undefined;
+  const primitive = primitiveOf(instance);
+  return updates.find(({ primitives }) => primitives.includes(primitive));
 }
 
 export function turnOf(update: UpdateStatus | undefined, copy: number): Turn | undefined {

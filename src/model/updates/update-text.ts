@@ -1,5 +1,7 @@
 import { primitiveOf } from '../ids.ts';
+import { lackNotices } from '../readiness/lacks.ts';
 import { listText, reasonText } from '../reason-text.ts';
+import { refusalText } from '../standing/harm.ts';
 import type { Failure } from '../status.ts';
 import { shownFailure } from '../stored-texts.ts';
 import type {
@@ -56,13 +58,19 @@ export function progressText(update: UpdateStatus, { copies, wait }: UpdateProgr
     ([phase, list]) => `${phaseWords[phase]} ${nodesText(list)}`,
   );
   const now = wait === undefined ? turns : [waitText(wait)];
+  if (copies.length <= 1 && wait !== undefined) return waitText(wait);
   return [`${done.length} of ${copies.length} copies ${verb}`, ...now].join('; ');
 }
 
 export function waitText(wait: UpdateWait): string {
+  if ('harm' in wait) return `it waits: ${refusalText(wait.harm)}`;
   switch (wait.kind) {
     case 'busy':
       return 'it waits for other actions';
+    case 'preparing':
+      return `it waits until ${wait.node} has prepared the next start`;
+    case 'unprepared':
+      return `it waits, because ${lackNotices([wait.lack])[0]?.text}`;
     case 'secret':
       return `it waits until ${wait.node} has the secret ${wait.secret}`;
     case 'held':

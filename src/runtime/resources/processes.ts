@@ -88,8 +88,11 @@ export class Processes {
 
   async perform(operation: Operation, signal?: AbortSignal): Promise<OperationResult> {
     const begun = performance.now();
-    const [exitCode, reason, status] = await this.#answer(operation, signal);
-    return result(status ?? 'done', exitCode, reason, performance.now() - begun);
+    const [exitCode, reason, status, data] = await this.#answer(operation, signal);
+    return {
+      ...result(status ?? 'done', exitCode, reason, performance.now() - begun),
+      ...(data && { data }),
+    };
   }
 
   mainProcess(instance: InstanceId): number | undefined {
@@ -124,7 +127,7 @@ export class Processes {
     const parameters = readProcessParameters(operation.parameters);
     switch (operation.action) {
       case 'start':
-        if (typeof parameters === 'string') return [ocf.notConfigured, parameters];
+        if (typeof parameters === 'string') return unstarted(ocf.notConfigured, parameters);
         return await this.#start(operation, parameters, signal);
       case 'stop': {
         const stopSignal = typeof parameters === 'string' ? 'SIGTERM' : parameters.stopSignal;
@@ -149,14 +152,14 @@ export class Processes {
     const running = this.mainProcess(instance);
     if (running !== undefined) return [ocf.ok, `${describeProcess(running)} runs already`];
     const runAs = parameters.user === undefined ? undefined : await lookUpUser(parameters.user);
-    if (typeof runAs === 'string') return [ocf.notConfigured, runAs];
+    if (typeof runAs === 'string') return unstarted(ocf.notConfigured, runAs);
     const paths = new UserPaths(operation.timeoutMs, signal);
     if (!isDirectory(await paths.stat(parameters.directory))) {
-      return [ocf.notConfigured, `there is no directory ${parameters.directory}`];
+      return unstarted(ocf.notConfigured, `there is no directory ${parameters.directory}`);
     }
     // On a busy host the launcher may find that out only after the start has counted as done.
     const trouble = await troubleOf(parameters, paths);
-    if (trouble !== undefined) return [ocf.error, trouble];
+    if (trouble !== undefined) return unstarted(ocf.error, trouble);
     await this.#endLeftovers(instance);
     const { gate } = this.#options;
     const cell = gate.makeCell(gateOf(operation), instance, `start-${operation.id}`);
@@ -410,7 +413,17 @@ function endWords(end: LaunchEnd): string {
   return end.kind === 'exited' ? `exit code ${end.code}` : `killed by ${end.signal}`;
 }
 
-type Answer = readonly [exitCode: number, reason: string, status?: OperationResult['status']];
+type Answer = readonly [
+  exitCode: number,
+  reason: string,
+  status?: OperationResult['status'],
+  data?: OperationResult['data'],
+];
+
+/** A start that has failed before its program ran. */
+function unstarted(exitCode: number, reason: string): Answer {
+  return [exitCode, reason, 'done', { isUntouched: true }];
+}
 
 type NotReady =
   | { readonly kind: 'ended'; readonly how: string }

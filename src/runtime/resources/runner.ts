@@ -1,5 +1,6 @@
 import * as registry from '../../features/runners.ts';
 import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { PrimitiveConfig } from '../../model/config.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Lack } from '../../model/readiness/lacks.ts';
@@ -48,6 +49,8 @@ export interface FeatureRunner {
     need: Need,
     installHint: (name: string) => string,
   ): Promise<Omit<Lack, 'resources'> | undefined>;
+  /** Fetches what a start of this definition would download, while the former one runs. Resolves with what is still lacking. */
+  download?(definition: PrimitiveConfig, signal: AbortSignal): Promise<Lack | undefined>;
   /** The output of an instance on a host without a journal. */
   keptLines?(runDirectory: string, instance: string): Promise<readonly KeptLine[]>;
 }

@@ -187,11 +187,13 @@ export class RunWorld {
     return { status: 'done' as const, exitCode: isMissing ? 7 : 0, reason: '' };
   }
 
-  /** The work of a member without an order: monitors, and its part in disarming and taking over. */
+  /** The work of a member without an order: monitors, preparations, and its part in disarming and taking over. */
   tend(node: NodeId): void {
     const { state } = this;
     if (!this.isJoined(node) || [...state.orders()].some((order) => order.node === node)) return;
     const member = this.#member(node);
+    for (const { resource, asked } of state.preparationsOn(node))
+      this.apply({ kind: 'prepared', resource, asked, node });
     for (const { instance, assignment, outside, failed } of state.instancesOn(node)) {
       if (assignment === undefined || failed !== undefined) continue;
       const { it, isInGate } = this.#find(instance, node);
@@ -223,7 +225,9 @@ export class RunWorld {
       for (const order of [...this.state.orders(), ...this.state.orders()]) this.advance(order);
       for (const node of nodes) this.tend(node);
       this.expectOneOwner();
-      const isUpdating = this.state.facts().updates?.some(({ turns }) => turns.length > 0);
+      const isUpdating = this.state
+        .facts()
+        .updates?.some(({ turns }) => turns.length > 0 || this.plan().updateCommands);
       calm = this.state.lastEvent === before && !(isUpdating && round < 150) ? calm + 1 : 0;
     }
   }

@@ -34,6 +34,9 @@ ${web(version)}
 clones:
   webs: { of: web, promotable: true, update: { drain: 200ms, settle: 1s${more} } }`;
 
+const single = (version: string, more = ''): string =>
+  `resources:\n  web: { agent: "ocf:heartbeat:nginx", with: { version: ${version} }${more} }`;
+
 const UNSATISFIED = 113;
 
 let served: ServedCluster;
@@ -100,6 +103,12 @@ function versions(): readonly (string | undefined)[] {
 function until(isSo: () => boolean): void {
   expect(served.cluster.simulation.waitFor(40_000, isSo, 20)).toBe(true);
 }
+
+const tell = (request: string, body: Readonly<Record<string, unknown>>): void => {
+  const change = { section: 'secrets', request, body, what: request, by: 'test' };
+  const answer = served.cluster.askAndWait(0, { kind: 'change-section', ...change }, 2000);
+  expect(answer?.kind).toBe('done');
+};
 
 const updates = () => newestState(served.cluster.simulation)?.facts().updates ?? [];
 const untilOver = (): void => until(() => updates().length === 0);
@@ -218,11 +227,21 @@ describe('update of a clone', { timeout: 120_000 }, () => {
     served.cluster.run(8000);
     expect(versions()[2]).toBe('v1');
     expect(problems()).toMatchObject([
-      { code: 'update-waits', text: expect.stringContaining('copy on bravo') },
+      { code: 'update-waits', text: expect.stringContaining('because bravo is lost') },
     ]);
     served.cluster.host(1).powerOn();
     untilOver();
     expect(versions().slice(1)).toEqual(['v2', 'v2']);
+  });
+
+  it('gives a change to one copy at a time if it arrives while all are starting', async () => {
+    await begin(clone('v1'));
+    await type('resource stop webs --wait');
+    for (const host of served.cluster.simulation.hosts)
+      host.quality = { ...goodAgents, startMs: 3000 };
+    await type('resource start webs');
+    await type('resource set web with.version=fails --wait');
+    expect(versions()).toEqual(['v1', 'v1', 'v1']);
   });
 
   it('waits during maintenance, and then takes one copy after the other', async () => {
@@ -236,11 +255,6 @@ describe('update of a clone', { timeout: 120_000 }, () => {
 
   it('restarts a copy for a secret only when its node has the new value', async () => {
     await begin(clone('"secret://key"'));
-    const tell = (request: string, body: Readonly<Record<string, unknown>>): void => {
-      const change = { section: 'secrets', request, body, what: request, by: 'test' };
-      const answer = served.cluster.askAndWait(0, { kind: 'change-section', ...change }, 2000);
-      expect(answer?.kind).toBe('done');
-    };
     tell('set', { name: 'key', id: 'first' });
     expect(updates()).toEqual([]);
     tell('set', { name: 'key', id: 'second' });
@@ -289,8 +303,6 @@ describe('update with a switchover', { timeout: 120_000 }, () => {
   });
 
   it('takes the definition of a single resource back only with the setting', async () => {
-    const single = (version: string, more = ''): string =>
-      `resources:\n  web: { agent: "ocf:heartbeat:nginx", with: { version: ${version} }${more} }`;
     const back = ', update: { on-fail: back, settle: 1s }';
     await begin(single('v1', back));
     expect(await apply(single('fails', back), '--wait')).toMatchObject({ exitCode: UNSATISFIED });
@@ -298,5 +310,158 @@ describe('update with a switchover', { timeout: 120_000 }, () => {
     await apply(single('fails'));
     served.cluster.run(3000);
     expect(versions()).toEqual([undefined, undefined, undefined]);
+  });
+});
+
+describe('the last working copy', { timeout: 120_000 }, () => {
+  const breakStarts = (): void => {
+    for (const host of served.cluster.simulation.hosts) host.badFiles.add('web');
+  };
+
+  it('survives a second restart with a bad file that no test finds', async () => {
+    await begin(warm('v1'), { nodes: 2 });
+    breakStarts();
+    for (const _ of [1, 2]) {
+      await type('resource restart web');
+      served.cluster.run(10_000);
+    }
+    expect([versions(), problems()[0]?.code]).toEqual([['v1', undefined], 'update-waits']);
+  });
+
+  it('survives a second wrong secret, and gets the right one after the standby', async () => {
+    await begin(warm('"secret://key"'), { nodes: 2 });
+    const set = (id: string): void => {
+      tell('set', { name: 'key', id });
+      for (const node of ['alpha', 'bravo']) tell('held', { node, ids: [id] });
+      served.cluster.run(10_000);
+    };
+    tell('set', { name: 'key', id: 'first' });
+    breakStarts();
+    for (const id of ['wrong1', 'wrong2']) set(id);
+    expect(steps().filter((step) => step.endsWith('alpha'))).toEqual([]);
+    for (const host of served.cluster.simulation.hosts) host.badFiles.clear();
+    set('right');
+    expect([steps().slice(-2), updates()]).toEqual([restarts('alpha'), []]);
+  });
+
+  it('gets a change while the node of its replica is off only with --together', async () => {
+    await begin(database('v1'));
+    await type('resource ban webs charlie --wait');
+    served.cluster.host(1).powerOff();
+    served.cluster.run(7000);
+    expect((await type('resource set web with.version=v2 --wait')).error).toContain(
+      'bravo is lost',
+    );
+    expect(versions()[0]).toBe('v1');
+    await type('resource restart webs --together --wait');
+    expect(versions()[0]).toBe('v2');
+  });
+});
+
+describe('preparation of an update', { timeout: 120_000 }, () => {
+  const tested = (text: string): string =>
+    text.replace(' } }\n', ' }, files: { test: nginx -t } }\n');
+
+  it('keeps a single resource while its node lacks the new version, also through a failover', async () => {
+    await begin(single('v1'));
+    const waits = await apply(single('absent'), '--wait');
+    const reason = 'it waits, because web could not start on alpha: this version is absent';
+    expect(waits).toMatchObject({ exitCode: UNSATISFIED, error: expect.stringContaining(reason) });
+    for (const line of ['status', 'why web'])
+      expect((await type(line)).out.replace(/\s+/g, ' ')).toContain(reason);
+    expect(steps()).toEqual([]);
+    served.cluster.host(0).powerOff();
+    until(() => versions()[1] === 'v1');
+    served.cluster.host(0).powerOn();
+    served.cluster.run(3000);
+    news();
+    expect(await apply(single('v2'), '--wait')).toMatchObject({ exitCode: 0 });
+    expect([steps(), updates()]).toEqual([restarts('bravo'), []]);
+  });
+
+  it.each([
+    ['a single resource', `${single('v1')}\n`, ['alpha']],
+    ['a clone', clone('v1'), ['alpha', 'bravo', 'charlie']],
+  ])(
+    'restarts %s only when its files pass their test, or with --together',
+    async (_, text, nodes) => {
+      await begin(tested(text));
+      const { hosts } = served.cluster.simulation;
+      const restartInVain = async (): Promise<void> => {
+        for (const host of hosts) host.badFiles.add('web');
+        expect((await type('resource restart web --wait')).error).toContain('its test fails');
+        expect(steps()).toEqual([]);
+      };
+      await restartInVain();
+      for (const host of hosts) host.badFiles.clear();
+      untilOver();
+      expect(steps().toSorted()).toEqual(restarts(...nodes).toSorted());
+      await restartInVain();
+      await type(problems()[0]?.remedies?.at(-1)?.command?.replace('holdfast ', '') ?? '');
+      until(() => versions()[0] === undefined);
+    },
+  );
+
+  it.each([
+    ['a single resource', single],
+    ['a promotable clone', database],
+  ])('takes back a version of %s that never ran', async (_, textOf) => {
+    await begin(textOf('v1'));
+    const before = versions();
+    const failed = await apply(textOf('invalid'), '--wait');
+    expect(failed.error).toMatch(/this version is invalid. Now revision \d+ runs on alpha/);
+    expect([failed.exitCode, versions()]).toEqual([UNSATISFIED, before]);
+  });
+
+  const two = (first: string, second: string, tie: string): string =>
+    `${single(second)}\n  db: { agent: process, with: { command: db ${first} } }\n${tie}`;
+
+  it('takes a group back only if no changed member has run', async () => {
+    const group = 'groups:\n  shop: { members: [db, web] }';
+    await begin(two('v1', 'v1', group));
+    await apply(two('invalid', 'v2', group), '--wait');
+    expect(versions()[0]).toBe('v1');
+    await apply(two('v2', 'invalid', group));
+    served.cluster.run(3000);
+    expect([versions().filter(Boolean), updates()]).toEqual([[], []]);
+  });
+
+  it('restarts related resources of one change together, and each once', async () => {
+    const order = 'rules:\n  - order: { first: db, then: web }';
+    await begin(two('v1', 'v1', order));
+    await apply(two('v2', 'v2', order), '--wait');
+    expect(steps().map((it) => it.replace(/ \w+$/, ''))).toEqual([
+      'stop web',
+      'stop db',
+      'start db',
+      'start web',
+    ]);
+    await apply(two('v3', 'absent', order), '--wait');
+    expect(steps()).toEqual([]);
+  });
+
+  it('restarts a single resource immediately until all nodes are upgraded', async () => {
+    await begin(single('v1'), { level: 18 });
+    await apply(single('absent'));
+    until(() => versions()[0] === undefined);
+  });
+
+  it('advises the rollback of one part, and a whole rollback names what it removes', async () => {
+    await begin(`part: shop\n${single('v1')}`);
+    const former = served.status.configVersion;
+    await apply(`part: shop\n${single('invalid')}`, '--wait');
+    await apply(
+      'part: books\nresources:\n  db: { agent: process, with: { command: db } }',
+      '--wait',
+    );
+    news();
+    // The advice is of the form `holdfast config rollback 41 --part shop`.
+    const advice = problems()[0]?.next?.replace('holdfast ', '');
+    expect(await type(`${advice} --wait`)).toMatchObject({ exitCode: 0 });
+    expect([steps(), problems()]).toEqual([[], []]);
+    expect((await type(`config rollback ${former} --part books`)).error).toContain(
+      "has no part 'books'",
+    );
+    expect((await type(`config rollback ${former}`)).out).toMatch(/removes .*db.*\nstops db/);
   });
 });

@@ -67,7 +67,7 @@ export class UpdateChecker extends Observer {
     const simulation = this.#simulation();
     const state = newestState(simulation);
     const rule = state && ruleOf(state, instance);
-    if (state === undefined || rule === undefined) return;
+    if (state === undefined || rule?.hasTurns !== true) return;
     this.count += Number(!this.#taken.has(`${host} ${instance}`));
     this.#taken.set(`${host} ${instance}`, { host, instance, incarnation, why });
     for (const [key, taken] of this.#taken) {

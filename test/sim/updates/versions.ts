@@ -2,12 +2,15 @@ import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../../../sr
 
 /**
  * The parameter `version` of a simulated resource. Its first word says what is wrong with it: it `fails` to start, `dies`
- * soon after its start, or is `mute` and never passes its check.
+ * soon after its start, or is `mute` and never passes its check. No host has an `absent` one, and an `invalid` one is
+ * refused only by its start; neither executes anything.
  */
-export type Flaw = 'fails' | 'dies' | 'mute';
+export type Flaw = 'fails' | 'dies' | 'mute' | 'absent' | 'invalid';
 
 export function flawOf(version: string | undefined): Flaw | undefined {
-  return (['fails', 'dies', 'mute'] as const).find((flaw) => version?.startsWith(flaw));
+  return (['fails', 'dies', 'mute', 'absent', 'invalid'] as const).find((flaw) =>
+    version?.startsWith(flaw),
+  );
 }
 
 /** A `process` has its version as the argument of its command. */
@@ -28,3 +31,6 @@ export function withVersion(config: ClusterConfig, id: string, version: string):
   };
   return { ...config, resources: config.resources.map(inner) };
 }
+
+/** No service starts with a value of a secret whose id begins with this. */
+export const WRONG_SECRET = 'wrong';

@@ -37,6 +37,12 @@ export function planWith({ state, wallMs }: NodeContext, config: ClusterConfig):
   const copy = ClusterState.fromImage(state.image());
   const change = { config, ifVersion: state.configVersion, source: undefined, by: '', what: '' };
   copy.apply({ kind: 'configure', ...change, atMs: wallMs }, state.index + 1);
+  // It includes the restarts of single resources, which follow as soon as their nodes are prepared.
+  const first = copy.facts().updates && copy.schedulerInput(wallMs);
+  for (const command of (first && schedule({ ...first, isForecast: true }).updateCommands) ?? []) {
+    if (command.steps[0]?.kind === 'release')
+      copy.apply({ ...command, atMs: wallMs }, copy.index + 1);
+  }
   const input = copy.schedulerInput(wallMs);
   return input && schedule(input);
 }

@@ -1,10 +1,16 @@
 import { healthChecks } from '../../../model/health/health-checks.ts';
 import type { Plan, PlannedAction, Snapshot } from '../../../model/plan.ts';
 import { updateRules } from '../../../model/updates/update-rules.ts';
-import type { UpdateCommand, UpdateProgress } from '../../../model/updates/update-status.ts';
+import type {
+  UpdateCommand,
+  UpdateProgress,
+  UpdateStatus,
+} from '../../../model/updates/update-status.ts';
+import { Guard } from '../faults/guard.ts';
 import type { Considered } from '../live/consider.ts';
 import { warmUnits } from '../live/warm-addresses.ts';
 import type { Unit } from '../units.ts';
+import { singleCourse } from './single-course.ts';
 import { unitOf } from './switchovers.ts';
 import { updateCopies } from './update-copies.ts';
 import { UpdateCourse } from './update-course.ts';
@@ -29,36 +35,63 @@ export function planUpdates(
   const updates: UpdateProgress[] = [];
   const commands: UpdateCommand[] = [];
   const times: number[] = [];
-  for (const update of all) {
+  const inputs = all.flatMap((update) => {
+    const [unit, rule] = [unitOf(situation, update), updateRules(config).get(update.resource)];
+    if (unit === undefined || rule === undefined) return [];
+    const copies = updateCopies(considered, update, unit, actions);
+    return [{ situation, update, unit, rule, copies, isForecast }];
+  });
+  const singles = inputs.filter(({ rule }) => !rule.hasTurns);
+  for (const input of [...singles, ...inputs.filter(({ rule }) => rule.hasTurns)]) {
+    const { update, unit, rule, copies } = input;
     const { resource, index: follows } = update;
-    const [unit, rule] = [unitOf(situation, update), updateRules(config).get(resource)];
-    if (unit === undefined || rule === undefined) continue;
     const related = [...relatedUnits(considered, unit)].filter((other) => other !== unit);
     const around = related
       .flatMap(({ parts }) => parts.flatMap(({ instances }) => instances))
       .flatMap(({ id }) => actions.get(id) ?? []);
-    const copies = updateCopies(considered, update, unit, actions);
-    const course = new UpdateCourse({
-      situation,
-      update,
-      rule,
-      copies,
-      checks: healthChecks(config),
-      isForecast,
-      isAroundBusy: around.some((it) => it.action !== 'probe' && it.blockedBy === undefined),
-      isAroundInTurn: related.some((other) => inTurn.has(other)),
-    }).decide();
+    const fellows = singles.filter(
+      (it) =>
+        update.isNew &&
+        it.update.revision === update.revision &&
+        it.update.isNew &&
+        related.includes(it.unit),
+    );
+    const course = rule.hasTurns
+      ? new UpdateCourse({
+          ...input,
+          guard: new Guard(considered),
+          checks: healthChecks(config),
+          isAroundBusy: around.some((it) => it.action !== 'probe' && it.blockedBy === undefined),
+          isAroundInTurn: related.some((other) => inTurn.has(other)),
+        }).decide()
+      : singleCourse(input, fellows);
     const { steps, wait, isActive } = course;
     if (steps.length > 0) commands.push({ kind: 'update', resource, follows, steps });
-    if (steps.some(({ kind }) => kind === 'begin')) inTurn.add(unit);
+    if (rule.hasTurns ? steps.some(({ kind }) => kind === 'begin') : isActive) inTurn.add(unit);
     times.push(...course.times);
     const shown = copies.map(({ number: copy, node, revision, due, serves: works }) => {
       return { copy, node: node.id, revision, isDue: due.length > 0, works };
     });
-    updates.push({ resource, isActive, ...(wait && { wait: written(wait) }), copies: shown });
+    const part = partOf(config, update);
+    updates.push({
+      resource,
+      ...(part && { part }),
+      isActive,
+      ...(wait && { wait: written(wait) }),
+      copies: shown,
+    });
   }
   const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
   return { updates, ...(commands.length > 0 && { updateCommands: commands }), recheckAtMs };
+}
+
+function partOf(
+  { parts = {} }: Snapshot['config'],
+  { primitives }: UpdateStatus,
+): string | undefined {
+  return Object.keys(parts).find((part) =>
+    primitives.every((id) => parts[part]?.resources?.includes(id)),
+  );
 }
 
 /** A unit with all that are tied to it or ordered with it, in any number of steps. */

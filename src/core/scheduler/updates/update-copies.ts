@@ -4,10 +4,12 @@ import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { PlannedAction } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
+import { reportOf } from '../../../model/updates/preparation.ts';
 import {
   type InstanceRevision,
   revisionOf,
   type UpdateStatus,
+  type UpdateWait,
 } from '../../../model/updates/update-status.ts';
 import type { Considered } from '../live/consider.ts';
 import type { NodeView } from '../nodes.ts';
@@ -49,7 +51,7 @@ export function updateCopies(
   const isOwn = (item: { readonly instance: InstanceId }): boolean =>
     update.primitives.includes(primitiveOf(item.instance));
   const statuses = new Map(facts.instances.filter(isOwn).map((it) => [copyKey(it), it]));
-  const revisions = new Map(situation.revisions.map((it) => [copyKey(it), it]));
+  const revisions = new Map(situation.revisions.filter(isOwn).map((it) => [copyKey(it), it]));
   const failed = new Set(facts.failures.filter(isOwn).map(copyKey));
   const silent = new Set(unansweringCopies(facts).map(copyKey));
   const followers = addressUnits(situation, ties, unit);
@@ -113,4 +115,26 @@ export function isHolder({ isPromoted, addresses }: UpdateCopy): boolean {
 
 export function isReload({ due }: UpdateCopy): boolean {
   return due.every((it) => it.isReload === true);
+}
+
+/** Whether the change would stop or reload an instance of the copy. */
+export function isInterrupted({ due, active }: UpdateCopy): boolean {
+  return due.some(({ instance }) => active.some((it) => it.instance === instance));
+}
+
+/** Why the node of a copy is not ready for its next start. In a forecast, a node that has not looked yet finds nothing. */
+export function preparationWait(
+  { preparation }: UpdateStatus,
+  copy: UpdateCopy,
+  isForecast: boolean,
+): UpdateWait | undefined {
+  if (preparation === undefined || !isInterrupted(copy)) return undefined;
+  const { id: node } = copy.node;
+  const report = reportOf(preparation, node);
+  if (report === undefined) return isForecast ? undefined : { kind: 'preparing', node };
+  return report.lack && { kind: 'unprepared', lack: { ...report.lack, node } };
+}
+
+export function endsByItself({ kind }: UpdateWait): boolean {
+  return kind === 'busy' || kind === 'preparing';
 }

@@ -3,7 +3,8 @@
  *
  *  - Only a copy in its turn gets another definition, and at most `at-once` copies have a turn.
  *  - Copies that do not work come first, those with an address or the promoted role last and alone.
- *  - A copy that works is not taken while another one starts or stops, nor if faults have made it the last one.
+ *  - A copy that runs is not taken before its node has prepared the next start.
+ *  - A copy that works is not taken while another one starts or stops, nor if the guard objects.
  */
 
 import { spanText } from '../../../model/duration.ts';
@@ -15,7 +16,6 @@ import type { Reason } from '../../../model/reason.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import { healthSettings } from '../../../model/settings/health.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
-import { presentDisruption } from '../../../model/standing/disruption.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import type { UpdateRule } from '../../../model/updates/update-rules.ts';
 import {
@@ -29,8 +29,16 @@ import {
   type UpdateWait,
 } from '../../../model/updates/update-status.ts';
 import { harmText } from '../../../model/updates/update-text.ts';
+import type { Guard } from '../faults/guard.ts';
 import type { Situation } from '../situation.ts';
-import { isBusy, isHolder, isReload, type UpdateCopy } from './update-copies.ts';
+import {
+  endsByItself,
+  isBusy,
+  isHolder,
+  isReload,
+  preparationWait,
+  type UpdateCopy,
+} from './update-copies.ts';
 
 /** Time for another copy to become promotable. After it the promoted copy restarts in place. */
 const SWITCHOVER_MS = 30_000;
@@ -48,6 +56,7 @@ export interface CourseInput {
   readonly update: UpdateStatus;
   readonly rule: UpdateRule;
   readonly copies: readonly UpdateCopy[];
+  readonly guard: Guard;
   readonly checks: readonly HealthCheck[];
   /** All times have passed, and all checks pass. */
   readonly isForecast: boolean;
@@ -64,7 +73,7 @@ export interface Course {
   readonly times: readonly number[];
 }
 
-type PlainStep = Exclude<UpdateStep['kind'], 'begin' | 'fail' | 'end'>;
+type PlainStep = Exclude<UpdateStep['kind'], 'begin' | 'fail' | 'release' | 'end'>;
 
 export class UpdateCourse {
   readonly #input: CourseInput;
@@ -86,7 +95,7 @@ export class UpdateCourse {
       if (this.#steps.length === 0) this.#giveTurns();
     }
     const wait = this.#wait;
-    const isWaiting = wait === undefined ? turns.length > 0 && !isStopped : wait.kind === 'busy';
+    const isWaiting = wait === undefined ? turns.length > 0 && !isStopped : endsByItself(wait);
     const isActive = isWaiting || this.#steps.length + this.#times.length > 0;
     return { steps: this.#steps, wait, isActive, times: this.#times };
   }
@@ -109,9 +118,32 @@ export class UpdateCourse {
     if (turn.phase === 'starting') {
       return hasOtherAim ? this.#step('start', turn) : this.#awaitHealth(turn, copy);
     }
-    if (copy.due.length > 0) this.#step('drain', turn);
+    if (copy.due.length > 0) this.#repeat(turn, copy);
     else if (hasOtherAim || !this.#isUp(copy)) this.#step('start', turn);
     else this.#settle(turn);
+  }
+
+  /** A copy gets another change in its turn. After a late failure more copies have a turn than may restart together. */
+  #repeat(turn: Turn, copy: UpdateCopy): void {
+    const { copies, rule } = this.#input;
+    const { former, skipped } = this.#update;
+    const isCasualty = ({ number, isBroken, revision, due, hold }: UpdateCopy): boolean =>
+      isBroken &&
+      revision !== former &&
+      due.length > 0 &&
+      !hold &&
+      !skipped.includes(number) &&
+      !turnOf(this.#update, number);
+    // A copy that an earlier change has broken comes first.
+    if (copy.serves && copies.some(isCasualty)) return this.#step('drop', turn);
+    const isOnTrial = ({ copy: number, phase }: Turn): boolean =>
+      phase !== 'settling' ||
+      this.#steps.some((step) => step.kind === 'drain' && step.copy === number) ||
+      !copies.some((it) => it.number === number && it.serves && it.due.length > 0);
+    if (copy.serves && this.#update.turns.filter(isOnTrial).length >= rule.copiesMax) return;
+    const wait = this.#unprepared(copy) ?? (copy.serves ? this.#refusal(copy) : undefined);
+    if (wait === undefined) this.#step('drain', turn);
+    else this.#wait = wait;
   }
 
   #settle(turn: Turn): void {
@@ -151,8 +183,13 @@ export class UpdateCourse {
     }
     const isUsed = copy.serves && turn.from === revisionOf(this.#update, turn.copy);
     if (isUsed && this.#hindrance(copy) !== undefined) return this.#step('drop', turn);
-    const drains = copy.serves && !isReload(copy) && !isHolder(copy) && this.#spares(copy) > 0;
-    if (copy.due.some(({ lacks }) => lacks)) this.#step('drop', turn);
+    const drains =
+      copy.serves && !isReload(copy) && !isHolder(copy) && this.#spares(copy).length > 0;
+    const unprepared = this.#unprepared(copy);
+    // A copy that has restarted keeps its turn, because it has not proven its definition.
+    if (unprepared !== undefined && !isUsed) this.#wait = unprepared;
+    else if (unprepared !== undefined || copy.due.some(({ lacks }) => lacks))
+      this.#step('drop', turn);
     else if (!drains || this.#isOver(turn.sinceMs + rule.drainMs)) this.#step('start', turn);
   }
 
@@ -163,7 +200,9 @@ export class UpdateCourse {
       this.#wait = reason.rule === 'backs-off' ? { kind: 'busy' } : { kind: 'held', reason };
       return;
     }
-    if (!copy.runs || copy.due.length > 0) return this.#abandon('skip', turn);
+    // A forecast cannot know whether a restart helps a copy that does not answer.
+    const isUp = this.#input.isForecast ? copy.serves : copy.runs;
+    if (!isUp || copy.due.length > 0) return this.#abandon('skip', turn);
     const lacks = this.#input.isForecast ? [] : copy.active.flatMap((it) => this.#lack(turn, it));
     if (lacks.length === 0) return this.#step('settle', turn);
     const sinceMs = Math.max(turn.sinceMs, ...copy.active.map((status) => status.sinceMs));
@@ -215,8 +254,12 @@ export class UpdateCourse {
       const wait = this.#holdOf(copy) ?? (isAroundInTurn ? busy : this.#hindrance(copy, taken));
       if (wait !== undefined) waits.push(wait);
       else if (this.#begin(copy, taken).isAlone) break;
+      // The order of the copies does not depend on which node reports first.
+      if (wait?.kind === 'preparing') break;
     }
-    if (taken.size === 0) this.#wait = waits.find(({ kind }) => kind === 'busy') ?? waits[0];
+    if (taken.size === 0)
+      this.#wait =
+        waits.find(endsByItself) ?? waits.find(({ kind }) => kind !== 'held') ?? waits[0];
   }
 
   #begin(copy: UpdateCopy, taken: Set<number>): { readonly isAlone: boolean } {
@@ -264,15 +307,21 @@ export class UpdateCourse {
     }
     if (isBusy(copy)) return busy;
     const [reason] = copy.actions.flatMap(({ blockedBy }) => blockedBy ?? []);
-    return reason === undefined || copy.isBroken ? undefined : { kind: 'held', reason };
+    return reason === undefined || copy.isBroken
+      ? this.#unprepared(copy)
+      : { kind: 'held', reason };
+  }
+
+  #unprepared(copy: UpdateCopy): UpdateWait | undefined {
+    return copy.runs ? preparationWait(this.#update, copy, this.#input.isForecast) : undefined;
   }
 
   /** Why the clients cannot do without the copy now. `taken`: the copies with a turn. */
   #hindrance(copy: UpdateCopy, taken?: ReadonlySet<number>): UpdateWait | undefined {
     const { copies, isAroundBusy } = this.#input;
     if (!copy.serves) return undefined;
-    const { facts, wallMs } = this.#input.situation;
-    if (taken !== undefined && presentDisruption(facts, wallMs) !== undefined) return busy;
+    const harm = taken && this.#input.guard.whileHeld();
+    if (harm !== undefined) return { kind: 'busy', harm };
     const others = copies.filter((it) => it !== copy);
     if (others.some((other) => this.#isInMotion(other))) return busy;
     if (taken !== undefined && taken.size === 0 && isAroundBusy) return busy;
@@ -283,21 +332,42 @@ export class UpdateCourse {
         .filter((other) => other.due.length > 0 && other.serves)
         .flatMap((other) => this.#holdOf(other) ?? [])
         .filter((it) => it.kind !== 'held' || it.reason.rule === 'node-behind');
-      if (wait !== undefined) return wait;
+      if (wait !== undefined) return wait.kind === 'held' ? (this.#refusal(copy) ?? wait) : wait;
     }
-    if (this.#spares(copy, taken) > 0) return undefined;
-    if (isAmongOthers) return busy;
-    const failed = others.find(({ number }) => this.#update.skipped.includes(number));
-    const node = this.#input.rule.isSingle ? undefined : (this.#lostNode() ?? failed?.node.id);
-    return node && { kind: 'last-copy', node };
+    const spares = this.#spares(copy, taken);
+    if (spares.length === 0 && isAmongOthers) return busy;
+    if (taken !== undefined && spares.length > 0 && spares.every((it) => this.#isUntried(it)))
+      return busy;
+    return this.#refusal(copy);
   }
 
-  /** The number of other copies that serve clients, and have no turn. */
-  #spares(copy: UpdateCopy, taken?: ReadonlySet<number>): number {
+  /** A single resource has no copy to wait for, and its preparation has shown that it can start. */
+  #refusal({ node: { id: node }, due: [first] }: UpdateCopy): UpdateWait | undefined {
+    const { guard, rule } = this.#input;
+    if (rule.isSingle || first === undefined) return undefined;
+    const harm = guard.againstRestart({
+      resource: primitiveOf(first.instance),
+      node,
+      isProven: false,
+    });
+    const [missing = node] =
+      harm?.causes.flatMap((it) => ('node' in it ? (it.node ?? []) : [])) ?? [];
+    return harm && { kind: 'last-copy', node: missing, harm };
+  }
+
+  /** The other copies that serve clients, and have no turn. */
+  #spares(copy: UpdateCopy, taken?: ReadonlySet<number>): readonly UpdateCopy[] {
     const hasTurn = (number: number): boolean =>
       taken?.has(number) ?? turnOf(this.#update, number) !== undefined;
-    return this.#input.copies.filter((it) => it !== copy && it.serves && !hasTurn(it.number))
-      .length;
+    return this.#input.copies.filter((it) => it !== copy && it.serves && !hasTurn(it.number));
+  }
+
+  /** A copy that has just started without a turn has the new files and secrets, and may be about to fail with them. */
+  #isUntried({ number, active }: UpdateCopy): boolean {
+    const { passed, sinceMs } = this.#update;
+    const startedMs = Math.max(...active.map((status) => status.sinceMs));
+    if (startedMs < sinceMs || passed.some(({ copy }) => copy === number)) return false;
+    return !this.#isOver(startedMs + this.#input.rule.settleMs);
   }
 
   /** Whether a copy without a turn is about to start or stop. One that fails all the time has pauses. */

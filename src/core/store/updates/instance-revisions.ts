@@ -37,6 +37,7 @@ export function isChangedNow(state: State, known: InstanceRevision): boolean {
   const [update, copy] = [updateOf(state, instance), copyOf(instance)];
   const isRunning = state.instances.get(instanceKey(instance, node))?.assignment !== undefined;
   if (!update || !isRunning || state.members.get(node)?.presence !== 'joined') return false;
+  if (update.isReleased) return due !== undefined;
   const turn = turnOf(update, copy);
   if (turn !== undefined) return turn.phase === 'starting' && due !== undefined && !lacks;
   return update.skipped.includes(copy) && revision !== revisionOf(update, copy);

@@ -9,6 +9,8 @@ export type Definition = Pick<PrimitiveConfig, 'id' | 'agent' | 'parameters' | '
 export interface StoredUpdate extends UpdateStatus {
   /** By revision. They are in no report: parameters may be private. */
   readonly definitions: Readonly<Record<number, readonly Definition[]>>;
+  /** Orders by which a new definition may have changed data. After the first one that has, no more are added. */
+  readonly starts?: readonly number[] | undefined;
 }
 
 export function updateFor({ updates }: State, resource: ResourceId): StoredUpdate | undefined {

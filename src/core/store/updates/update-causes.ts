@@ -3,17 +3,21 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { chainTo } from '../../../model/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
 import { works } from '../../../model/status.ts';
+import { PREPARATION_LEVEL } from '../../../model/updates/preparation.ts';
 import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
 import type { UpdateRestart } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
-import { instanceKey } from '../instance-key.ts';
+import { instanceKey, keyOf } from '../instance-key.ts';
+import { outlastsChanges } from '../outdated-failures.ts';
 import { awaitingAdoption } from '../outside.ts';
 import { keepsRuns } from '../runs/run-notes.ts';
 import type { State } from '../state.ts';
+import { unprepared } from './preparations.ts';
 import {
   type Definition,
   putUpdate,
@@ -22,14 +26,20 @@ import {
   updateFor,
 } from './stored-update.ts';
 
+/** Each update costs entries of the log and time in each decision, so a change of more single resources restarts them directly. */
+const SINGLES_MAX = 100;
+
 /** The configuration has changed; `before` is the state with the former one. */
 export function followConfiguration(state: State, before: State): void {
   const rules = rulesOf(state);
   for (const { resource } of state.updates ?? []) {
-    if (!rules.has(resource)) removeUpdate(state, resource);
+    const rule = rules.get(resource);
+    const losesTurns = rule?.hasTurns === false && rulesOf(before).get(resource)?.hasTurns;
+    if (rule === undefined || losesTurns) removeUpdate(state, resource);
   }
   if (rules.size === 0) return;
   const working = workingInstances(state);
+  const changed: UpdateRule[] = [];
   for (const rule of rules.values()) {
     // If the change makes a clone of a single resource, or the reverse, the former instances stop anyway.
     const own = rule.primitives
@@ -37,28 +47,49 @@ export function followConfiguration(state: State, before: State): void {
       .filter(({ instance }) => (String(instance) === primitiveOf(instance)) === rule.isSingle);
     const update = updateFor(state, rule.resource);
     if (update === undefined) {
-      if (own.some((status) => hasChanged(state, status)))
-        putUpdate(state, aimedAt(state, rule, firstUpdate(before, rule)));
+      if (own.some((status) => hasChanged(state, status))) changed.push(rule);
     } else if (!isSame(update.definitions[update.revision], definitionsOf(rule.primitives))) {
       // No copy works, so there is nothing to protect, and the change may be the repair.
       if (own.length === 0) removeUpdate(state, rule.resource);
       else putUpdate(state, aimedAt(state, rule, update));
     } else if (update.halt !== undefined && hasOtherLimits(rule, state.config, before.config)) {
       putUpdate(state, triedAgain(state, update));
+    } else if (update.isReleased && rule.hasTurns) {
+      putUpdate(state, { ...update, isReleased: undefined });
+    } else if (isLacking(update)) {
+      // The change may have corrected the test of its files.
+      if (!isSame(filesOf(rule), filesOf(rulesOf(before).get(rule.resource))))
+        putUpdate(state, unprepared(state, update));
     }
+  }
+  const inTurns = changed.filter(({ hasTurns }) => hasTurns);
+  for (const rule of changed.length - inTurns.length > SINGLES_MAX ? inTurns : changed) {
+    putUpdate(state, aimedAt(state, rule, firstUpdate(before, rule)));
   }
 }
 
-/** Returns false if the resource restarts as a whole. */
+/** Returns false if the resource restarts immediately, as a whole. */
 export function restartInTurns(state: State, resource: ResourceId): boolean {
   const rule = ruleFor(state, resource);
   const { config } = state;
-  if (rule === undefined || rule.isSingle || config === undefined) return false;
+  if (rule === undefined || config === undefined) return false;
+  if (rule.isSingle && !preparesRestart(state, rule)) return false;
   const primitives = rule.primitives
     .map(({ id }) => id)
     .filter((id) => resourceContains(config, resource, id));
   const afterOrder = state.nextOrder - 1;
   return addRestart(state, rule, { kind: 'asked', resource, primitives, afterOrder });
+}
+
+/** Whether a start with the same definition depends on something that can be done or tested beforehand. */
+function preparesRestart({ level }: State, { primitives }: UpdateRule): boolean {
+  return (
+    level >= PREPARATION_LEVEL &&
+    primitives.some(
+      ({ agent, parameters, meta }) =>
+        meta.files?.test !== undefined || kindOf(agent).downloads?.(parameters),
+    )
+  );
 }
 
 /** All copies restart now. They get the new definition, unless it has failed. */
@@ -86,25 +117,47 @@ export function noteSecretHeld(state: State, secret: string, node: NodeId): void
         ? { ...it, afterOrders: { ...it.afterOrders, [node]: state.nextOrder - 1 } }
         : it,
     );
-    if (restarts.some((it, at) => it !== update.restarts[at]))
-      putUpdate(state, { ...update, restarts });
+    const held = restarts.find((it, at) => it !== update.restarts[at]);
+    if (held === undefined) continue;
+    putUpdate(state, { ...update, restarts });
+    if (state.level >= PREPARATION_LEVEL) retryCopies(state, held.primitives, node);
   }
 }
 
-/** A cleanup that names the resource. Returns whether it had an update that has halted. */
+/** The new value of a secret may be the repair of a copy that has failed, and the last working one waits for that. */
+function retryCopies(state: State, primitives: readonly ResourceId[], node: NodeId): void {
+  const { config } = state;
+  state.failures = state.failures.filter((failure) => {
+    const isOwn = failure.node === node && primitives.includes(primitiveOf(failure.instance));
+    return !isOwn || config === undefined || outlastsChanges(config, failure);
+  });
+}
+
+/** A cleanup that names the resource. Returns whether it had an update that has halted, or that a node could not prepare. */
 export function tryUpdateAgain(state: State, resource: ResourceId | undefined): boolean {
   const rule = resource && ruleFor(state, resource);
   const update = rule && updateFor(state, rule.resource);
-  if (update?.halt === undefined) return false;
-  putUpdate(state, triedAgain(state, update));
+  if (update === undefined || (update.halt === undefined && !isLacking(update))) return false;
+  const asked = { ...update, sinceMs: state.lastMs };
+  putUpdate(state, update.halt ? triedAgain(state, update) : unprepared(state, asked));
   return true;
+}
+
+function isLacking({ preparation }: StoredUpdate): boolean {
+  return preparation?.reports.some(({ lack }) => lack !== undefined) === true;
+}
+
+function filesOf(rule: UpdateRule | undefined): unknown {
+  return rule?.primitives.map(({ meta }) => meta.files);
 }
 
 function rulesOf(state: State): ReadonlyMap<ResourceId, UpdateRule> {
   const { config, level } = state;
   if (config === undefined || level < UPDATE_LEVEL) return new Map();
   // Nodes below `RUNS_LEVEL` know no rules during a take-over, and all nodes must reach the same state.
-  return keepsRuns(state) || awaitingAdoption(state).size === 0 ? updateRules(config) : new Map();
+  if (!keepsRuns(state) && awaitingAdoption(state).size > 0) return new Map();
+  const rules = updateRules(config);
+  return level >= PREPARATION_LEVEL ? rules : new Map([...rules].filter(([, it]) => it.hasTurns));
 }
 
 function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
@@ -115,13 +168,27 @@ function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
 type Place = Pick<RunRecord, 'instance' | 'node'>;
 
 /** A released instance also works while its node is away. */
-function workingInstances({ instances, members, runs }: State): Map<ResourceId, Place[]> {
+function workingInstances(state: State): Map<ResourceId, Place[]> {
+  const { instances, members, runs } = state;
   const isJoined = ({ node }: Place): boolean => members.get(node)?.presence === 'joined';
   const working: Place[] = [
     ...[...instances.values()].filter((status) => works(status) && isJoined(status)),
+    ...startingCopies(state).filter(isJoined),
     ...runs.list.filter((run) => run.custody === 'released' && (run.isUnprobed || !isJoined(run))),
   ];
   return Map.groupBy(working, ({ instance }) => primitiveOf(instance));
+}
+
+/** Copies that are about to work, as after a power cut. A change in that moment must not restart them together. */
+function startingCopies({ level, orders, failures }: State): readonly Place[] {
+  if (level < PREPARATION_LEVEL) return [];
+  const failed = new Set(failures.map(keyOf));
+  return [...orders.values()].filter(
+    (order) =>
+      order.action === 'start' &&
+      String(order.instance) !== primitiveOf(order.instance) &&
+      !failed.has(keyOf(order)),
+  );
 }
 
 function hasChanged(state: State, { instance, node }: Place): boolean {
@@ -186,6 +253,7 @@ function firstUpdate(state: State, rule: UpdateRule): StoredUpdate {
     turns: [],
     passed: [],
     skipped: [],
+    ...(state.level >= PREPARATION_LEVEL && { starts: [] }),
   };
 }
 
@@ -209,9 +277,13 @@ function aimedAt(state: State, { primitives }: UpdateRule, update: StoredUpdate)
   };
 }
 
-function triedAgain({ lastMs }: State, { halt: _, ...update }: StoredUpdate): StoredUpdate {
+function triedAgain(
+  state: State,
+  { halt: _, isReleased: __, ...update }: StoredUpdate,
+): StoredUpdate {
+  const { lastMs } = state;
   const turns = update.turns.map((turn) => ({ ...turn, sinceMs: lastMs }));
-  return { ...update, turns, sinceMs: lastMs, passed: [], skipped: [] };
+  return unprepared(state, { ...update, turns, sinceMs: lastMs, passed: [], skipped: [] });
 }
 
 function definitionsOf(primitives: readonly PrimitiveConfig[]): readonly Definition[] {

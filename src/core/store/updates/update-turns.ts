@@ -25,6 +25,7 @@ import { forgetOutdatedFailures } from '../outdated-failures.ts';
 import { entryOf } from '../section-entry.ts';
 import type { State } from '../state.ts';
 import { type Run, revisionOfRun } from './instance-revisions.ts';
+import { unprepared } from './preparations.ts';
 import {
   putUpdate,
   removeUpdate,
@@ -53,9 +54,18 @@ export function updateSteps(state: State, command: Extract<Command, { kind: 'upd
   return applied;
 }
 
-/** An instance that was started under this assignment has failed. Called before the failure is counted. */
-export function noteUpdateFailure(state: State, failure: Failure, assignment?: number): void {
-  if (failure.action !== 'stop') noteHarm(state, { ...failure, assignment }, harmText(failure));
+/**
+ * An instance that was started under this assignment has failed. Called before the failure is counted. `neverRan`: the new
+ * definition has run on no node.
+ */
+export function noteUpdateFailure(
+  state: State,
+  failure: Failure,
+  assignment?: number,
+  neverRan = false,
+): void {
+  if (failure.action !== 'stop')
+    noteHarm(state, { ...failure, assignment }, harmText(failure), neverRan);
 }
 
 /** A node reports on the check of its own server. Returns whether an update has waited for that. */
@@ -108,7 +118,7 @@ function noteAnswer(state: State, instance: InstanceId, assignment: number): boo
   return true;
 }
 
-function noteHarm(state: State, run: Run, text: string): void {
+function noteHarm(state: State, run: Run, text: string, neverRan = false): void {
   const update = updateOf(state, run.instance);
   if (update === undefined || update.halt?.isPaused || run.assignment === undefined) return;
   const copy = copyOf(run.instance);
@@ -116,11 +126,13 @@ function noteHarm(state: State, run: Run, text: string): void {
   const isRecent = update.passed.some(
     (it) => it.copy === copy && state.lastMs < it.atMs + PROBATION_MS,
   );
-  const isOnTrial = hasRestarted(phase) || (isRecent && update.halt === undefined);
+  const isOnTrial = update.isReleased
+    ? neverRan
+    : hasRestarted(phase) || (isRecent && update.halt === undefined);
   // A run from before the change fails for another reason.
   if (!isOnTrial || revisionOfRun(state, update, run).due !== undefined) return;
   const before = { ...state };
-  putUpdate(state, afterFailure(state, update, { copy, node: run.node }, text));
+  putUpdate(state, afterFailure(state, update, { copy, node: run.node }, text, neverRan));
   forgetOutdatedFailures(state, before);
 }
 
@@ -129,9 +141,11 @@ function afterStep(state: State, update: StoredUpdate, step: UpdateStep): Stored
   const { resource } = update;
   const { lastMs: atMs } = state;
   if (step.kind === 'end') {
-    record(state, atMs, { kind: 'update-ended', resource });
+    if (!update.isReleased) record(state, atMs, { kind: 'update-ended', resource });
     return undefined;
   }
+  if (step.kind === 'release')
+    return { ...withRevision(update, 0, goalOf(update, 0)), isReleased: true };
   const { copy } = step;
   if (step.kind === 'begin') {
     const { kind: _, ...given } = step;
@@ -171,6 +185,7 @@ function afterFailure(
   update: StoredUpdate,
   { copy, node }: Pick<Turn, 'copy' | 'node'>,
   text: string,
+  neverRan = false,
 ): StoredUpdate {
   const own = turnOf(update, copy);
   const { resource, former, halt: first } = update;
@@ -178,7 +193,7 @@ function afterFailure(
   const isUndone = !update.isNew || first !== undefined || goesBack(state, resource);
   if (own?.wasWorking === false && isUndone) return skipped(state, update, own);
   const { lastMs: atMs } = state;
-  const isBack = first === undefined && update.isNew && goesBack(state, resource);
+  const isBack = first === undefined && update.isNew && (neverRan || goesBack(state, resource));
   record(state, atMs, { kind: 'update-halted', resource, text, isBack });
   const halt = first
     ? { ...first, isPaused: true, laterText: text }
@@ -192,7 +207,7 @@ function afterFailure(
         ? withRevision(withTurn(next, back), turn.copy, former)
         : dropped(state, next, turn);
   }
-  return isBack ? withRevision(next, copy, former) : next;
+  return isBack ? unprepared(state, withRevision(next, copy, former)) : next;
 }
 
 /**

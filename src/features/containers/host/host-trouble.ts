@@ -33,10 +33,19 @@ export async function containerTrouble(
     return { text: noControllerText(what), fix };
   }
   if ((await podman(['image', 'exists', what], askMs)).exitCode !== 1) return undefined;
-  if (what.startsWith('localhost/')) {
-    const fix = `build or load ${what} with podman as on the other nodes`;
-    return { text: `there is no image ${what}`, fix };
-  }
-  const text = mayPull ? `the image ${what} must be downloaded first` : `there is no image ${what}`;
-  return { text, fix: `podman pull ${what}` };
+  const text =
+    mayPull && !isLocal(what)
+      ? `the image ${what} must be downloaded first`
+      : `there is no image ${what}`;
+  return { text, fix: imageFix(what) };
+}
+
+export function imageFix(image: string): string {
+  return isLocal(image)
+    ? `build or load ${image} with podman as on the other nodes`
+    : `podman pull ${image}`;
+}
+
+function isLocal(image: string): boolean {
+  return image.startsWith('localhost/');
 }

@@ -47,7 +47,7 @@ export class Volumes {
     spec: RunSpec,
     limits: Limits,
   ): Promise<RunSpec | OperationResult> {
-    const declared = await this.#imagePaths(spec, limits);
+    const declared = await this.imagePaths(spec, limits);
     if ('status' in declared) return untouched(declared);
     const inherited = await inheritedPaths(spec, limits);
     if ('status' in inherited) return untouched(inherited);
@@ -71,7 +71,8 @@ export class Volumes {
     this.#isUsualStorage = /^(.*)\/(?:overlay|vfs)-containers\//.exec(bundle)?.[1] === storage;
   }
 
-  async #imagePaths(spec: RunSpec, limits: Limits): Promise<readonly string[] | OperationResult> {
+  /** The paths of the volumes that the image declares, after its download if `pull` asks for one. */
+  async imagePaths(spec: RunSpec, limits: Limits): Promise<readonly string[] | OperationResult> {
     const { image, pull } = spec;
     const present =
       pull === 'missing' || pull === 'never' ? await this.#look(image, limits) : undefined;

@@ -12,10 +12,6 @@ declare module '../../../model/readiness/needs.ts' {
     /** A controller of control groups, for a limit. */
     readonly controller: true;
   }
-  interface Need {
-    /** For an image: a start downloads it if it is missing. */
-    readonly mayPull?: boolean;
-  }
 }
 
 export const containerNeedKinds: readonly Wanted['kind'][] = [

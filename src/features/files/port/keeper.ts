@@ -7,7 +7,12 @@ import type { PortAround } from '../../../daemon/port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { type FileResource, fileResources } from '../../../model/readiness/file-readiness.ts';
+import {
+  type FileResource,
+  fileLack,
+  fileResources,
+} from '../../../model/readiness/file-readiness.ts';
+import type { Lack } from '../../../model/readiness/lacks.ts';
 import { excludedOn } from '../../../model/readiness/node-needs.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { filesDirectory, hasJournal } from '../host/journal-place.ts';
@@ -108,6 +113,13 @@ export class FileKeeper {
     if (watch === undefined || watch.latest !== undefined) return undefined;
     const late = after(PROBE_WAIT_MS, undefined, { ref: false });
     return Promise.race([watch.firstCheck(), late]).then(() => void this.look());
+  }
+
+  async test(resource: ResourceId): Promise<Lack | undefined> {
+    const { config } = this.#around.state();
+    if (config !== undefined) this.#follow(config);
+    const { failure } = (await this.#watches.get(resource)?.check(false))?.check ?? {};
+    return failure === undefined ? undefined : fileLack(resource, `its test fails: ${failure}`);
   }
 
   finished(operation: Operation): void {

@@ -61,6 +61,16 @@ class Bench {
     this.apply({ kind: 'configure', config, ifVersion, source: undefined, by: '', what: '' });
   }
 
+  kill(name: string): void {
+    const node = nodeId(name);
+    const incarnation = this.state.member(node)?.incarnation ?? 0;
+    const death = { kind: 'failure', action: 'exit', exitCode: NOT_RUNNING, reason: '' } as const;
+    for (const { instance, assignment } of this.state.instancesOn(node)) {
+      if (assignment !== undefined)
+        this.apply({ ...death, node, incarnation, instance, assignment });
+    }
+  }
+
   /** Returns the orders, those of one decision in one text. */
   run(ms: number): readonly string[] {
     const rounds: string[] = [];
@@ -223,6 +233,26 @@ describe('course of an update', () => {
     bench.change('v2');
     expect(bench.run(20_000).slice(-6)).toEqual(restarts('bravo', 'charlie', 'delta'));
     expect(bench.state.facts().updates).toBeUndefined();
+  });
+
+  it('restarts one copy at a time after a late failure has left two with a turn', () => {
+    const bench = new Bench('clones:\n  webs: { of: web, update: { on-fail: stop } }');
+    bench.change('v2');
+    expect(bench.run(11_000)).toEqual(restarts('alpha', 'bravo'));
+    bench.kill('alpha');
+    bench.run(3000);
+    expect(bench.state.facts().updates?.[0]?.turns).toHaveLength(2);
+    bench.change('v3');
+    expect(bench.run(40_000)).toEqual(restarts('bravo', 'alpha', 'charlie', 'delta'));
+  });
+
+  it('gives a second change to a copy that has failed with the first before the one in its turn', () => {
+    const bench = new Bench('clones:\n  webs: { of: web, update: { on-fail: stop } }');
+    bench.change('v2');
+    bench.run(11_000);
+    bench.change('v3');
+    bench.kill('alpha');
+    expect(bench.run(40_000)).toEqual(restarts('alpha', ...nodes));
   });
 
   it('is the same after a snapshot', () => {
