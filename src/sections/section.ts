@@ -63,7 +63,7 @@ export interface Section<
   /** Why the cluster must not be disarmed with this configuration. */
   needsLease?(state: State, config: ClusterConfig): Objection | undefined;
   /** A node is no member any more. */
-  removed?(state: State, node: NodeId): void;
+  removed?(state: State, node: NodeId, level?: number): void;
   /** Memory and deadlines of the leader: made when a node begins to lead, dropped when it stops leading. */
   lead?(start: LeaderStart): Leader;
   /** The gauges for `holdfast metrics`. */

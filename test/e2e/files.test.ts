@@ -286,3 +286,31 @@ describe('a pair', { timeout: 240_000 }, () => {
     expect(await versions()).toEqual(['second', 'second']);
   });
 });
+
+describe('a cold standby', { timeout: 240_000 }, () => {
+  beforeAll(async () => {
+    const cold = config.replace(', warm-standby: true', '');
+    cluster = await TestCluster.up({ name: 'files-cold', hosts: 2, config: cold, prepare });
+  }, 240_000);
+  afterAll(() => cluster?.down());
+
+  test('a restart waits while the test fails, and the server keeps running', async () => {
+    const [active] = await roles();
+    await active.writeFile(sitePath, 'server { lisen 80; }\n');
+    const { exitCode, stderr } = await attempt(active, 'resource', 'restart', 'web', '--wait');
+    expect(`${exitCode} ${stderr}`).toMatch(/^113 .*its test fails: .*"lisen"/s);
+    expect(await versionOn(active)).toBe('first');
+    await installSite(active);
+    await cluster.until('the restart is done', ({ facts }) => facts.updates === undefined);
+  });
+
+  test('keeps its files and takes over if a push harms the server', async () => {
+    const [active, standby] = await roles();
+    const before = await listing(standby);
+    await active.writeFile(sitePath, siteText('deaf', 8080));
+    expect(await pushed(active)).toMatch(/^113\n.*after its reload web/s);
+    expect(await listing(standby)).toBe(before);
+    await holdfast(standby, ['resource', 'move', 'site', standby.name]);
+    await expect.poll(() => versionOn(standby), soon).toBe('first');
+  });
+});

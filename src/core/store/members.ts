@@ -101,7 +101,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   if (keepsRuns(state)) forgetFindings(state, command.node);
   forgetChecksOn(state, command.node);
   noteNodeRemoved(state, command.node);
-  state.sections.removed(command.node);
+  state.sections.removed(command.node, state.level);
   if (command.newDatagramSecret !== undefined) {
     const newest = state.secrets.datagramKeys[0];
     const generation = (newest?.generation ?? 0) + 1;

@@ -106,8 +106,8 @@ export class SectionStates {
     )[0];
   }
 
-  removed(node: NodeId): void {
-    for (const { section, state } of this.#held.values()) section.removed?.(state, node);
+  removed(node: NodeId, level: number): void {
+    for (const { section, state } of this.#held.values()) section.removed?.(state, node, level);
   }
 
   /** Sections of the common form that were ever changed, in their present state. */

@@ -1,7 +1,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
-import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { fileResources } from '../../model/readiness/file-readiness.ts';
+import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { nextReference } from './model/findings.ts';
@@ -120,9 +121,11 @@ export const files: Section<FileSets, Command, FileSet> = {
       if (fileResources(config).get(resource)?.scope !== scope) state.delete(resource);
     }
   },
-  removed(state, node): void {
+  removed(state, node, level = 1): void {
     for (const [resource, set] of state) {
-      state.set(resource, { ...set, reports: set.reports.filter((it) => it.node !== node) });
+      const reports = set.reports.filter((it) => it.node !== node);
+      const push = level >= PREPARATION_LEVEL && set.push && withoutNode(set.push, node);
+      state.set(resource, { ...set, reports, ...(push && { push }) });
     }
   },
 };
@@ -130,6 +133,12 @@ export const files: Section<FileSets, Command, FileSet> = {
 interface Around extends PushAround {
   readonly entry: SectionEntry;
   readonly all: FileSets;
+}
+
+function withoutNode(push: Push, node: NodeId): Push {
+  const results = push.results.filter((it) => it.node !== node);
+  const turn = push.turn?.node === node ? undefined : push.turn;
+  return { ...push, nodes: push.nodes.filter((it) => it !== node), results, turn };
 }
 
 function append(command: Command): { readonly kind: 'append'; readonly command: Command } {
@@ -175,17 +184,29 @@ function pushed(set: FileSet, command: CommandOf<'push'>, around: Around): FileS
   if (set.push?.id !== follows) {
     return refused('conflict', `${set.push?.from} has just pushed the files of ${resource}`);
   }
-  const serves = (node: NodeId): number =>
-    Number(set.reports.some((it) => it.node === node && it.serves));
+  const rank = rankIn(set, entry);
   const nodes = [...new Set([wish.from, ...wish.nodes])]
     .filter((node) => entry.isMember(node))
-    .toSorted((a, b) => serves(a) - serves(b));
+    .toSorted((a, b) => rank(a) - rank(b));
   const results = nodes
     .filter((node) => !isWorking(node, members))
     .map((node) => ({ node, kind: 'waits', text: 'it was away' }) as const);
   const push = { ...wish, nodes, index: entry.index, movedAtMs, results };
   entry.record({ kind: 'files-pushed', resource, node: wish.from, by: wish.by });
   return { ...withDigest(set, wish.from, wish.digest, entry), push };
+}
+
+/**
+ * The order of the turns: copies without clients, the node with the clients, and then the nodes that do not run the service. These
+ * cannot prove the files, and must be able to take over with the former ones if the push does harm.
+ */
+function rankIn({ resource, reports }: FileSet, entry: SectionEntry): (node: NodeId) => number {
+  const runs = entry.runs?.().filter(({ instance }) => primitiveOf(instance) === resource) ?? [];
+  const running = new Set(runs.map(({ node }) => node));
+  return (node) => {
+    if (reports.some((it) => it.node === node && it.serves)) return 1;
+    return entry.level >= PREPARATION_LEVEL && !running.has(node) ? 2 : 0;
+  };
 }
 
 function ended(

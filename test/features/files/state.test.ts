@@ -5,6 +5,7 @@ import { files } from '../../../src/features/files/state.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { fileResources } from '../../../src/model/readiness/file-readiness.ts';
 import type { MemberStatus } from '../../../src/model/status.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type { SectionEntry } from '../../../src/sections/section.ts';
 import { configOf } from '../../forecast/sample.ts';
 
@@ -17,7 +18,8 @@ const nodes = ['alpha', 'bravo', 'charlie'].map(nodeId);
 const done: TurnEnd = { kind: 'done', changed: 1, service: 'reloaded' };
 
 /** Three nodes with the files A, of which the first one serves unless `isClone`. */
-function cluster(isClone = false) {
+function cluster(isClone = false, running: readonly string[] = nodes, level = FEATURE_LEVEL) {
+  const runs = () => running.map((node, copy) => ({ instance: `web:${copy}`, node }));
   const state = files.empty();
   const clock = { index: 0, atMs: 0 };
   const away = new Set<string>();
@@ -28,7 +30,15 @@ function cluster(isClone = false) {
     );
   const apply = (command: object): string => {
     clock.index += 1;
-    const entry = { ...clock, config, members, isMember: () => true, record: () => {} };
+    const entry = {
+      ...clock,
+      config,
+      level,
+      runs,
+      members,
+      isMember: () => true,
+      record: () => {},
+    };
     const outcome = files.apply(
       state,
       { resource, ...command } as never,
@@ -62,7 +72,7 @@ function cluster(isClone = false) {
       .toSorted();
   };
   for (const node of nodes) report(node, 'A', node === 'alpha' && !isClone ? { serves: true } : {});
-  return { clock, away, report, push, begin, turn, findings };
+  return { state, clock, away, report, push, begin, turn, findings };
 }
 
 describe('the right files', () => {
@@ -111,6 +121,31 @@ describe('a push', () => {
     expect(findings()).toEqual(['alpha: it lacks the files that charlie has pushed']);
     turn('alpha');
     expect(findings()).toEqual([]);
+  });
+
+  it('reaches a node that does not run the service only after the files have worked on the server', () => {
+    const { push, begin, turn, clock } = cluster(false, ['alpha']);
+    push('alpha', 'B');
+    expect(begin('bravo')).not.toBe('ok');
+    turn('alpha', { kind: 'harmed', text: 'after its reload web has failed' });
+    clock.atMs += 60_000;
+    expect(begin('bravo')).not.toBe('ok');
+    push('alpha', 'C', 'B');
+    for (const node of nodes) turn(node);
+  });
+
+  it('forgets a node that is removed', () => {
+    const { state, away, push } = cluster();
+    away.add('charlie');
+    push('alpha', 'B');
+    files.removed?.(state, nodeId('charlie'), FEATURE_LEVEL);
+    expect(JSON.stringify(files.save(state))).not.toContain('charlie');
+  });
+
+  it('has the order of older nodes until all are upgraded', () => {
+    const { push, begin } = cluster(false, ['alpha'], 18);
+    push('alpha', 'B');
+    expect(begin('bravo')).toBe('ok');
   });
 
   it('is refused while another one is under way, and after one that its command has not seen', () => {

@@ -152,12 +152,14 @@ describe('the guard', () => {
       const harm = new Heirs().harmOf(nodeId('alpha'), { state, wallMs: status().wallMs });
       return harm === undefined ? 'it passes' : refusalText(harm);
     },
+    ...refused('files push web --from alpha'),
   };
 
   it.each(Object.entries(badStates))(
     'lets no mechanism take the last copy while the other node %s',
     async (_, [cause, reason]) => {
-      await begin();
+      const files = 'files: { paths: [/etc/nginx], reload: service nginx restart }';
+      await begin(pair().replace('nginx" }', `nginx", ${files} }`));
       await cause();
       cluster.run(9000);
       changes.clear();
@@ -167,6 +169,20 @@ describe('the guard', () => {
           .toMatch(new RegExp(`would not work on any node, because ${reason}`));
       }
       cluster.run(3000);
+      expect(changes.inWorld.filter((line) => line.includes(`on ${ALPHA}`))).toEqual([]);
+    },
+  );
+
+  it.each(Object.entries(badStates))(
+    'lets no update take the last copy while the other node %s',
+    async (_, [cause, reason]) => {
+      await begin(pair('100', 'warm-standby: true, update: { timeout: 1s, settle: 1s }'));
+      await cause();
+      cluster.run(9000);
+      changes.clear();
+      const words = new RegExp(`would not work on any node, because ${reason}`);
+      expect(await type('resource restart front --dry-run')).toMatch(words);
+      expect(await type('resource restart front --wait', 113)).toMatch(words);
       expect(changes.inWorld.filter((line) => line.includes(`on ${ALPHA}`))).toEqual([]);
     },
   );

@@ -5,6 +5,7 @@ import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { otherExitCodes } from '../../../api/exit-codes.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, switchFlag } from '../../../cli/flags.ts';
+import { type Asked, askGuard, guarded, harmWarnings } from '../../../cli/guarded.ts';
 import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
@@ -29,10 +30,12 @@ import {
   readSet,
   resourceArgs,
 } from './node-files.ts';
+import { restartsService, stopByPush } from './push-stop.ts';
 
 interface PushFlags {
   from: string | undefined;
   overwrite: boolean;
+  'allow-stop': boolean;
   'dry-run': boolean;
 }
 
@@ -50,12 +53,13 @@ const PATIENCE_MS = 30_000;
 export default class FilesPush extends ClusterCommand {
   static override summary = 'Copy the files of a resource to all nodes, test them, and reload.';
   static override description =
-    'The files must pass their test on this node. Then one node after the other takes them, tests them and reloads the service; the one with the clients comes last. A node on which that fails gets its former files back, and the push stops (exit code 113). A node that is away catches up when it returns. Exit code 112: a working node could not take them. The push continues if this command ends.';
+    'The files must pass their test on this node. Then one node after the other takes them, tests them and reloads the service; the one with the clients comes after the other copies, and before the nodes that do not run it. A node on which that fails gets its former files back, and the push stops (exit code 113). A node that is away catches up when it returns. Exit code 112: a working node could not take them. The push continues if this command ends.';
   static override examples: string[] = ['files push web', 'files push web --dry-run'];
   static override args: ArgInput<{ resource: string }> = resourceArgs;
   static override flags: FlagInput<PushFlags> = {
     from: string({ description: 'take the files of this node instead', helpValue: 'NODE' }),
     overwrite: switchFlag('also replace changes that were made on other nodes; these keep copies'),
+    'allow-stop': switchFlag('also if its `reload` restarts the last copy that works'),
     'dry-run': dryRunFlag(),
   };
 
@@ -79,6 +83,10 @@ export default class FilesPush extends ClusterCommand {
     const hold = holdOf(actingConfig(config, status.facts.disarmed), resource, from);
     if (hold !== undefined)
       throw new UserError('unsafe', `${hold}, so nothing is copied or reloaded`);
+    const asked = await this.#askGuard(
+      named,
+      flags['allow-stop'] ? undefined : stopByPush(named, config, status),
+    );
     const follows = (await readSet(client, resource))?.push?.id;
     const source = { node: from, tree: testedTree(await askNode(client, from, resource), named) };
     const others = await askNodes(
@@ -92,17 +100,19 @@ export default class FilesPush extends ClusterCommand {
     if (flags['dry-run']) return { resource, from, changed: false, results: [] };
     const { digest, base } = source.tree;
     const [id, { overwrite }] = [randomUUID(), flags];
-    await client.changeSection('files', 'push', {
-      resource,
-      id,
-      follows,
-      from,
-      digest,
-      base,
-      overwrite,
-      nodes,
-    });
+    const wish = { resource, id, follows, from, digest, base, overwrite, nodes };
+    await guarded(client, asked, () => client.changeSection('files', 'push', wish));
     return { resource, from, changed: true, results: await this.#follow(resource, id) };
+  }
+
+  /** The guard refuses a restart of the last copy, and warns of its reload. */
+  async #askGuard(named: FileResource, stop: Asked['stop']): Promise<Asked> {
+    const asked = { what: `files push ${named.primitive.id}`, stop, anyway: 'add --allow-stop' };
+    if (stop === undefined || restartsService(named))
+      return askGuard(this.client, asked).then(() => asked);
+    const warnings = await harmWarnings(this.client, stop);
+    this.doubt(warnings.map((text) => `if the reload ends the service, ${text}`));
+    return { ...asked, stop: undefined };
   }
 
   #announce(
