@@ -51,6 +51,8 @@ export function withHealth(
 export interface HealthFaults {
   /** It answers with status 500. */
   hasErrors?: boolean;
+  /** Only the page of the check does so. */
+  failsChecks?: boolean;
   /** A firewall drops its port: for other hosts, or also for its own. */
   drops?: 'others' | 'all';
   /** A firewall admits other hosts only at the floating address. */
@@ -189,6 +191,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     const isFloating = address !== '127.0.0.1' && named === undefined;
     const cause = !isFloating && target.faults.isBound ? 'refused' : target.#failure(at !== index);
     if (cause !== undefined) return failed(cause);
+    if (target.faults.failsChecks) return failed('status');
     const agoMs = target.faults.answerMs?.(this.#prng) ?? between(this.#prng, 1, 5);
     if (agoMs <= timeoutMs) return { finding: passed, agoMs };
     return { ...failed('no-answer'), ...(agoMs <= timeoutMs + lateMs && { lateAfterMs: agoMs }) };

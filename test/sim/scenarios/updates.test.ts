@@ -6,6 +6,7 @@ import type { Happening } from '../../../src/model/event.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import type { CommandEnd } from '../../cli/support/run-command.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
+import { HealthHost } from '../features/health.ts';
 import { goodAgents } from '../operation-script.ts';
 import type { ClusterShape } from '../support/cluster.ts';
 import { newestState, UpdateChecker } from '../updates/update-checker.ts';
@@ -326,6 +327,16 @@ describe('the last working copy', { timeout: 120_000 }, () => {
       served.cluster.run(10_000);
     }
     expect([versions(), problems()[0]?.code]).toEqual([['v1', undefined], 'update-waits']);
+  });
+
+  it('is not restarted by its check after that restart has ended the standby', async () => {
+    await begin(warm('v1').replace('warm-standby', 'health: /, warm-standby'), { nodes: 2 });
+    breakStarts();
+    await type('resource restart web');
+    served.cluster.run(3000);
+    served.cluster.host(0).ports.of(HealthHost).faults = { failsChecks: true };
+    served.cluster.run(5000);
+    expect(versions()).toEqual(['v1', undefined]);
   });
 
   it('survives a second wrong secret, and gets the right one after the standby', async () => {

@@ -131,7 +131,8 @@ export class Guard {
     const own = faults.of(unit, node).filter(({ kind }) => kind === 'cannot-start');
     const barred = new Set(obstacles.flatMap((it) => (it.rank === BY_RULE ? it.node : [])));
     const missing = obstacles.filter((it) => !barred.has(it.node));
-    if (own.length === 0 && (isProven || !hasCopies || missing.length === 0)) return undefined;
+    const wouldStart = isProven && !this.#hasFailedElsewhere(resource, node);
+    if (own.length === 0 && (wouldStart || !hasCopies || missing.length === 0)) return undefined;
     const causes = this.#causes([...missing, ...own.map((it) => ({ ...it, rank: rankOf(it) }))]);
     return { stopped: [resource], demoted: [], causes };
   }
@@ -151,6 +152,19 @@ export class Guard {
       const isLast = obstacles.length === this.#nodesBeside(node).length && causes.length > 0;
       return isLast ? [{ resource: unit.id, node, causes }] : [];
     });
+  }
+
+  /** The next start on the node gets a new secret or new files, and another copy has failed with these. */
+  #hasFailedElsewhere(resource: ResourceId, node: NodeId): boolean {
+    const { facts, revisions } = this.#seen.situation;
+    const update = facts.updates?.find(({ primitives }) => primitives.includes(resource));
+    if (update === undefined || update.restarts.length === 0) return false;
+    const isOwn = (instance: InstanceId): boolean =>
+      update.primitives.includes(primitiveOf(instance));
+    return (
+      revisions.some((it) => it.node === node && isOwn(it.instance) && it.due !== undefined) &&
+      facts.failures.some((it) => it.node !== node && isOwn(it.instance))
+    );
   }
 
   /** Copies of a clone stand in for each other, unless it is unique. */
