@@ -29,6 +29,7 @@ const rules: Partial<Record<FindingClass, readonly string[]>> = {
     'needless-outage',
     'listed-at-stop',
     'update-limit',
+    'service-ended',
     'none-in-use',
     'blind-observer-decides',
     'service-chased',

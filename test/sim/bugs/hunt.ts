@@ -12,6 +12,7 @@ import { heartBugs } from './heart-bugs.ts';
 import { lastingBugs } from './lasting-bugs.ts';
 import { leaseBugs } from './lease-bugs.ts';
 import { lossBugs } from './loss-bugs.ts';
+import { mistakeBugs } from './mistake-bugs.ts';
 import { nodeBugs } from './node-bugs.ts';
 import { pairBugs } from './pair-bugs.ts';
 import { repairBugs } from './repair-bugs.ts';
@@ -39,6 +40,7 @@ export const allBugs: readonly Bug[] = [
   ...updateBugs,
   ...screenBugs,
   ...changeBugs,
+  ...mistakeBugs,
 ];
 
 export interface Catch {

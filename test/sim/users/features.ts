@@ -27,6 +27,7 @@ export const featureNames = [
   'health',
   'services',
   'alerts',
+  'mistakes',
 ] as const;
 
 export type Feature = (typeof featureNames)[number];
@@ -46,6 +47,7 @@ const factors: Partial<Record<Feature, number>> = {
   updates: 1.5,
   tickets: 2,
   removal: 2,
+  mistakes: 2,
   'by-hand': 1.5,
 };
 
@@ -70,8 +72,13 @@ const takingCopies: readonly Feature[] = [
   'disarm',
   'maintenance',
   'rollback',
+  'mistakes',
 ];
 
 export function hasPlainUpdates(features: readonly Feature[]): boolean {
   return features.includes('updates') && !features.some((it) => takingCopies.includes(it));
+}
+
+export function hasSecrets(features: readonly Feature[]): boolean {
+  return features.includes('secrets') || features.includes('mistakes');
 }

@@ -5,7 +5,12 @@ import { patchSteps, workingNode } from '../../../src/features/patch/model.ts';
 import { patch } from '../../../src/features/patch/state.ts';
 import { secrets } from '../../../src/features/secrets/state.ts';
 import type { Values } from '../../../src/model/arguments/argument.ts';
-import { fileResources } from '../../../src/model/readiness/file-readiness.ts';
+import {
+  fileResources,
+  filesAttribute,
+  verdictValue,
+} from '../../../src/model/readiness/file-readiness.ts';
+import { familyOf } from '../definitions.ts';
 import type { Host } from '../host.ts';
 import type { Client } from './client.ts';
 
@@ -20,6 +25,8 @@ export class HostPrograms {
   /** The digest of the files of each resource. */
   readonly digests: Map<string, string> = new Map();
   readonly #secrets = new Map<string, string>();
+  /** The attributes with the results of the tests of files. */
+  readonly #verdicts = new Map<string, string | undefined>();
   readonly #host: Host;
   readonly #client: Client;
   readonly #all: readonly HostPrograms[];
@@ -43,6 +50,7 @@ export class HostPrograms {
     if (agent.state.member(this.#host.id) === undefined) return;
     this.#keepSecrets(agent.state);
     this.#keepFiles(agent.state);
+    this.#testFiles(agent.state);
     this.#patch(agent.state);
   }
 
@@ -93,6 +101,35 @@ export class HostPrograms {
       } else if (mayBegin(set, node, { members: state.members(), wallMs: state.lastMs })) {
         this.#report('files.begin', turn);
       }
+    }
+  }
+
+  #testFiles(state: ClusterState): void {
+    const { id: node, index, badFiles } = this.#host;
+    const { presence, attributes } = state.member(node) ?? {};
+    for (const [
+      resource,
+      {
+        files: { test },
+      },
+    ] of fileResources(state.config)) {
+      const isBad = badFiles.has(familyOf(resource));
+      const value = verdictValue(isBad ? { grade: 'fails', text: 'its test fails' } : undefined);
+      if (test !== undefined) this.#verdicts.set(filesAttribute(resource), value);
+    }
+    for (const [name, value] of this.#verdicts) {
+      // Unless the next look finds the resource again, it withdraws the verdict.
+      this.#verdicts.set(name, undefined);
+      if (presence !== 'joined' || attributes?.[name] === value) continue;
+      const request = {
+        kind: 'set-attribute',
+        scope: 'incarnation',
+        node,
+        name,
+        value,
+        by: node,
+      } as const;
+      this.#client.simulation.request(index, request, () => {});
     }
   }
 

@@ -1,10 +1,13 @@
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
+import { forkPrng } from '../random-streams.ts';
 import { type Body, Draft } from './draft.ts';
-import type { Feature } from './features.ts';
+import { type Feature, hasSecrets } from './features.ts';
 
 export const agentKinds = ['process', 'systemd', 'ocf', 'address'] as const;
 export const secretNames: readonly string[] = ['password', 'token'];
+/** With the feature `mistakes` these have a test of their files. */
+export const testedServices: readonly string[] = ['web', 'app', 'db'];
 /** The resource that only the site with the ticket may run. */
 export const TICKETED = 'till';
 export const TICKET = 'shop';
@@ -54,6 +57,14 @@ export function addTicketed(draft: Draft, kind: string): void {
   draft.rules.push({ ticket: { name: TICKET, resource: TICKETED } });
 }
 
+function addTests(draft: Draft, isWarm: boolean): void {
+  for (const name of testedServices) draft.body(name).files = { test: 'true' };
+  draft.body('front').health = quickHealth;
+  if (!isWarm) return;
+  Object.assign(draft.body('front'), { 'warm-standby': true, update: quickUpdate });
+  Object.assign(draft.body('web').with ?? {}, { key: `secret://${secretNames[0]}` });
+}
+
 /** The services of the first configuration have lower numbers. */
 export const FIRST_NUMBER = 20;
 
@@ -69,11 +80,11 @@ export function firstConfig(
   for (const [number, body] of Object.values<Body>(resources).entries()) {
     Object.assign(body, serviceBody(kindOfBody(body), number));
   }
-  if (features.includes('updates') || features.includes('secrets')) {
+  if (features.includes('updates') || hasSecrets(features)) {
     Object.assign(resources, { app: resourceBody('ocf', 10), side: resourceBody('process', 11) });
     draft.section('groups').pod = { members: ['app', 'side'] };
     draft.section('clones').apps = { of: 'pod', update: quickUpdate };
-    if (features.includes('secrets'))
+    if (hasSecrets(features))
       Object.assign(draft.body('app').with ?? {}, { key: `secret://${secretNames[0]}` });
     if (seed % 2 === 0) addPromotable(draft, 'store', 12);
     if (draft.body('front')['warm-standby']) draft.body('front').update = quickUpdate;
@@ -82,6 +93,7 @@ export function firstConfig(
   if (draft.file.tasks !== undefined) draft.remove('grid');
   if (features.includes('health')) draft.body('front').health = quickHealth;
   if (features.includes('files')) draft.body('backup').files = { paths: ['/etc/backup'] };
+  if (features.includes('mistakes')) addTests(draft, forkPrng(seed, 'standby').chance(0.6));
   if (features.includes('tickets')) {
     const isAutomatic = seed % 4 < 2 && sample.options.onLeaseLost !== 'keep';
     const ticket = { failover: isAutomatic ? 'automatic' : 'manual', profile: 'fast' };

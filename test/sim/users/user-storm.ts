@@ -12,7 +12,7 @@ import { newestState } from '../updates/update-checker.ts';
 import { excuseByHand } from './by-hand.ts';
 import { Draft } from './draft.ts';
 import { endModes, removeMany } from './edits.ts';
-import type { Feature } from './features.ts';
+import { type Feature, hasSecrets } from './features.ts';
 import { SecondSite } from './second-site.ts';
 import { Users } from './users.ts';
 
@@ -47,7 +47,7 @@ export class UserStorm extends Observer {
       ? new SecondSite(this.users, config, features)
       : undefined;
     this.#all = this.second === undefined ? [this.users] : [this.users, this.second.users];
-    if (features.includes('secrets') || features.includes('by-hand')) simulation.observe(this);
+    if (hasSecrets(features) || features.includes('by-hand')) simulation.observe(this);
   }
 
   /** Each change of the state may bring a service within a limit of the manual. */
@@ -69,12 +69,17 @@ export class UserStorm extends Observer {
       () => unsettled(simulation, reportsOf(simulation)) === undefined,
       LOOK_MS,
     );
-    if (this.#features.includes('secrets')) {
+    if (hasSecrets(this.#features)) {
       this.users.supplySecrets();
       simulation.runFor(1000);
       this.users.client.send('cleanup', {});
     }
     simulation.runFor(1000);
+    if (this.#features.includes('mistakes')) {
+      if (!this.users.mistakes.drill()) return false;
+      simulation.powerOnAll();
+      simulation.runFor(2000);
+    }
     this.second?.join();
     return simulation.failure === undefined;
   }
@@ -99,7 +104,10 @@ export class UserStorm extends Observer {
     for (const storm of storms) storm.begin();
     this.users.begin(between(prng, 700, 3000));
     this.second?.users.begin(between(prng, 4000, 15_000));
-    simulation.runFor(between(prng, 15_000, 50_000));
+    // The drill of mistakes has had the rest of the time.
+    simulation.runFor(
+      between(prng, 15_000, 50_000) / (this.#features.includes('mistakes') ? 2 : 1),
+    );
     for (const users of this.#all) users.end();
     // The last mode of the users meets the faults of nodes, and then the loss of a whole site.
     if (this.second !== undefined) {

@@ -14,12 +14,14 @@ import type { Host } from '../host.ts';
 import { between, exponential } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
+import { WRONG_SECRET } from '../updates/versions.ts';
 import { moveByHand, startAndAdd } from './by-hand.ts';
 import { Client } from './client.ts';
 import { drawArguments, type Names, userCommands } from './commands.ts';
 import { type Edit, edits, endModes } from './edits.ts';
-import type { Feature } from './features.ts';
+import { type Feature, hasSecrets } from './features.ts';
 import { HostPrograms } from './host-programs.ts';
+import { Mistakes } from './mistakes.ts';
 import { secretNames, TICKET } from './things.ts';
 
 /** The users of one cluster. They confirm that a node or a site is off only if it is, and otherwise send anything. */
@@ -28,6 +30,7 @@ export class Users {
   readonly simulation: Simulation;
   readonly programs: HostPrograms[] = [];
   readonly site: string;
+  readonly mistakes: Mistakes;
   /** The users of the other site. */
   other: Users | undefined;
   readonly #features: readonly Feature[];
@@ -40,6 +43,7 @@ export class Users {
     this.site = config.name;
     this.client = new Client(simulation, config);
     this.#features = features;
+    this.mistakes = new Mistakes(this);
     this.#actions = features.map((feature) => this.#someOf(this.#actionsOf(feature)));
     for (const host of simulation.hosts)
       this.programs.push(new HostPrograms(host, this.client, this.programs));
@@ -68,17 +72,20 @@ export class Users {
     if (state.disarmed?.phase === 'on') client.send('arm', {});
     if (state.halt !== undefined) client.send('halt', { on: false });
     if (state.sections.of(patch).newest?.pending.length) client.send('patch.cancel', {});
+    for (const host of this.simulation.hosts) host.badFiles.clear();
     client.edit(endModes);
   }
 
-  /** Sets the secrets that no member has. */
+  /** Sets the secrets that no member has, or that are wrong. */
   supplySecrets(): void {
-    if (!this.#features.includes('secrets')) return;
+    if (!hasSecrets(this.#features)) return;
     for (const name of secretNames) {
       const id = newestState(this.simulation)?.sections.of(secrets).get(name)?.id ?? '';
-      if (this.simulation.members.some(({ index }) => this.programs[index]?.values.has(id)))
-        continue;
-      this.#setSecret({ name, id: `w${this.client.nextNumber()}` }, this.client.anyHost());
+      const isHeld = this.simulation.members.some(({ index }) =>
+        this.programs[index]?.values.has(id),
+      );
+      if (isHeld && !id.startsWith(WRONG_SECRET)) continue;
+      this.setSecret({ name, id: `w${this.client.nextNumber()}` }, this.client.anyHost());
     }
   }
 
@@ -90,6 +97,7 @@ export class Users {
 
   #actionsOf(feature: Feature): readonly (() => void)[] {
     const { client } = this;
+    if (feature === 'mistakes') return this.mistakes.actions;
     if (feature === 'by-hand') return [() => startAndAdd(client), () => moveByHand(client)];
     const commands = Object.entries(userCommands).flatMap(([name, { of, share = 1 }]) =>
       of.includes(feature) ? Array(share).fill(() => this.#command(name)) : [],
@@ -126,7 +134,7 @@ export class Users {
       case 'remove-node':
         return this.#remove(args, state);
       case 'secrets.set':
-        return this.#setSecret(args, host);
+        return this.setSecret(args, host);
       case 'files.push':
         return this.#push(args, host, state);
       case 'positions.save':
@@ -192,7 +200,7 @@ export class Users {
     this.client.send('remove-node', { node: away?.node ?? args.node });
   }
 
-  #setSecret(args: Values, host: Host): void {
+  setSecret(args: Values, host: Host): void {
     this.programs[host.index]?.values.add(String(args.id));
     this.client.send('secrets.set', args, host);
   }
