@@ -355,6 +355,22 @@ describe('the last working copy', { timeout: 120_000 }, () => {
     expect([steps().slice(-2), updates()]).toEqual([restarts('alpha'), []]);
   });
 
+  it('gets the new secret if the update has ended while its node was cut off', async () => {
+    await begin(clone('"secret://key"'));
+    await type('resource ban webs bravo --wait');
+    await type('node standby alpha --wait');
+    for (const id of ['first', 'second']) tell('set', { name: 'key', id });
+    tell('held', { node: 'alpha', ids: ['second'] });
+    const heal = served.cluster.faults.isolate(2);
+    served.cluster.run(7000);
+    await type('node online alpha');
+    untilOver();
+    news();
+    heal();
+    served.cluster.run(10_000);
+    expect(steps()).toEqual(restarts('charlie'));
+  });
+
   it('gets a change while the node of its replica is off only with --together', async () => {
     await begin(database('v1'));
     await type('resource ban webs charlie --wait');

@@ -26,6 +26,7 @@ import type { OperationResult } from '../../../model/operation.ts';
 import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { fileResources, filesAttribute } from '../../../model/readiness/file-readiness.ts';
 import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks.ts';
+import { chainTo } from '../../../model/resource-settings.ts';
 import { primitiveById, resourceById } from '../../../model/resources.ts';
 import { ruleNames } from '../../../model/rule-names.ts';
 import type { Order } from '../../../model/status.ts';
@@ -121,7 +122,7 @@ function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): bool
 }
 
 /**
- * Events that would have stopped a copy on a member: a planned stop of its clone, a replacement for it, or a new start of
+ * Events that would have stopped a copy on a member: a planned stop or an update of its clone, a replacement for it, or a new start of
  * a resource that must start before it.
  */
 function restartCauses(
@@ -133,6 +134,8 @@ function restartCauses(
   const isLimited = resource?.kind === 'clone' && resource.max !== undefined;
   const before = prerequisites(config, id);
   return (what) => {
+    if (what.kind === 'update-ended')
+      return what.resource === chainTo(config.resources, id).at(-1)?.id;
     if (what.kind !== 'ordered') return false;
     const ordered = primitiveOf(what.instance);
     if (ordered !== id) return before.has(ordered) && ['start', 'promote'].includes(what.action);

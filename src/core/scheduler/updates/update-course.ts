@@ -204,7 +204,14 @@ export class UpdateCourse {
     const isUp = this.#input.isForecast ? copy.serves : copy.runs;
     if (!isUp || copy.due.length > 0) return this.#abandon('skip', turn);
     const lacks = this.#input.isForecast ? [] : copy.active.flatMap((it) => this.#lack(turn, it));
-    if (lacks.length === 0) return this.#step('settle', turn);
+    if (lacks.length === 0 && copy.serves) return this.#step('settle', turn);
+    if (lacks.length === 0) {
+      const { resource, timeoutMs: withinMs = ANSWER_MS } = this.#input.rule;
+      lacks.push({
+        withinMs,
+        text: `${resource} on ${turn.node} does not answer other nodes ${spanText(withinMs)} after its start`,
+      });
+    }
     const sinceMs = Math.max(turn.sinceMs, ...copy.active.map((status) => status.sinceMs));
     const late = lacks.find(({ withinMs }) => this.#isOver(sinceMs + withinMs));
     if (late !== undefined) this.#fail(turn, late.text);
