@@ -19,7 +19,7 @@ const SLOW_MS = 240_000;
 let group: SiteGroup;
 beforeAll(async () => {
   group = await SiteGroup.up({
-    name: `tickets-${process.pid % 100_000}`,
+    name: `back-${process.pid % 100_000}`,
     clusters: { paris: 1, oslo: 1 },
     hasArbiter: true,
     config: () => config,
