@@ -95,7 +95,7 @@ describe('an address that a provider assigns', () => {
     ]);
     breakApi(cluster, undefined);
     cluster.run(16_000);
-    expect(serverOf(cluster)).toBe(cluster.ownerOf('vip').id);
+    expect(serverOf(cluster)).toBe(owner.id);
     cluster.run(45_000);
     expect(problemsOn(cluster, owner)).toEqual([]);
   });
@@ -132,6 +132,16 @@ describe('an address that a provider assigns', () => {
     cluster.host(0).powerOff();
     cluster.run(settleMs);
     cluster.calmly(() => cluster.run(45_000));
+  });
+
+  it.each([9000, 17_000, 33_000])('stays when the API returns for all after %i ms', (downMs) => {
+    const cluster = started(3);
+    breakApi(cluster, 'it is down');
+    cluster.host(0).powerOff();
+    cluster.run(downMs);
+    breakApi(cluster, undefined);
+    cluster.calmly(() => cluster.run(35_000));
+    expect(serverOf(cluster)).toBe('bravo');
   });
 
   it('stays on a node that has it assigned and then loses the API, also with a new agent', () => {

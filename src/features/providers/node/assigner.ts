@@ -83,6 +83,8 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
   #assigns: Failures | undefined;
   /** This standby could not assign the address when it had it. A read does not show that, for example with a locked server. */
   #wasRefused = false;
+  /** The calls of this standby work again. After an outage for all nodes, the owner gets its next try before the address may move. */
+  #isReturning = false;
   #contests = 0;
   #contestAt: Instant = longAgo;
 
@@ -108,7 +110,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
   get access(): ConnectionState | undefined {
     const all = [this.#assigns, this.#reads].filter((it) => it !== undefined);
     const count = all.reduce((sum, it) => sum + it.count, 0);
-    if (count < FAILURES.reported && !this.#wasRefused) return undefined;
+    if (count < FAILURES.reported && !this.#wasRefused && !this.#isReturning) return undefined;
     if (this.#duty?.kind === 'standby') return 'down';
     const isLong = all.some(
       (it) => msBetween(latest(it.since, this.#dutySince), it.lastAt) >= URGENT_TROUBLE_MS,
@@ -155,6 +157,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
     const isHandOver = former !== undefined && duty.kind === 'standby';
     if (former?.assignment !== duty.assignment) this.#destination = unknown;
     this.#wasRefused = isHandOver && this.#reads === undefined && this.access === 'down';
+    this.#isReturning = false;
     this.#dutySince = now;
     this.#wasOurs = false;
     this.#assigns = undefined;
@@ -166,7 +169,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
 
   /** If the API is down for all nodes, the address must not move to one that has not noticed it. */
   #testAccess(now: Instant): void {
-    if (this.#duty?.kind === 'standby' && this.#next !== undefined)
+    if (this.#duty?.kind === 'standby' && this.#next !== undefined && !this.#isReturning)
       this.#plan(this.#next.call, now);
   }
 
@@ -209,6 +212,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
   #read(destination: Destination, now: Instant): void {
     const { compareMs, standbyMs } = this.#pace;
     const kind = this.#duty?.kind;
+    this.#isReturning = kind === 'standby' && (this.#reads?.count ?? 0) >= FAILURES.reported;
     this.#reads = undefined;
     if (msBetween(this.#dutySince, now) >= standbyMs) this.#wasRefused = false;
     this.#destination = destination;
@@ -216,6 +220,7 @@ export class Assigner implements Machine<AssignerInput, AssignerEffect> {
       this.#wasOurs = true;
       this.#assigns = undefined;
     }
+    if (this.#isReturning) return this.#plan({ kind: 'read' }, addMs(now, 2 * compareMs));
     if (kind === 'standby') return this.#plan({ kind: 'read' }, addMs(now, standbyMs));
     if (kind === 'watch' || destination.kind === 'here') {
       this.#plan({ kind: 'read' }, addMs(now, this.#compareMs));
