@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '47531e9c';
+export const lastRelease = 'a3e6bded';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -31,6 +31,7 @@ const releases: readonly string[] = [
   '7db2c0f2',
   'f8e31fba',
   '46364c98',
+  '47531e9c',
   lastRelease,
 ];
 
