@@ -1,6 +1,7 @@
 import type { Explanation } from '../explain/explain.ts';
 import type { AgentMetadata } from '../model/agent-metadata.ts';
 import type { AuditRecord } from '../model/audit.ts';
+import type { AuthorityStatus } from '../model/authority.ts';
 import type { ClusterConfig, DefaultsConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { ConfigRevision } from '../model/config-revision.ts';
@@ -311,6 +312,8 @@ export interface StatusReport {
     /** The facts may be old: this node has not caught up since its start, or nothing was committed for seconds. */
     readonly outdated?: true;
   };
+  /** Absent: an older agent. */
+  readonly authority?: AuthorityStatus;
   /** The nodes whose log is not in order, as far as this node is in contact with them; absent: none. */
   readonly logTroubles?: readonly LogTrouble[];
   /** The topics of log entries that the leader repeats although they are refused; absent: none. */

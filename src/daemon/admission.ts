@@ -1,7 +1,9 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { PeerAddress } from '../core/node/node-io.ts';
+import type { AuthorityStatus } from '../model/authority.ts';
 import type { ClusterSecrets } from '../model/command.ts';
 import { isName, type NodeId, nodeId } from '../model/ids.ts';
+import { listText } from '../model/reason-text.ts';
 import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identity/join-messages.ts';
 import {
   type CertificateAndKey,
@@ -22,8 +24,10 @@ export interface AdmissionOptions {
   readonly self: NodeId;
   readonly cluster: () => string;
   readonly clusterId: string;
-  /** Directory of this node's keys; a voter has the authority's own key too. */
+  /** Directory of this node's keys. */
   readonly credentialDirectory: string;
+  /** Where the CA key is. */
+  readonly copies: () => Pick<AuthorityStatus, 'holders' | 'unknown'>;
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
   readonly membership: () => {
     readonly peers: readonly PeerAddress[];
@@ -87,10 +91,14 @@ export class Admission {
       return loadAuthority(directory);
     } catch (error) {
       if (!(error instanceof CredentialError) || error.kind !== 'missing') throw error;
-      throw new CredentialError(
-        'missing',
-        `node ${this.#options.self} does not vote, and only voters can admit new nodes: connect to a voter`,
-      );
+      const { holders, unknown } = this.#options.copies();
+      const others = listText([...holders, ...unknown]);
+      const remedy =
+        holders.length + unknown.length === 0
+          ? 'no other node has it either: restore /etc/holdfast/authority.key'
+          : `it is on ${others}: start holdfast there, and make a new token`;
+      const lack = `node ${this.#options.self} lacks the CA key, which admits new nodes`;
+      throw new CredentialError('missing', `${lack}; ${remedy}`);
     }
   }
 

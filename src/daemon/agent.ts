@@ -411,6 +411,7 @@ export class Agent {
       cluster: () => this.#machine.state.config?.name ?? node.clusterId,
       clusterId: node.clusterId,
       credentialDirectory: directories.etc,
+      copies: () => this.#peerRequests.authority.status,
       ask: (request) => this.#ask(request),
       membership: () => this.#membership,
       audit: (attempt) => this.#peerRequests.audit.join(attempt),
@@ -430,6 +431,7 @@ export class Agent {
         this.#refusals.accepted(peer);
         this.#driver.feed({ kind: 'stream', peer, up: true });
         this.#ports.connected(peer);
+        this.#peerRequests.authority.connected(peer);
       },
       onDown: (peer) => {
         this.#peerRequests.disconnected(peer);
@@ -675,7 +677,8 @@ export class Agent {
       ...this.#copied.trouble,
       ...this.#ports.trouble,
     ];
-    return { ...response, status: { ...response.status, trouble } };
+    const authority = this.#peerRequests.authority.status;
+    return { ...response, status: { ...response.status, trouble, authority } };
   }
 
   #diskTrouble(error: Error, final: boolean): void {

@@ -83,9 +83,9 @@ const HOST_ANSWER_MS = 20_000;
 export class PeerRequests {
   readonly audit: Audit;
   readonly logKeys: LogKeys;
+  readonly authority: AuthorityShare;
   readonly #options: PeerRequestsOptions;
   readonly #firstLogKey: LogKeyShare;
-  readonly #authority: AuthorityShare;
   readonly #certificate: CoordinationCertificate;
   readonly #packages: PackageCarrier;
   readonly #resources: AgentQuestions;
@@ -102,9 +102,12 @@ export class PeerRequests {
       ),
     );
     const directory = directories.etc;
-    const signers = (): readonly NodeId[] =>
-      voters().filter((voter) => state().member(voter)?.isSharedWitness !== true);
-    this.#authority = new AuthorityShare({ self, directory, voters: signers, send });
+    this.authority = new AuthorityShare({
+      ...{ self, directory, voters, send },
+      members: () => state().members(),
+      numberOf: (peer) => options.peers().find(({ node }) => node === peer)?.number,
+    });
+    const signers = (): readonly NodeId[] => this.authority.keepers;
     const holders = (): readonly NodeId[] => this.#logKeyHolders();
     this.#firstLogKey = new LogKeyShare({ directory, holders, send });
     const first = (): LogKeyShare['cipher'] => this.#firstLogKey.cipher;
@@ -155,7 +158,7 @@ export class PeerRequests {
 
   /** Now and then: who signs newcomers may have changed. */
   look(): void {
-    this.#authority.look();
+    this.authority.look();
     this.#firstLogKey.look();
     this.logKeys.look();
     this.#certificate.look();
@@ -166,7 +169,7 @@ export class PeerRequests {
     const witness = this.#options.peers().find(({ isSharedWitness }) => isSharedWitness);
     const ofKey = `this node lacks the log key, so it cannot exchange the log with ${witness?.node}: it waits for another node`;
     const ofCertificate =
-      'the coordination service has no certificate on this node: it waits for a voter that has the CA key';
+      'the coordination service has no certificate on this node: it waits for a node that has the CA key';
     const lacksKey = this.#firstLogKey.isMissing || this.logKeys.isMissing;
     return [
       ...(witness !== undefined && lacksKey ? [ofKey] : []),
@@ -185,6 +188,7 @@ export class PeerRequests {
 
   disconnected(peer: NodeId): void {
     this.#peers.disconnected(peer);
+    this.authority.disconnected(peer);
   }
 
   /** A machine called or answered like a member, without a valid certificate. */
@@ -201,7 +205,7 @@ export class PeerRequests {
 
   /** Whether the message was for here. It must have passed the `PeerGate`. */
   receive(from: NodeId, message: PeerMessage | AgentMessage): boolean {
-    if (AuthorityShare.isOne(message)) this.#authority.receive(from, message);
+    if (AuthorityShare.isOne(message)) this.authority.receive(from, message);
     else if (CoordinationCertificate.isOne(message)) this.#certificate.receive(from, message);
     else if (LogKeyShare.isOne(message)) this.#firstLogKey.receive(from, message);
     else if (LogKeys.isOne(message)) this.logKeys.receive(from, message);

@@ -11,7 +11,6 @@ export type PeerKind = 'voter' | 'learner' | 'shared-witness';
 /** Every message that an agent accepts from a peer. */
 export type IncomingMessage = PeerMessage | AgentMessage | SnapshotWanted;
 
-const voters: readonly PeerKind[] = ['voter'];
 const nodes: readonly PeerKind[] = ['voter', 'learner'];
 const members: readonly PeerKind[] = ['voter', 'learner', 'shared-witness'];
 
@@ -45,10 +44,10 @@ const senders: Readonly<Record<IncomingMessage['kind'], readonly PeerKind[]>> = 
   'package-version': nodes,
   'package-chunk': nodes,
   'package-state': members,
-  'authority-wanted': voters,
+  'authority-wanted': nodes,
   'authority-key': nodes,
   'authority-held': nodes,
-  'authority-holder': voters,
+  'authority-copy': nodes,
   'certificate-wanted': nodes,
   certificate: nodes,
   'log-key-wanted': nodes,

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '../api/requests.ts';
 import { ControlClient } from '../client/control-client.ts';
+import { keyKeepers } from '../model/authority.ts';
 import { nodeId } from '../model/ids.ts';
 import { numberLinks } from '../model/member-links.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -47,7 +48,7 @@ import {
 } from './node-log.ts';
 
 const REQUEST_MS = 15_000;
-/** A token names no more voters than these: it is to be pasted. */
+/** A token names no more nodes than these: it is to be pasted. */
 const SIGNERS_MAX = 3;
 /** A member without a free place is asked again after about this time. */
 const BUSY_PAUSE_MS = 300;
@@ -79,14 +80,15 @@ async function makeToken(options: TokenOptions): Promise<TokenReport> {
 }
 
 /**
- * Where voters listen: this node first if it is one, then those that are members now. Never a shared witness, which could
+ * Where the nodes with the CA key listen: this node first if it is one, then those that are members now. Never a shared witness, which could
  * join as a node with the secret that a newcomer sends.
  */
-function signerAddresses({ facts, raft, self }: StatusReport): readonly JoinAddress[] {
+function signerAddresses({ facts, raft, self, authority }: StatusReport): readonly JoinAddress[] {
+  const signers = [...keyKeepers(facts.members, raft.voters), ...(authority?.holders ?? [])];
   const rank = ({ node, presence }: MemberStatus): number =>
     node === self ? 0 : presence === 'joined' ? 1 : 2;
   return facts.members
-    .filter(({ node, isSharedWitness }) => raft.voters.includes(node) && isSharedWitness !== true)
+    .filter(({ node }) => signers.includes(node))
     .toSorted((a, b) => rank(a) - rank(b))
     .slice(0, SIGNERS_MAX)
     .flatMap(({ addresses }) => addresses.map(({ host, port }) => ({ host, port })));

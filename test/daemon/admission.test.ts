@@ -43,6 +43,7 @@ function admission(credentials = join(directory, 'etc')): Admission {
     cluster: () => 'lab',
     clusterId,
     credentialDirectory: credentials,
+    copies: () => ({ holders: [nodeId('gamma')], unknown: [] }),
     ask: (item) => {
       asked.push(item);
       return Promise.resolve(answer);
@@ -101,12 +102,13 @@ describe('a newcomer', () => {
     expect(asked).toEqual([]);
   });
 
-  it('is sent to a voter by a node that does not vote', async () => {
+  it('learns from a node without the CA key where it is', async () => {
     const reply = await admission(join(directory, 'none')).answer(request, '10.0.0.2');
     expect(reply).toMatchObject({
       kind: 'refused',
       code: 'unavailable',
-      message: 'node alpha does not vote, and only voters can admit new nodes: connect to a voter',
+      message:
+        'node alpha lacks the CA key, which admits new nodes; it is on gamma: start holdfast there, and make a new token',
     });
     expect(asked).toEqual([]);
   });

@@ -3,7 +3,13 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CertificateAndKey } from './authority.ts';
 import { type CertificateIdentity, parseIdentityUri } from './identity-uri.ts';
-import { CredentialError, readSecurely, secureDirectory, writeAtomically } from './secure-files.ts';
+import {
+  CredentialError,
+  fileMark,
+  readSecurely,
+  secureDirectory,
+  writeAtomically,
+} from './secure-files.ts';
 
 /** The certificate and key that prove the identity of a node. */
 export interface NodeCredentials {
@@ -66,7 +72,18 @@ export function removeAuthorityKey(directory: string): void {
 }
 
 export function authorityCertificate(directory: string): string {
-  return readSecurely(join(directory, authorityFile), 'public');
+  return readCertificate(join(directory, authorityFile));
+}
+
+/** Changes when the certificate or the key of the CA does. */
+export function authorityMark(directory: string): string {
+  return [authorityFile, authorityKeyFile].map((name) => fileMark(join(directory, name))).join();
+}
+
+function readCertificate(path: string): string {
+  const pem = readSecurely(path, 'public');
+  parseCertificate(path, pem);
+  return pem;
 }
 
 /**

@@ -80,6 +80,16 @@ export function readBytesSecurely(path: string, secrecy: 'secret' | 'public'): B
   }
 }
 
+/** A text that changes when the file or its mode does. */
+export function fileMark(path: string): string {
+  try {
+    const facts = lstatSync(path, { throwIfNoEntry: false });
+    return facts === undefined ? '' : `${facts.ino} ${facts.ctimeMs} ${facts.size} ${facts.mode}`;
+  } catch (error) {
+    return String(error);
+  }
+}
+
 interface Ownership {
   readonly mode: number;
   readonly uid: number;

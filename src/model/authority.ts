@@ -1,0 +1,45 @@
+import type { NodeId } from './ids.ts';
+import type { MemberStatus } from './status.ts';
+
+/** The feature level of the programs that report their copy of the CA key, and can follow a new CA. */
+export const AUTHORITY_LEVEL = 20;
+
+/** The cluster keeps the CA key on at least this number of nodes, if it has them. */
+export const KEY_COPIES = 2;
+
+export type AuthorityMember = Pick<
+  MemberStatus,
+  'node' | 'number' | 'presence' | 'level' | 'isSharedWitness'
+>;
+
+/** The CA of the cluster and the copies of its key, as one node knows them. */
+export interface AuthorityStatus {
+  /** SHA-256 of its certificate, hexadecimal. */
+  readonly fingerprint: string;
+  /** The nodes that had the key at their last report. */
+  readonly holders: readonly NodeId[];
+  /** The nodes that should have it and have not reported: they are off, or run an older program. */
+  readonly unknown: readonly NodeId[];
+  /** The nodes that cannot read or write their copy. */
+  readonly troubles: readonly { readonly node: NodeId; readonly text: string }[];
+  /** Copies have been missing for longer than it takes to make them. */
+  readonly lacksCopies: boolean;
+}
+
+/**
+ * The nodes that should have the CA key: the voters, and further nodes until there are two. Never a shared witness
+ * (docs/dev/adr/0145).
+ */
+export function keyKeepers(
+  members: readonly AuthorityMember[],
+  voters: readonly NodeId[],
+): readonly NodeId[] {
+  const nodes = members.filter(({ isSharedWitness }) => isSharedWitness !== true);
+  const voting = nodes.filter(({ node }) => voters.includes(node));
+  if (voting.length >= KEY_COPIES) return voting.map(({ node }) => node);
+  const rank = ({ presence }: AuthorityMember): number => Number(presence !== 'joined');
+  const others = nodes
+    .filter((member) => !voting.includes(member))
+    .toSorted((a, b) => rank(a) - rank(b) || a.number - b.number);
+  return [...voting, ...others].slice(0, KEY_COPIES).map(({ node }) => node);
+}
