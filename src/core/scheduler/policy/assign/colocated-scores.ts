@@ -4,6 +4,7 @@ import { topOf } from '../read/tree.ts';
 import { addScores, INFINITE } from '../scores.ts';
 import type { Board } from './board.ts';
 import { ABSENT, type ScoreRow } from './rows.ts';
+import { hasRoom } from './utilization.ts';
 
 /** Marks a node as excluded during one calculation. */
 const UNUSABLE = INFINITE * -100;
@@ -184,5 +185,8 @@ export function addDependentScores(board: Board, colocation: Colocation, primary
     selection: { active: true, onlyPositive: primary.kind === 'clone' },
   });
   if (after === undefined || after === before) return;
+  // Pacemaker stops a primary to which a dependent leaves only full nodes. The dependent then moves, and the primary starts again.
+  const { input, options } = board.cluster;
+  if (input.placing && options.placement !== 'default' && !hasRoom(board, primary, after)) return;
   board.changeScores(primary, after, { colocation, reason: undefined });
 }

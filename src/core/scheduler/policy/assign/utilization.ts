@@ -4,6 +4,7 @@ import { INFINITE } from '../scores.ts';
 import { colocationAffects } from './apply-colocation.ts';
 import type { Board } from './board.ts';
 import { compareCapacities } from './node-order.ts';
+import type { ScoreRow } from './rows.ts';
 import { instancesOf } from './view.ts';
 
 /**
@@ -43,6 +44,14 @@ export function banFullNodes(board: Board, resource: Resource): Node | undefined
     });
   }
   return isRoom ? undefined : roomiest;
+}
+
+/** Whether a row allows a node with capacity for the resource itself. */
+export function hasRoom(board: Board, resource: Resource, row: ScoreRow): boolean {
+  const needs = utilizationOf(resource);
+  return board.cluster.nodes.some(
+    (node) => board.mayRunOn(row, node) && shortage(board, node, needs) === undefined,
+  );
 }
 
 /** The share of the needs that a node can meet, by the attribute that it lacks most: 1 is all. */
