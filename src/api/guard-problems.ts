@@ -1,6 +1,6 @@
 import { reasonText } from '../model/reason-text.ts';
 import { disruptionReason, presentDisruption } from '../model/standing/disruption.ts';
-import { causesText } from '../model/standing/harm.ts';
+import { lastNodeText } from '../model/standing/harm.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
@@ -12,9 +12,9 @@ export function guardProblems({
   settled,
 }: StatusReport): readonly StatusProblem[] {
   const holder = presentDisruption(facts, wallMs);
-  const found = (settled ? lastNodes : []).map(({ resource, node, causes }) => {
-    const text = `no node could take ${resource} over from ${node}: ${causesText(causes)}`;
-    return problem('note', 'last-node', resource, text, `holdfast why ${resource} --all-nodes`);
+  const found = (settled ? lastNodes : []).map((last) => {
+    const next = `holdfast why ${last.resource} --all-nodes`;
+    return problem('note', 'last-node', last.resource, lastNodeText(last), next);
   });
   if (holder === undefined) return found;
   const text = `${reasonText(disruptionReason(holder))}, so other voluntary stops wait for at most a minute`;

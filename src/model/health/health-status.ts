@@ -276,21 +276,28 @@ export const unansweringCopies: (facts: Facts) => readonly UnansweringCopy[] =
 
 function findUnanswering(facts: Facts): readonly UnansweringCopy[] {
   return (facts.health ?? []).flatMap((status) => {
-    const sightings = currentSightings(status, facts);
-    if (!sightings.some(isFailing) && !status.standbys?.some((it) => it.failure)) return [];
-    const holder = status.address && workingCopies(status.address, facts)[0]?.node;
-    const copies = workingCopies(status.server, facts);
-    const byNode = Map.groupBy(sightings, ({ node }) => node);
-    const silent = copies.flatMap(({ instance, node }): readonly UnansweringCopy[] => {
-      const here = byNode.get(node) ?? [];
-      const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
-      if (own === undefined || !status.passed.includes(own.vantage)) {
-        const text = node === holder ? undefined : standbyPortOf(status, node)?.failure;
-        return text === undefined ? [] : [{ instance, node, text }];
-      }
-      const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
-      return isReached ? [] : [{ instance, node, text: own.text }];
-    });
-    return silent.length === copies.length ? [] : silent;
+    const silent = failingCopies(status, facts);
+    return silent.length > 0 && silent.length < workingCopies(status.server, facts).length
+      ? silent
+      : [];
+  });
+}
+
+/** The copies that do not answer, also if no other one does. */
+export function failingCopies(status: HealthStatus, facts: Facts): readonly UnansweringCopy[] {
+  const sightings = currentSightings(status, facts);
+  if (!sightings.some(isFailing) && !status.standbys?.some((it) => it.failure)) return [];
+  const holder = status.address && workingCopies(status.address, facts)[0]?.node;
+  const copies = workingCopies(status.server, facts);
+  const byNode = Map.groupBy(sightings, ({ node }) => node);
+  return copies.flatMap(({ instance, node }): readonly UnansweringCopy[] => {
+    const here = byNode.get(node) ?? [];
+    const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
+    if (own === undefined || !status.passed.includes(own.vantage)) {
+      const text = node === holder ? undefined : standbyPortOf(status, node)?.failure;
+      return text === undefined ? [] : [{ instance, node, text }];
+    }
+    const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
+    return isReached ? [] : [{ instance, node, text: own.text }];
   });
 }

@@ -6,7 +6,7 @@ import { guarded, withoutNode } from '../../../src/cli/guarded.ts';
 import { switchNode } from '../../../src/cli/switch-node.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { Heirs } from '../../../src/core/node/leader/heirs.ts';
-import { instanceId, nodeId } from '../../../src/model/ids.ts';
+import { instanceId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import { DISRUPTION_MS } from '../../../src/model/standing/disruption.ts';
 import { refusalText } from '../../../src/model/standing/harm.ts';
 import { runCommand } from '../../cli/support/run-command.ts';
@@ -153,6 +153,14 @@ describe('the guard', () => {
       return harm === undefined ? 'it passes' : refusalText(harm);
     },
     ...refused('files push web --from alpha'),
+    // This one comes last, because it leaves alpha with a slow server that could not start again.
+    health: () => {
+      const lacks = [{ resources: [resourceId('web')], text: 'its file is bad', fix: '' }];
+      cluster.host(ALPHA).agent?.deliver({ kind: 'readiness', lacks, listening: [] });
+      cluster.host(ALPHA).ports.of(HealthHost).faults = { answerMs: () => 60_000 };
+      cluster.run(9000);
+      return type('status');
+    },
   };
 
   it.each(Object.entries(badStates))(
@@ -174,12 +182,19 @@ describe('the guard', () => {
   );
 
   it.each(Object.entries(badStates))(
-    'lets no update take the last copy while the other node %s',
-    async (_, [cause, reason]) => {
-      await begin(pair('100', 'warm-standby: true, update: { timeout: 1s, settle: 1s }'));
+    'lets no update or rebalance take the last copy while the other node %s',
+    async (state, [cause, reason]) => {
+      const text = pair('100', 'warm-standby: true, update: { timeout: 1s, settle: 1s }');
+      await begin(text.replace('options: {', 'options: { stickiness: 1000,'));
+      await type('rule prefer front bravo --score 200');
+      expect(await type('rebalance --dry-run')).toContain('would move front from alpha to bravo');
       await cause();
       cluster.run(9000);
       changes.clear();
+      // A node that takes no resources is no target of a rebalance, which needs no explanation.
+      const fault = /standby|off/.test(state) ? '' : `take front over from alpha: ${reason}`;
+      for (const line of ['rebalance --dry-run', 'rebalance'])
+        expect.soft(await type(line), line).toMatch(new RegExp(`^unchanged: .*${fault}`));
       const words = new RegExp(`would not work on any node, because ${reason}`);
       expect(await type('resource restart front --dry-run')).toMatch(words);
       expect(await type('resource restart front --wait', 113)).toMatch(words);

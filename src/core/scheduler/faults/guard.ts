@@ -12,6 +12,7 @@ import {
 } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { disruptionReason, presentDisruption } from '../../../model/standing/disruption.ts';
+import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
 import type { Harm, LastNode } from '../../../model/standing/harm.ts';
 import { isUp, localAt } from '../facts.ts';
 import type { Considered } from '../live/consider.ts';
@@ -46,8 +47,8 @@ export interface Restart {
    * count as one that can start it while another node should have a copy.
    */
   readonly isProven: boolean;
-  /** Nodes that may restart their own copies at any moment, so that these are no substitutes. */
-  readonly restarting?: readonly NodeId[];
+  /** The fault that causes the restart. A node that shares it is no substitute: it may restart its own copy at any moment. */
+  readonly cause?: FaultKind;
 }
 
 /** Why a node is no substitute. A lower rank is a better explanation. */
@@ -108,7 +109,7 @@ export class Guard {
   }
 
   /** For the restart of what runs on one node. Undefined: it may begin. */
-  againstRestart({ resource, node, isProven, restarting = [] }: Restart): Harm | undefined {
+  againstRestart({ resource, node, isProven, cause }: Restart): Harm | undefined {
     const { situation, faults, ties } = this.#seen;
     const unit = this.#unitOf(resource);
     if (unit === undefined || !faults.runs(unit, node) || this.#copiesOn(unit, node) > 1)
@@ -118,15 +119,13 @@ export class Guard {
       holdersOf(situation, it).has(node),
     );
     const obstacles = [
-      ...this.#obstaclesBeside(unit, node),
+      ...this.#obstaclesBeside(unit, node, cause),
       ...addresses
         .flatMap((it) => this.#obstaclesBeside(it, node))
         .filter(({ rank }) => rank !== BY_RULE),
     ];
     const isHeir = ({ id }: NodeView): boolean =>
-      !restarting.includes(id) &&
-      obstacles.every((it) => it.node !== id) &&
-      (!hasCopies || faults.runs(unit, id));
+      obstacles.every((it) => it.node !== id) && (!hasCopies || faults.runs(unit, id));
     if (this.#nodesBeside(node).some(isHeir)) return undefined;
     const own = faults.of(unit, node).filter(({ kind }) => kind === 'cannot-start');
     const barred = new Set(obstacles.flatMap((it) => (it.rank === BY_RULE ? it.node : [])));
@@ -176,7 +175,7 @@ export class Guard {
   }
 
   /** Why `to` is worse for a unit than `from`. */
-  #obstacle(unit: Unit, from: NodeId, to: NodeId): Obstacle | undefined {
+  #obstacle(unit: Unit, from: NodeId, to: NodeId, cause?: FaultKind): Obstacle | undefined {
     const { situation, faults } = this.#seen;
     if (to === from) return undefined;
     const { refusal, handsOff } = nodeAt(situation, situation.nodeIndex.get(to) ?? -1);
@@ -185,6 +184,7 @@ export class Guard {
     const shared = new Set(faults.hindrances(unit, from).map(({ kind }) => kind));
     // The turn of one copy is no excuse for that of another one.
     shared.delete('update');
+    if (cause !== undefined) shared.delete(cause);
     const isPrimary = unit.clone?.promotable !== undefined && promotedOn(situation, unit).has(from);
     const fault =
       faults.hindrances(unit, to).find(({ kind }) => !shared.has(kind)) ??
@@ -192,7 +192,7 @@ export class Guard {
     return fault && { ...fault, rank: rankOf(fault) };
   }
 
-  #obstaclesBeside(unit: Unit, from: NodeId): readonly Obstacle[] {
+  #obstaclesBeside(unit: Unit, from: NodeId, cause?: FaultKind): readonly Obstacle[] {
     const { answer } = this.#seen;
     const [first] = unit.parts;
     const [placement] =
@@ -205,7 +205,9 @@ export class Guard {
         .get(node)
         ?.find((it) => it.score <= -INFINITE && writtenBans.includes(it.reason.rule));
       const reason = first?.frozen ?? ban?.reason;
-      return reason ? { node, reason, rank: BY_RULE } : (this.#obstacle(unit, from, node) ?? []);
+      return reason
+        ? { node, reason, rank: BY_RULE }
+        : (this.#obstacle(unit, from, node, cause) ?? []);
     });
   }
 

@@ -1,4 +1,5 @@
 import {
+  failingCopies,
   type HealthStatus,
   incidentOf,
   ofMembers,
@@ -24,12 +25,15 @@ export function healthFaults(situation: Situation): readonly Fault[] {
 }
 
 function ofCopies(situation: Situation, status: HealthStatus, unit: Unit): readonly Fault[] {
-  return unansweringCopies(situation.facts)
-    .filter(({ instance }) => primitiveOf(instance) === status.server)
-    .map((copy) => {
-      const holders = unit.clone ? promotedOn(situation, unit) : holdersOf(situation, unit);
-      return { ...faultOf(status, unit, copy), effect: holders.has(copy.node) ? 'none' : 'avoids' };
-    });
+  const { facts } = situation;
+  const hasBetter = unansweringCopies(facts).some(
+    (it) => primitiveOf(it.instance) === status.server,
+  );
+  return failingCopies(status, facts).map((copy) => {
+    const holders = unit.clone ? promotedOn(situation, unit) : holdersOf(situation, unit);
+    const effect = hasBetter && !holders.has(copy.node) ? 'avoids' : 'none';
+    return { ...faultOf(status, unit, copy), effect };
+  });
 }
 
 function ofVerdicts(

@@ -4,7 +4,6 @@ import { Guard } from '../../../core/scheduler/faults/guard.ts';
 import { consider } from '../../../core/scheduler/live/consider.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
-import { currentSightings, healthOf, isFailing } from '../../../model/health/health-status.ts';
 import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import { refusalText } from '../../../model/standing/harm.ts';
 
@@ -21,12 +20,13 @@ export class RestartGuard {
   ): string | undefined {
     if (!this.#basis.isNew(state, state.changed)) return this.#refusal;
     const input = state.level >= DISRUPTION_LEVEL ? state.schedulerInput(wallMs) : undefined;
-    const facts = state.facts();
     // A copy reports its failure before its verdict, so of two that fail together the later one knows of the other.
-    const restarting = currentSightings(healthOf(facts, check.subject), facts)
-      .filter((it) => check.runs !== 'once' && it.by === it.node && isFailing(it))
-      .map(({ node }) => node);
-    const restart = { resource: check.server, node: self, isProven: true, restarting };
+    const restart = {
+      resource: check.server,
+      node: self,
+      isProven: true,
+      cause: 'no-answer',
+    } as const;
     const harm = input && new Guard(consider(input)).againstRestart(restart);
     this.#refusal = harm && refusalText(harm);
     return this.#refusal;

@@ -11,6 +11,8 @@ import type { RebalanceMove } from '../../../forecast/rebalance.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { dataTies } from '../../../model/local-data/data-ties.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { lastNodeText } from '../../../model/standing/harm.ts';
+import { safeText } from '../../../screen/safe-text.ts';
 
 const MOVE_MS = 600_000;
 
@@ -42,6 +44,7 @@ export default class Rebalance extends ClusterCommand {
     }
     const moves = rebalanceMoves(saved);
     if (moves.length === 0) this.log('unchanged: no move would spread the resources better');
+    for (const last of begun.lastNodes ?? []) this.log(safeText(lastNodeText(last)));
     const tied = new Set(dataTies(begun, begun.facts).map(({ user }) => user.unit));
     if (tied.size > 0)
       this.log(`not moved, because other nodes lack the data: ${listText([...tied])}`);
