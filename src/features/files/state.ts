@@ -18,6 +18,9 @@ import {
 } from './model.ts';
 import { readBase, readCheck, readNodeName, readTurnEnd } from './state/arguments.ts';
 
+/** The feature level from which on a removed node is no longer the reference. */
+const REFERENCE_LEVEL = 20;
+
 type FileSets = Map<ResourceId, FileSet>;
 
 type Command = { readonly resource: ResourceId } & (
@@ -125,7 +128,10 @@ export const files: Section<FileSets, Command, FileSet> = {
     for (const [resource, set] of state) {
       const reports = set.reports.filter((it) => it.node !== node);
       const push = level >= PREPARATION_LEVEL && set.push && withoutNode(set.push, node);
-      state.set(resource, { ...set, reports, ...(push && { push }) });
+      // A new node with the same name has only the files of its packages.
+      const reference =
+        level >= REFERENCE_LEVEL && set.reference === node ? undefined : set.reference;
+      state.set(resource, { ...set, reports, reference, ...(push && { push }) });
     }
   },
 };

@@ -142,6 +142,14 @@ describe('a push', () => {
     expect(JSON.stringify(files.save(state))).not.toContain('charlie');
   });
 
+  it('does not take the files of a new node for the right ones because of its name', () => {
+    const { state, report } = cluster();
+    files.removed?.(state, nodeId('alpha'), FEATURE_LEVEL);
+    report('alpha', 'of the package');
+    report('bravo', 'A', { serves: true });
+    expect(state.get(resource)?.reference).toBe('bravo');
+  });
+
   it('has the order of older nodes until all are upgraded', () => {
     const { push, begin } = cluster(false, ['alpha'], 18);
     push('alpha', 'B');

@@ -32,6 +32,8 @@ const lasting: readonly string[] = [
   // A heart writes the numbers of its peers again when one of them restarts.
   'peerRuns',
 ];
+/** The same by their paths: where the newest push came from and did harm, where an incident began, and who has seen it. */
+const history = /\.push\.(?:from|stoppedAt)$|\.incidents\.(?:firstNode|askedBy)$/;
 const idleEffects: readonly string[] = [
   'renew-addresses',
   'feed-watchdog',
@@ -153,7 +155,7 @@ export class RestChecker extends Observer {
     }
     if (Array.isArray(data)) return data.flatMap((item) => this.#mentions(item, path));
     return Object.entries(data ?? {}).flatMap(([key, item]) =>
-      lasting.includes(key)
+      lasting.includes(key) || history.test(`${path}.${key}`)
         ? []
         : [...this.#mentions(key, path), ...this.#mentions(item, `${path}.${key}`)],
     );

@@ -88,7 +88,8 @@ function differenceOf(
   }
   if (reference === undefined) return undefined;
   if (own.digest !== reference.digest) {
-    const stop = push?.stoppedAt === own.node ? `; the last push has stopped there: ${cause}` : '';
+    const stop =
+      push?.stoppedAt === own.node && cause ? `; the last push has stopped there: ${cause}` : '';
     return differs(`its files differ from those of ${reference.node}${stop}`);
   }
   if (own.linked === reference.linked) return undefined;

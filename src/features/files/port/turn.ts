@@ -68,7 +68,8 @@ export class Turn {
       const loaded = await this.#load(new AbortController().signal);
       return typeof loaded === 'string' ? { kind: 'done', changed: 0, service: loaded } : loaded;
     }
-    if (from === around.self)
+    // A node that has replaced the source has its name, and is not among the nodes of the push.
+    if (from === around.self && nodes.includes(from))
       return { kind: 'refused', text: 'its files were changed during the push' };
     const { tree, fetched } = await this.#fetch(own);
     const { entries } = tree;
