@@ -10,9 +10,10 @@ import {
   type IncidentNews,
   incidentOf,
   isStopping,
+  mustBeOpen,
+  NEVER_OPEN_LEVEL,
   ofMembers,
   type StandbyPort,
-  standbyPortOf,
 } from '../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
@@ -94,14 +95,13 @@ function statusAfter(
   return rest;
 }
 
-/** A port that has never answered may be closed on purpose. */
 function afterStandby(
   state: State,
   status: HealthStatus,
   { node, failure }: StandbyPort,
 ): HealthStatus | undefined {
   if (!state.members.has(node)) return undefined;
-  if (failure !== undefined && standbyPortOf(status, node) === undefined) return undefined;
+  if (failure !== undefined && !mustBeOpen(status, node, state.level)) return undefined;
   const others = (status.standbys ?? []).filter((it) => it.node !== node);
   const avoided = status.avoided.map((it) =>
     it.node === node && failure === undefined ? { ...it, isClosed: undefined } : it,
@@ -225,10 +225,14 @@ export function forgetIncidents(state: State): void {
 export function forgetChecksOn(state: State, node: NodeId): void {
   if (state.level < CLOSED_LEVEL) return;
   const isElsewhere = (item: { readonly node: NodeId }): boolean => item.node !== node;
+  const withoutRestart = (it: Incident): Incident =>
+    state.level < NEVER_OPEN_LEVEL
+      ? it
+      : { ...it, restartedOn: it.restartedOn.filter((on) => on !== node) };
   state.health &&= state.health.map((status) => ({
     ...status,
     sightings: status.sightings.filter((it) => isElsewhere(it) && it.by !== node),
-    incidents: status.incidents.filter(isElsewhere),
+    incidents: status.incidents.filter(isElsewhere).map(withoutRestart),
     avoided: status.avoided.filter(isElsewhere),
     standbys: status.standbys?.filter(isElsewhere),
   }));
@@ -262,7 +266,10 @@ export function releaseBrakes(state: State, asked: Asked): boolean {
   state.health = state.health.map((status) => {
     if (!isTouched(status)) return status;
     const avoided = status.avoided.filter((item) => !isHere(item));
-    const standbys = status.standbys?.filter((it) => !isAccepted(it));
+    const standbys = status.standbys?.flatMap((it): readonly StandbyPort[] => {
+      if (!isAccepted(it)) return [it];
+      return state.level >= NEVER_OPEN_LEVEL ? [{ node: it.node, isAccepted: true }] : [];
+    });
     return { ...status, incidents: status.incidents.flatMap(released), avoided, standbys };
   });
   return true;

@@ -12,6 +12,8 @@ import type { FailureCause } from './question.ts';
 export const HEALTH_LEVEL = 14;
 /** The feature level from which on it knows the ports that are closed to other nodes. */
 export const CLOSED_LEVEL = 19;
+/** The feature level from which on that includes a port that has never been open. */
+export const NEVER_OPEN_LEVEL = 20;
 
 /** `own`: a node asks its server without a floating address. `owner`, `others`: at the floating address. */
 export type Vantage = 'own' | 'owner' | 'others';
@@ -29,7 +31,7 @@ export interface HealthStatus {
   readonly incidents: readonly Incident[];
   /** Nodes that the service has left because it did not answer there, oldest first. */
   readonly avoided: readonly AvoidedNode[];
-  /** The nodes of a warm standby whose server has ever answered another node at the address of its own node. */
+  /** The nodes of a warm standby about whose server it is known whether it answers other nodes at the address of its own node. */
   readonly standbys?: readonly StandbyPort[] | undefined;
   /** Number of the outages of the service that have ended, the sum of their times, and the time of the last one. */
   readonly outages: number;
@@ -39,8 +41,10 @@ export interface HealthStatus {
 
 export interface StandbyPort {
   readonly node: NodeId;
-  /** Why it no longer does. That outlasts the node that has asked, whose loss is the moment in which it matters. */
+  /** Why it does not. That outlasts the node that has asked, whose loss is the moment in which it matters. */
   readonly failure?: string | undefined;
+  /** A person has said that only the floating address is meant to be open. That lasts until the port answers. */
+  readonly isAccepted?: true | undefined;
 }
 
 /** What a node gets from a server. Passed checks are reported only while another node's check fails. */
@@ -213,6 +217,17 @@ export function standbyPortOf(
   node: NodeId,
 ): StandbyPort | undefined {
   return status?.standbys?.find((it) => it.node === node);
+}
+
+export function isOpen(port: StandbyPort | undefined): boolean {
+  return port !== undefined && port.failure === undefined && !port.isAccepted;
+}
+
+/** Firewalls may admit only the floating address. So a port must answer only if it has done so before, or that of another node does. */
+export function mustBeOpen(status: HealthStatus | undefined, node: NodeId, level: number): boolean {
+  const port = standbyPortOf(status, node);
+  if (port !== undefined) return !port.isAccepted;
+  return level >= NEVER_OPEN_LEVEL && (status?.standbys ?? []).some(isOpen);
 }
 
 export function isFailing({ result }: SightingNews): boolean {

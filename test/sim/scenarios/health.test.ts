@@ -45,11 +45,11 @@ function start(nodes: number, resource: ResourceConfig, shape: ClusterShape = {}
   return { cluster, owner, other: cluster.otherThan(owner), front, everywhere, codes, steps };
 }
 
-function cleanUp(cluster: Cluster): void {
+function cleanUp(cluster: Cluster, host?: Host): void {
   const request = {
     kind: 'cleanup',
     resource: resourceId('front'),
-    node: undefined,
+    node: host?.id,
     by: 'test',
     dryRun: false,
   } as const;
@@ -320,6 +320,17 @@ describe('a standby whose port is closed to other nodes', () => {
     port(owner).hang();
     cluster.run(5000);
     expect([front.starts('vip'), port(owner).serves]).toEqual([[], true]);
+  });
+
+  it('is found if it was never open, until a person accepts that', () => {
+    const { cluster, other, codes } = start(2, frontGroup({ overlap: 'allowed' }, true));
+    port(other).faults = { drops: 'others' };
+    cluster.configure(() => ({ resources: [warm()] }));
+    cluster.calmly(() => cluster.run(20_000));
+    expect([codes(), leftOut(cluster)]).toEqual([['warning standby-closed'], [other.id]]);
+    cleanUp(cluster, other);
+    cluster.run(FOUND_MS);
+    expect([codes(), leftOut(cluster)]).toEqual([[], []]);
   });
 
   it('is used if the firewalls have always admitted only the floating address', () => {

@@ -6,13 +6,15 @@ import {
   type HealthNews,
   healthOf,
   isFailing,
+  isOpen,
+  mustBeOpen,
   standbyPortOf,
 } from '../../../model/health/health-status.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, STRAIN_FACTOR } from './check-series.ts';
 import type { Placement, Target } from './targets.ts';
 
-/** The least time between two checks of a port that answers, of one that no longer does, and of one that never did. */
+/** The least time between two checks of a port that answers, of one that should, and of one that may be closed on purpose. */
 const EVERY_MS = { open: 10_000, closed: 1000, unknown: 60_000 } as const;
 /** Number of the servers of a resource that are asked, because each has an item in the replicated state. */
 const SERVERS_MAX = 16;
@@ -70,13 +72,16 @@ export class StandbyCheck {
     const { node } = target.server;
     const status = healthOf(context.state.facts(), check.subject);
     const logged = standbyPortOf(status, node);
-    const isOpen = logged !== undefined && logged.failure === undefined;
     if (seen?.kind === 'passing') {
       const wasLeft =
         target.isCopy && status?.avoided.some((it) => it.node === node && it.isClosed);
-      return isOpen && !wasLeft ? undefined : { kind: 'standby', node };
+      return isOpen(logged) && !wasLeft ? undefined : { kind: 'standby', node };
     }
-    if (!isOpen || seen?.kind !== 'failing' || seen.isVague) return undefined;
+    const isNews =
+      target.isCopy &&
+      logged?.failure === undefined &&
+      mustBeOpen(status, node, context.state.level);
+    if (!isNews || seen?.kind !== 'failing' || seen.isVague) return undefined;
     return { kind: 'standby', node, failure: seen.text };
   }
 
@@ -86,7 +91,7 @@ export class StandbyCheck {
     const peer = state.member(node)?.addresses ?? [];
     const [first] = peer;
     if (first === undefined) return;
-    const isKnown = standbyPortOf(healthOf(state.facts(), check.subject), node) !== undefined;
+    const isKnown = mustBeOpen(healthOf(state.facts(), check.subject), node, state.level);
     const port = series.last?.kind === 'passing' ? 'open' : isKnown ? 'closed' : 'unknown';
     // No client waits for this check, so it gives a busy host all the time that the others may get.
     const slow = {
@@ -124,7 +129,6 @@ function targetOf(
   const failsItself = currentSightings(status, state.facts()).some(
     (it) => it.by === node && it.node === node && isFailing(it),
   );
-  const logged = standbyPortOf(status, node);
-  const isProven = !target.isCopy && logged !== undefined && logged.failure === undefined;
+  const isProven = !target.isCopy && isOpen(standbyPortOf(status, node));
   return failsItself || isProven ? undefined : target;
 }
