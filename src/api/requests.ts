@@ -14,7 +14,7 @@ import type { Assignment, FailureBan, Placement, PlannedAction } from '../model/
 import type { DecisionSummary, SavedState } from '../model/saved-state.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { LastReset } from '../model/self-reset.ts';
-import type { LastNode } from '../model/standing/harm.ts';
+import type { LastNode, SparedNode } from '../model/standing/harm.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
 import type { UpdateProgress } from '../model/updates/update-status.ts';
 import type { DeclaredRequest } from './declared/declared.ts';
@@ -351,6 +351,8 @@ export interface StatusReport {
   readonly own?: OwnReport | undefined;
   /** The resources that no other node could take over because of its faults; absent: none. */
   readonly lastNodes?: readonly LastNode[];
+  /** The nodes that are behind, and whose eviction the guard refuses; absent: none. */
+  readonly spared?: readonly SparedNode[];
   /** Other members that may run instances from before their last join, which the facts lack until they are probed. */
   readonly unprobed?: readonly NodeId[];
   /**

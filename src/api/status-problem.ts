@@ -59,6 +59,7 @@ export type CoreProblemCode =
   | 'node-not-ready'
   | 'last-node'
   | 'guard-held'
+  | 'not-evicted'
   | 'disarmed'
   | 'node-unarmed'
   | 'maintenance'

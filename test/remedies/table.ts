@@ -69,7 +69,12 @@ export const testedElsewhere: readonly {
 ];
 
 /** Problems that propose no command, and end by themselves. */
-export const withoutRemedy: readonly string[] = ['guard-held', 'lease-awaited', 'update-running'];
+export const withoutRemedy: readonly string[] = [
+  'guard-held',
+  'lease-awaited',
+  'not-evicted',
+  'update-running',
+];
 
 /** The words with which a remedy begins if it is a sentence. Any other first word is taken for a program. */
 export const openingWords: readonly string[] = [

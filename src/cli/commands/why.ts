@@ -8,13 +8,14 @@ import type { WhyAnswer } from '../../client/control-client.ts';
 import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
-import { resourceId } from '../../model/ids.ts';
+import { primitiveOf, resourceId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
 import { waitsTexts } from '../../model/patience/patience-text.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
+import { sparedText } from '../../model/standing/harm.ts';
 import { nodeViews } from '../../screen/node-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import { remedyLines } from '../../screen/survival-lines.ts';
@@ -80,6 +81,15 @@ export default class Why extends ClusterCommand {
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
+    for (const spared of status.spared ?? []) {
+      const isThere = status.facts.instances.some(
+        (it) =>
+          it.node === spared.node &&
+          it.role !== 'stopped' &&
+          parts.includes(primitiveOf(it.instance)),
+      );
+      if (isThere) this.log(wrap(safeText(sparedText(spared)), this.width).join('\n'));
+    }
     for (const shown of updatesIn(status)) {
       if (!shown.update.primitives.some((id) => parts.includes(id))) continue;
       const { text, next, remedies } = updateProblem(shown);

@@ -9,6 +9,8 @@ export interface Harm {
   readonly stopped: readonly ResourceId[];
   /** Those that would have no promoted copy. */
   readonly demoted: readonly ResourceId[];
+  /** Those that would start elsewhere, although the end of a lease does not stop them. */
+  readonly doubled?: readonly ResourceId[];
   /** At most one for each node that cannot help; or another disruption. */
   readonly causes: readonly Reason[];
 }
@@ -20,15 +22,25 @@ export interface LastNode {
   readonly causes: readonly Reason[];
 }
 
+export interface SparedNode {
+  readonly node: NodeId;
+  readonly harm: Harm;
+}
+
 const CAUSES_MAX = 3;
 
 /** `ip and web would not work on any node, because bravo is on standby`. Every mechanism that refuses or waits uses these words. */
-export function refusalText({ stopped, demoted, causes }: Harm): string {
+export function refusalText({ stopped, demoted, doubled, causes }: Harm): string {
   const losses = [
+    ...(doubled === undefined ? [] : [`${listText(doubled)} could run twice`]),
     ...(stopped.length === 0 ? [] : [`${listText(stopped)} would not work on any node`]),
     ...(demoted.length === 0 ? [] : [`${listText(demoted)} would have no promoted copy`]),
   ];
   return [losses.join(', and '), causesText(causes)].filter(Boolean).join(', because ');
+}
+
+export function sparedText({ node, harm }: SparedNode): string {
+  return `${node} is behind, and keeps its lease even if a resource fails there: without it ${refusalText(harm)}`;
 }
 
 export function lastNodeText({ resource, node, causes }: LastNode): string {

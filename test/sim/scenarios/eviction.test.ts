@@ -4,6 +4,7 @@ import { type ClusterConfig, defaultNode, type Rule } from '../../../src/model/c
 import { happeningText } from '../../../src/model/event-text.ts';
 import { EVICTION_LEVEL } from '../../../src/model/eviction.ts';
 import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
+import { sparedText } from '../../../src/model/standing/harm.ts';
 import { grayFaults, mildFaults, onAll, RECOVERY_MS } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import type { Machines } from '../machines.ts';
@@ -152,31 +153,41 @@ describe('a node that cannot work', () => {
 
   const standby = { ...defaultNode, standby: true };
   const virtualMachine = { kind: 'ocf', provider: 'heartbeat', type: 'VirtualDomain' } as const;
-  it.each<[string, ClusterShape, (config: ClusterConfig) => Partial<ClusterConfig>]>([
-    ['all other nodes are on standby', {}, () => ({ nodes: { alpha: standby, charlie: standby } })],
+  it.each<[string, ClusterShape, (config: ClusterConfig) => Partial<ClusterConfig>, string?]>([
+    [
+      'all other nodes are on standby',
+      {},
+      () => ({ nodes: { alpha: standby, charlie: standby } }),
+      'because alpha is on standby',
+    ],
     [
       'no device can fence it',
       {},
       ({ options }) => ({ options: { ...options, takeover: 'fencing' } }),
+      'because .*fenc',
     ],
     [
       'its resources are not managed',
       {},
       ({ options }) => ({ options: { ...options, maintenance: true } }),
+      'because the cluster is in maintenance',
     ],
     [
       'it runs what the end of its lease cannot stop',
       { resources: [primitive('vm', virtualMachine), primitive('db', { kind: 'process' })] },
       () => ({}),
+      'vm could run twice',
     ],
     ['the cluster has not finished its upgrade', { level: EVICTION_LEVEL - 1 }, () => ({})],
-  ])('keeps its lease if %s', (_name, shape, change) => {
+  ])('keeps its lease if %s', (_name, shape, change, reason) => {
     const cluster = start(1, { seed: 1067, ...shape });
     lead(cluster, cluster.host(0));
     expect(cluster.configure(change)?.kind).toBe('done');
     const repair = blockPort(cluster.simulation, cluster.host(1));
     kill(cluster, cluster.host(1), 'db');
     cluster.calmly(() => cluster.run(20_000));
+    const { spared = [] } = statusOf(cluster, cluster.host(2));
+    expect(spared.map(sparedText).join()).toMatch(new RegExp(reason ?? '^$'));
     repair();
     cluster.run(10_000);
     expect(historyOf(cluster, cluster.host(0))).not.toContain('is lost');

@@ -219,6 +219,17 @@ describe('the guard', () => {
     );
   });
 
+  it('is read by status and why, which say why a node that is behind keeps its lease', async () => {
+    await begin();
+    unplug(BRAVO);
+    grayFaults['port blocked'](cluster.simulation, cluster.host(ALPHA));
+    cluster.run(9000);
+    for (const line of ['status', 'why front'])
+      expect(await type(line)).toMatch(
+        /alpha is behind, and keeps its lease .* because no carrier/,
+      );
+  });
+
   it('lets a faulty node go, and one whose fault all nodes have', async () => {
     await begin();
     unplug(BRAVO);

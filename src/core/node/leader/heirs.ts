@@ -31,8 +31,8 @@ export class Heirs {
   }
 
   lackingFor(node: NodeId, facts: Facts): readonly ResourceId[] {
-    const { stopped = [], demoted = [] } = this.harmOf(node, facts) ?? {};
-    return [...stopped, ...demoted];
+    const { stopped = [], demoted = [], doubled = [] } = this.harmOf(node, facts) ?? {};
+    return [...stopped, ...demoted, ...doubled];
   }
 }
 
@@ -48,20 +48,16 @@ function harmOfLoss(node: NodeId, { state, wallMs }: Facts): Harm | undefined {
   copy.apply({ kind: 'down', ...gone, proof }, copy.index + 1);
   const seen = consider(present);
   const before = state.instancesOn(node).flatMap((status) => placeAtStake(status, seen) ?? []);
-  const after = placesIn(schedule(copy.schedulerInput(wallMs) ?? present)).filter(
-    (it) => it.node !== node,
-  );
+  const plan = schedule(copy.schedulerInput(wallMs) ?? present);
+  const after = placesIn(plan).filter((it) => it.node !== node);
   const harm = new Guard(seen).againstShift({ before, after, isOfNode: true });
   const doubled = (copy.member(node)?.outlasting ?? []).filter(
     (id) => !mayRunTwice(config, id, level),
   );
-  if (doubled.length === 0) return harm;
-  return {
-    demoted: [],
-    causes: [],
-    ...harm,
-    stopped: [...new Set([...(harm?.stopped ?? []), ...doubled])],
-  };
+  if (doubled.length > 0) return { stopped: [], demoted: [], causes: [], ...harm, doubled };
+  if (harm?.causes.length !== 0) return harm;
+  // The other nodes are good, so the takeover itself would wait, for example for fencing.
+  return { ...harm, causes: plan.actions.flatMap(({ blockedBy }) => blockedBy ?? []).slice(0, 1) };
 }
 
 /** Undefined: the end of the lease does not end the instance, or the cluster wants it to end. */

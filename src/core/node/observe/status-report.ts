@@ -25,6 +25,7 @@ import { planNow } from '../leader/planning.ts';
 import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
 import { patientNodes } from '../work/own-patience.ts';
+import { sparedNodes } from './spared-nodes.ts';
 
 /** Even slow heartbeats name a new incarnation within this time. */
 const JOIN_HEARD_MS = 4000;
@@ -99,6 +100,7 @@ export function statusReport(
     bans: planned?.plan.bans ?? [],
     ...(planned?.plan.updates && { updates: planned.plan.updates }),
     ...(planned?.lastNodes.length ? { lastNodes: planned.lastNodes } : {}),
+    ...sparedNodes(progress, context),
     ...firstStartReport(context),
     ...unprobedReport(context, planned?.settled === false),
     fencing: fencingReport(context),
