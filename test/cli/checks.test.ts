@@ -69,6 +69,16 @@ test.each([
 });
 
 test.each([
+  textOf('ready', '/up, ready-status: 401'),
+  textOf('ready', '80').replace('} }', '}, health: { check: 80, rise: 2 } }'),
+  textOf('container', 'https, health-verify: false'),
+  textOf('farm', '{ check: https, ca: /ca }'),
+])('a setting that older nodes lack in this place needs level 20 (%#)', (text) => {
+  expect(newerSettings(text, { level: 19 })).toHaveLength(1);
+  expect(configOf(writeConfig(configOf(text)))).toEqual(configOf(text));
+});
+
+test.each([
   ['https://shop.example:443/up', '{ https: /up, host: shop.example, port: 443 }'],
   ['dns://example.org, mode: udp', '{ dns: example.org }, mode: udp'],
 ])('the line %s of a farm stands for its keys', (line, keys) => {
@@ -89,6 +99,11 @@ test.each([
   ['farm', 'dns://example.org', 'needs `mode: udp`'],
   ['farm', 'dns://example.org?type=MX, mode: udp', 'without server, port or type'],
   ['farm', '{ check: /up, port: 80 }', 'cannot be combined'],
+  ['ready', '80, ready-status: 200', 'needs an HTTP check'],
+  ['ready', '/up, ready-status: fine', 'is not an HTTP status'],
+  ['container', 'image, health-host: shop', 'needs an HTTP check'],
+  ['container', 'https, health-ca: /ca, health-verify: false', 'has no effect with'],
+  ['farm', '{ check: /up, ca: /ca }', 'needs an https:// check'],
 ] as const)('%s: %s gets one error', async (place, line, message) => {
   const { error, exitCode } = await run('config', 'check', file(textOf(place, line)));
   expect(error.match(/new\.yaml:\d+.*/g)).toEqual([expect.stringContaining(message)]);

@@ -1,5 +1,5 @@
 import type { MetaConfig } from '../config.ts';
-import { fixedAddress } from '../health/health-checks.ts';
+import { type Demands, fixedAddress } from '../health/health-checks.ts';
 import {
   type HealthForm,
   isHostName,
@@ -14,18 +14,22 @@ import type { NewerValue } from './feature-config.ts';
 import { entriesOf, fieldOf, isRecord } from './fields.ts';
 import type { Place } from './findings.ts';
 
-type Health = Omit<NonNullable<MetaConfig['health']>, 'fall' | 'startPeriodMs'>;
+type Health = Demands & { readonly check: string };
 
 /** The settings that only some forms have, each with its key and the words for these forms. */
-const limited: readonly (readonly [keyof Health, string, readonly HealthForm['kind'][], string])[] =
-  [
-    ['status', 'status', ['http', 'https', 'socket'], 'an HTTP check'],
-    ['text', 'text', ['http', 'https', 'socket'], 'an HTTP check'],
-    ['host', 'host', ['http', 'https', 'socket'], 'an HTTP check'],
-    ['ca', 'ca', ['https'], 'an https:// check'],
-    ['verify', 'verify', ['https'], 'an https:// check'],
-    ['connectOnly', 'connect-only', ['port'], 'the check of a port'],
-  ];
+const limited: readonly (readonly [
+  keyof Demands,
+  string,
+  readonly HealthForm['kind'][],
+  string,
+])[] = [
+  ['status', 'status', ['http', 'https', 'socket'], 'an HTTP check'],
+  ['text', 'text', ['http', 'https', 'socket'], 'an HTTP check'],
+  ['host', 'host', ['http', 'https', 'socket'], 'an HTTP check'],
+  ['ca', 'ca', ['https'], 'an https:// check'],
+  ['verify', 'verify', ['https'], 'an https:// check'],
+  ['connectOnly', 'connect-only', ['port'], 'the check of a port'],
+];
 
 /** Reports what is wrong with one `health:`. `isLong`: it is written as a map. */
 export function checkHealth(health: Health, place: Place, isLong: boolean): void {
@@ -36,30 +40,42 @@ export function checkHealth(health: Health, place: Place, isLong: boolean): void
     (isLong ? place.in('check') : place).add(form.message, form.hint);
     return;
   }
-  if (form.kind === 'off') return;
-  const idle = limited.filter(
-    ([name, , kinds]) => health[name] !== undefined && !kinds.includes(form.kind),
-  );
-  for (const [, key, , needed] of idle)
-    place.in(key).addKey(`needs ${needed}`, 'remove it, or change `check`');
-  if (idle.length === 0) checkValues(health, place);
+  if (form.kind !== 'off') checkDemands(health, form.kind, (key) => place.in(key));
 }
 
-function checkValues({ status, text, host, ca, verify }: Health, place: Place): void {
+/** Reports the settings beside the line of any check that are wrong, or have no effect with its form. `line`: the key of that line. */
+export function checkDemands(
+  demands: Demands,
+  kind: HealthForm['kind'],
+  at: (key: string) => Place,
+  line = 'check',
+): void {
+  const idle = limited.filter(
+    ([name, , kinds]) => demands[name] !== undefined && !kinds.includes(kind),
+  );
+  for (const [, key, , needed] of idle)
+    at(key).addKey(`needs ${needed}`, `remove it, or change \`${line}\``);
+  if (idle.length === 0) checkValues(demands, at);
+}
+
+function checkValues(
+  { status, text, host, ca, verify }: Demands,
+  at: (key: string) => Place,
+): void {
   if (status !== undefined && readStatuses(status) === undefined) {
-    place.in('status').add('is not an HTTP status', 'such as 200, 200-299 or "200, 401"');
+    at('status').add('is not an HTTP status', 'such as 200, 200-299 or "200, 401"');
   }
-  if (text === '') place.in('text').add('must not be empty');
+  if (text === '') at('text').add('must not be empty');
   if (host !== undefined && !isHostName(host)) {
     const hint = isIpAddress(host)
       ? 'write the address into `check`'
       : 'such as shop.example, without scheme and port';
-    place.in('host').add('is not a host name', hint);
+    at('host').add('is not a host name', hint);
   }
   if (ca?.startsWith('/') === false)
-    place.in('ca').add('is not an absolute path', 'such as /etc/ssl/shop-ca.pem');
+    at('ca').add('is not an absolute path', 'such as /etc/ssl/shop-ca.pem');
   if (ca !== undefined && verify === false) {
-    place.in('ca').addKey('has no effect with `verify: false`', 'remove one of them');
+    at('ca').addKey('has no effect with `verify: false`', 'remove one of them');
   }
 }
 

@@ -5,7 +5,7 @@ import { kindOf } from '../kinds/kinds.ts';
 import { type KindParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
 import { allPrimitives, primitivesOf } from '../resources.ts';
 import type { Place } from './findings.ts';
-import { parameterChecks } from './parameter-checks.ts';
+import { checkParameterDemands, parameterChecks } from './parameter-checks.ts';
 import type { LateProblem } from './problem-at.ts';
 import { shown } from './shown.ts';
 import { switchWord } from './switch-words.ts';
@@ -41,6 +41,8 @@ export function checkNativeParameters(agent: AgentSpec, parameters: Texts, place
   for (const { key, message, hint } of kind.problems?.(parameters) ?? []) {
     place.in('with', key).add(message, hint);
   }
+  if (kind.checkParameter)
+    checkParameterDemands(kind.checkParameter.name, parameters, place.in('with'));
   for (const { name, isSwitch } of declared) {
     const value = parameters[name];
     if (isSwitch && value !== undefined && value !== 'yes' && value !== 'no') {

@@ -1,8 +1,12 @@
 import type { ClusterConfig } from '../config.ts';
-import { readReady } from '../health/ready-check.ts';
+import { demandsIn, readReady } from '../health/ready-check.ts';
 import { kindOf } from '../kinds/kinds.ts';
+import type { Texts } from '../kinds/parameters.ts';
+import { SECRET_MASK } from '../mask-secrets.ts';
 import { allPrimitives } from '../resources.ts';
 import { ShellLine } from '../shell-line.ts';
+import { checkDemands } from './check-health.ts';
+import type { Place } from './findings.ts';
 import type { LateProblem } from './problem-at.ts';
 
 export interface ParameterCheck {
@@ -22,6 +26,15 @@ export function parameterChecks(config: ClusterConfig): readonly ParameterCheck[
       ? [{ id, ...declared, line, check: readReady(line) }]
       : [];
   });
+}
+
+/** Reports what is wrong with the settings of the check in the parameter `name`. A wrong line has an error of its own. */
+export function checkParameterDemands(name: string, parameters: Texts, place: Place): void {
+  const line = parameters[name] ?? 'off';
+  const check = readReady(line);
+  const { kind = 'off' } = (check?.kind === 'command' ? check.otherwise : check) ?? {};
+  if (line === SECRET_MASK || kind === 'wrong') return;
+  checkDemands(demandsIn(parameters, name), kind, (key) => place.in(`${name}-${key}`), name);
 }
 
 /** The checks that are written for a shell and have none: `echo down | grep up` always passes. */

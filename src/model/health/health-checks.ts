@@ -38,6 +38,7 @@ export interface HealthCheck {
   readonly everyMs: number;
   readonly timeoutMs: number;
   readonly fall: number;
+  readonly rise?: number | undefined;
   readonly startPeriodMs: number;
   readonly written: HealthConfig;
 }
@@ -108,6 +109,7 @@ function checkOf(
     everyMs: written.everyMs ?? (isCommand ? 2000 : form.kind === 'https' ? 1000 : 500),
     timeoutMs: written.timeoutMs ?? (isCommand ? 5000 : 500),
     fall: written.fall,
+    rise: written.rise,
     startPeriodMs: written.startPeriodMs,
     written,
   };
@@ -155,11 +157,15 @@ export function fixedAddress(form: HealthForm): string | undefined {
   return host !== undefined && isIpAddress(host) ? host : undefined;
 }
 
+/** The settings beside the line of a check that say which answer passes. */
+export type Demands = {
+  readonly [Key in 'status' | 'text' | 'host' | 'ca' | 'verify' | 'connectOnly']?:
+    | HealthConfig[Key]
+    | undefined;
+};
+
 interface Asked extends Pick<HealthCheck, 'form' | 'timeoutMs'> {
-  readonly written: Pick<
-    HealthConfig,
-    'status' | 'text' | 'host' | 'ca' | 'verify' | 'connectOnly'
-  >;
+  readonly written: Demands;
 }
 
 /** The question of a check to the server at an address: the floating one, `ownAddress`, or that of a standby's node. */
@@ -222,7 +228,7 @@ export function rareQuestion(asked: Asked, address: string): Question {
 }
 
 /** Without a name no public CA can confirm the server, so only the dates of its certificate count. */
-function trustOf({ verify, ca }: Asked['written'], name: string | undefined): TlsDemands['trusts'] {
+function trustOf({ verify, ca }: Demands, name: string | undefined): TlsDemands['trusts'] {
   if (verify === false) return 'anything';
   if (ca !== undefined) return { file: ca };
   return name === undefined || name === 'localhost' ? 'dates' : 'system';

@@ -1,5 +1,6 @@
+import type { Texts } from '../kinds/parameters.ts';
 import { splitWords } from '../words.ts';
-import { rareQuestion } from './health-checks.ts';
+import { type Demands, rareQuestion } from './health-checks.ts';
 import { type HealthForm, readHealthForm, type WrongForm } from './health-form.ts';
 import type { Question } from './question.ts';
 
@@ -49,8 +50,17 @@ export function readyAddress(form: AskedForm): string {
   return ('host' in form ? form.host : undefined) ?? '127.0.0.1';
 }
 
-export function readyQuestion(form: AskedForm, timeoutMs: number): Question {
-  const question = rareQuestion({ form, timeoutMs, written: {} }, readyAddress(form));
+/** The values of `demandParameters` for the check in the parameter `name`. */
+export function demandsIn(parameters: Texts, name: string): Demands {
+  const [status, text, host, ca, verify] = ['status', 'text', 'host', 'ca', 'verify'].map(
+    (key) => parameters[`${name}-${key}`],
+  );
+  return { status, text, host, ca, verify: verify === 'no' ? false : undefined };
+}
+
+export function readyQuestion(form: AskedForm, timeoutMs: number, written: Demands = {}): Question {
+  const question = rareQuestion({ form, timeoutMs, written }, readyAddress(form));
   if (question.kind !== 'http' || form.kind !== 'https' || form.host === undefined) return question;
+  if (question.tls?.trusts !== 'dates') return question;
   return { ...question, tls: { ...question.tls, trusts: 'system' } };
 }

@@ -1,4 +1,5 @@
 import type { AgentActionAdvice, AgentMetadata, AgentParameter } from '../agent-metadata.ts';
+import { CHECK_KEYS_LEVEL } from '../settings/health.ts';
 
 export type Texts = Readonly<Record<string, string>>;
 
@@ -29,6 +30,23 @@ export interface ParameterProblem {
 
 /** The public part of a check: it may be a port, and otherwise is a URL or a command line. */
 export const publicCheck: RegExp = /^(?:[\w.-]+:)?\d+$|^image$/;
+
+/** The settings of `health:` for the check in a parameter, such as `ready-status` for `ready`. */
+export function demandParameters(check: string): readonly KindParameter[] {
+  const parameters: readonly KindParameter[] = [
+    { name: 'status', summary: 'HTTP status that the check expects', default: '200-399' },
+    { name: 'text', summary: 'Text that the body of its answer must contain' },
+    { name: 'host', summary: 'Name for its header Host and for the certificate' },
+    { name: 'ca', summary: 'File on the node with the CA of that certificate' },
+    { name: 'verify', summary: 'no: any certificate passes', default: 'yes', isSwitch: true },
+  ];
+  return parameters.map((it) => ({
+    ...it,
+    name: `${check}-${it.name}`,
+    level: CHECK_KEYS_LEVEL,
+    public: true,
+  }));
+}
 
 export const shellParameter: KindParameter = {
   name: 'shell',

@@ -1,6 +1,6 @@
 import type { AgentSpecs } from '../agent-spec.ts';
 import type { ResourceKind } from './kind.ts';
-import { publicCheck, shellParameter, userParameter } from './parameters.ts';
+import { demandParameters, publicCheck, shellParameter, userParameter } from './parameters.ts';
 import { programOf, wanted } from './wanted.ts';
 
 export const process: ResourceKind<AgentSpecs['process']> = {
@@ -23,6 +23,7 @@ export const process: ResourceKind<AgentSpecs['process']> = {
         'Port, HOST:PORT, path, URL, unix:SOCKET (HTTP) or command that shows when it is ready',
       public: publicCheck,
     },
+    ...demandParameters('ready'),
     { name: 'stop-signal', summary: 'Signal that stops it', default: 'SIGTERM', public: true },
     {
       name: 'limits',

@@ -1,3 +1,6 @@
+/** The feature level from which `health:` has `rise`, farms have `ca`, and checks among parameters have settings. */
+export const CHECK_KEYS_LEVEL = 20;
+
 /** The long form of `health:`. */
 export const healthSettings = {
   check: {
@@ -23,6 +26,13 @@ export const healthSettings = {
     integer: [1, 1000],
     default: 2,
     means: 'failures in a row after which the service counts as not answering',
+  },
+  rise: {
+    integer: [1, 100],
+    default: 1,
+    omitted: true,
+    since: CHECK_KEYS_LEVEL as number,
+    means: 'answers in a row after which it counts as answering again. After a start one is enough',
   },
   startPeriodMs: {
     key: 'start-period',

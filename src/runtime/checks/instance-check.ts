@@ -1,5 +1,11 @@
 import { gateOf } from '../../model/gate-number.ts';
-import { type AskedForm, type ReadyCheck, readyQuestion } from '../../model/health/ready-check.ts';
+import {
+  type AskedForm,
+  demandsIn,
+  type ReadyCheck,
+  readyQuestion,
+} from '../../model/health/ready-check.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { Gate } from '../gate/gate.ts';
 import { reasonLine, runCommand, tidyOutput } from '../resources/command.ts';
@@ -39,8 +45,13 @@ export async function instanceProblem(
   { environment, reasonIn, missing }: CommandManner,
 ): Promise<string | undefined> {
   const until = performance.now() + timeoutMs;
+  const demands = demandsIn(
+    operation.parameters,
+    kindOf(operation.agent).checkParameter?.name ?? '',
+  );
   const asked = async (form: AskedForm): Promise<string | undefined> => {
-    const finding = await ask(readyQuestion(form, Math.max(1, until - performance.now())), signal);
+    const leftMs = Math.max(1, until - performance.now());
+    const finding = await ask(readyQuestion(form, leftMs, demands), signal);
     return finding.kind === 'passed' ? undefined : (finding.error ?? finding.text);
   };
   if (check.kind !== 'command') return await asked(check);

@@ -127,9 +127,9 @@ rules: [{ never: { resource: shop-192.0.2.101, node: bravo } }]
     expect(faults(`farms:\n${farms.join('')}`)).toEqual([
       '3 farms.a.check.https: cannot be combined with `http` (remove one of them)',
       '4 farms.b.sticky: the farm a uses the port 7410 too (set `sticky-port: 7421`)',
-      '4 farms.b.check.status: must be statuses of HTTP (such as 200, or "200-299, 401")',
+      '4 farms.b.check.status: is not an HTTP status (such as 200, 200-299 or "200, 401")',
       '5 farms.c.sticky-for: needs `sticky: address`',
-      '5 farms.c.check.status: has no effect without `http` or `https`',
+      '5 farms.c.check.status: needs an HTTP check (remove it, or change `check`)',
       '6 farms.d.sticky: needs `mode: http` or `mode: tcp` (`algorithm: hash` works for `mode: udp`)',
     ]);
   });

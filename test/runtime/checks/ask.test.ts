@@ -9,8 +9,10 @@ import { healthChecks, questionOf } from '../../../src/model/health/health-check
 import type { Finding, Question } from '../../../src/model/health/question.ts';
 import { type AskedForm, readReady, readyQuestion } from '../../../src/model/health/ready-check.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import type { Operation } from '../../../src/model/operation.ts';
 import { ask } from '../../../src/runtime/checks/ask.ts';
 import { readHttpAnswer } from '../../../src/runtime/checks/http-answer.ts';
+import { instanceProblem } from '../../../src/runtime/checks/instance-check.ts';
 import { RealServers } from './real-servers.ts';
 
 let servers: RealServers;
@@ -313,4 +315,21 @@ test('a service is asked at its own port, with the settings of its check', async
   expect(await serviceStatus('https, host: shop.example, ca: $dir/ca.pem', '$https')).toBe(
     'passing',
   );
+});
+
+test.each([
+  [':$http/broken', { status: '500' }, true],
+  [':$http/', { text: 'not in the body' }, false],
+  ['https://:$https/', { host: 'shop.example' }, false],
+  ['https://127.0.0.1:$https/', { host: 'shop.example', ca: '$dir/ca.pem' }, true],
+  ['https://127.0.0.1:$expired/', { verify: 'no' }, true],
+])('a process and a container ask %s with %o', async (line, settings, passes) => {
+  for (const [kind, name] of Object.entries({ process: 'ready', container: 'health' })) {
+    const entries = Object.entries(settings).map(([key, text]) => [`${name}-${key}`, filled(text)]);
+    const operation = { agent: { kind }, parameters: Object.fromEntries(entries) } as Operation;
+    const form = readReady(filled(line)) as AskedForm;
+    const limits = { timeoutMs: 30_000, signal: undefined };
+    const problem = await instanceProblem({} as never, operation, form, limits, {} as never);
+    expect(problem === undefined, problem).toBe(passes);
+  }
 });

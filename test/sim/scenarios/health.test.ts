@@ -426,6 +426,19 @@ ${hasAddress ? address : ''}`);
   });
 });
 
+it('a copy that has failed its check counts again after `rise` answers', () => {
+  const { cluster, other } = start(2, withHealth(warm(), { rise: 8 }));
+  const leftOut = () => unansweringCopies(statusOf(cluster, other).facts).length;
+  cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+  port(other).faults = { hasErrors: true };
+  cluster.run(REPORT_MS);
+  port(other).faults = {};
+  cluster.run(3000);
+  expect(leftOut()).toBe(1);
+  cluster.run(2000);
+  expect(leftOut()).toBe(0);
+});
+
 describe('a broken observer', () => {
   it.each([
     [2, 'blind'],

@@ -1,4 +1,8 @@
-import { type KindParameter, publicCheck } from '../../../model/kinds/parameters.ts';
+import {
+  demandParameters,
+  type KindParameter,
+  publicCheck,
+} from '../../../model/kinds/parameters.ts';
 import {
   CONTAINER_LEVEL,
   finishWords,
@@ -52,6 +56,7 @@ export const containerParameters: readonly KindParameter[] = [
       'Port or URL on the host, command in the container, or `image` for the check of the image',
     public: publicCheck,
   },
+  ...demandParameters('health'),
   {
     name: 'fall',
     summary: 'Number of consecutive failed health checks that count as a failure',

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { isDirectory, isFile, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
-import { copyPath } from '../core/haproxy-file.ts';
+import { type CopiedFile, copyPath } from '../core/haproxy-file.ts';
 import type { FarmConfig } from '../model.ts';
 
-type Named = Pick<FarmConfig, 'tls' | 'page'>;
+type Named = Pick<FarmConfig, 'tls' | 'page' | 'check'>;
 
 /** Beside `NAME` HAProxy looks for these files by itself: see `ssl-load-extra-files` in its manual. */
 const companions: readonly string[] = ['', '.rsa', '.dsa', '.ecdsa'].flatMap((type) =>
@@ -19,13 +19,13 @@ const COPY_MS = 5000;
 /** A file that HAProxy reads together with its own. Its copy is at the path for `of`, followed by `rest`. */
 interface Original {
   readonly path: string;
-  readonly of: 'certificate' | 'page';
+  readonly of: CopiedFile;
   readonly rest: string;
 }
 
 /** Changes whenever the certificates or the page change. Empty: the farm has neither. */
 export async function filesDigest(farm: Named): Promise<string> {
-  if (farm.tls === undefined && farm.page === undefined) return '';
+  if ((farm.tls ?? farm.page ?? farm.check.ca) === undefined) return '';
   const hash = createHash('sha256');
   try {
     const paths = new UserPaths(DIGEST_MS);
@@ -69,13 +69,18 @@ export function removeOtherCopies(copies: string, text: string): void {
 export function withOriginals(text: string, copies: string, digest: string, farm: Named): string {
   return text
     .replaceAll(copyPath(copies, digest, 'certificate'), farm.tls?.certificate ?? '')
+    .replaceAll(copyPath(copies, digest, 'ca'), farm.check.ca ?? '')
     .replaceAll(copyPath(copies, digest, 'page'), farm.page ?? '');
 }
 
-async function originals({ tls, page }: Named, paths: UserPaths): Promise<readonly Original[]> {
-  const hasPage = page !== undefined && (await paths.stat(page)) !== undefined;
-  const pages: readonly Original[] = hasPage ? [{ path: page, of: 'page', rest: '' }] : [];
-  if (tls === undefined) return pages;
+async function originals(
+  { tls, page, check }: Named,
+  paths: UserPaths,
+): Promise<readonly Original[]> {
+  const single = async (of: CopiedFile, path?: string): Promise<readonly Original[]> =>
+    path !== undefined && (await paths.stat(path)) !== undefined ? [{ path, of, rest: '' }] : [];
+  const singles = [...(await single('page', page)), ...(await single('ca', check.ca))];
+  if (tls === undefined) return singles;
   const { certificate } = tls;
   const namesIn = async (directory: string): Promise<readonly string[]> =>
     (await paths.stat(directory)) === undefined ? [] : await paths.list(directory);
@@ -90,6 +95,6 @@ async function originals({ tls, page }: Named, paths: UserPaths): Promise<readon
   const of = 'certificate';
   return [
     ...rests.map((rest): Original => ({ path: `${certificate}${rest}`, of, rest })),
-    ...pages,
+    ...singles,
   ];
 }

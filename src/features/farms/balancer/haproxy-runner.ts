@@ -132,7 +132,7 @@ export class HaproxyRunner implements Runner {
 
   async #freshSettings(needs: FarmNeeds): Promise<string> {
     const now = performance.now();
-    const files = `${needs.farm.tls?.certificate} ${needs.farm.page}`;
+    const files = `${needs.farm.tls?.certificate} ${needs.farm.page} ${needs.farm.check.ca}`;
     if (files !== this.#files || now - this.#filesAt >= FILES_EVERY_MS) {
       this.#files = files;
       this.#filesAt = now;

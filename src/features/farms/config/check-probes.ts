@@ -1,12 +1,11 @@
-import { readListCheck } from '../../../model/config-file/check-health.ts';
+import { checkDemands, readListCheck } from '../../../model/config-file/check-health.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
 import { durationText } from '../../../model/duration.ts';
-import { readStatuses } from '../../../model/health/health-form.ts';
 import { checkedPath, type FarmConfig, isCheckedBySilence } from '../model.ts';
 
 /** The request by which the balancers check their back ends. */
 export function checkProbes(farm: FarmConfig, place: Place): void {
-  const { http, https, host, status, smtp } = farm.check;
+  const { http, https, host, status, ca, smtp } = farm.check;
   const path = checkedPath(farm);
   if (http !== undefined && https !== undefined) {
     place.in('https').addKey('cannot be combined with `http`', 'remove one of them');
@@ -23,11 +22,8 @@ export function checkProbes(farm: FarmConfig, place: Place): void {
   } else if (smtp !== undefined && !/^[\w.-]{1,255}$/.test(smtp)) {
     place.in('smtp').add('must be a host name');
   }
-  if (status !== undefined && readStatuses(status) === undefined) {
-    place.in('status').add('must be statuses of HTTP', 'such as 200, or "200-299, 401"');
-  } else if (status !== undefined && path === undefined) {
-    place.in('status').addKey('has no effect without `http` or `https`');
-  }
+  const kind = path === undefined ? 'port' : https === undefined ? 'http' : 'https';
+  checkDemands({ status, ca }, kind, (key) => place.in(key));
 }
 
 /** The check with the keys for which its line stands. Balancers know only these, and outlast an upgrade of their node. */
@@ -53,10 +49,10 @@ export function withoutLine(
 }
 
 export function probeSentence({ name, check, mode }: FarmConfig): string {
-  const { http, https, dns, smtp, port, everyMs } = check;
+  const { http, https, dns, smtp, port, ca, everyMs } = check;
   const what =
     (http && `GET ${http}`) ??
-    (https && `GET ${https} by HTTPS, with any certificate,`) ??
+    (https && `GET ${https} by HTTPS, with ${ca ? `the CA in ${ca}` : 'any certificate'},`) ??
     (dns && `the domain ${dns}`) ??
     (smtp && 'HELO') ??
     (mode === 'udp' && isCheckedBySilence({ check })

@@ -1,4 +1,4 @@
-import { listCheckSettings } from '../../../model/settings/health.ts';
+import { CHECK_KEYS_LEVEL, listCheckSettings } from '../../../model/settings/health.ts';
 
 /** Settings of a load balancer farm: `farms:` in the file. */
 export const farmSettings = {
@@ -91,7 +91,7 @@ export const farmSettings = {
       https: {
         type: 'text',
         since: 16,
-        means: 'the same with TLS. Each certificate is accepted',
+        means: 'the same with TLS. Without `ca` each certificate is accepted',
       },
       status: {
         type: 'word',
@@ -102,6 +102,12 @@ export const farmSettings = {
       host: {
         type: 'text',
         means: 'host name in that request and for TLS, for back ends that need one',
+      },
+      ca: {
+        type: 'text',
+        since: CHECK_KEYS_LEVEL as number,
+        means:
+          'file on each balancer with the CA that has signed the certificates of the back ends, which must be valid for `host`',
       },
       port: {
         integer: [1, 65_535],

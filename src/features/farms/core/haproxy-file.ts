@@ -23,11 +23,13 @@ export interface FarmSurroundings {
 const MARK = '    # Back ends. They also change while HAProxy runs.\n';
 const FALLBACK = 'fallback-';
 
+export type CopiedFile = 'certificate' | 'page' | 'ca';
+
 /**
  * The file names copies of the certificates and the page. The originals may be replaced by bad ones at any time, and HAProxy
  * must still be able to start.
  */
-export function copyPath(copies: string, filesDigest: string, of: 'certificate' | 'page'): string {
+export function copyPath(copies: string, filesDigest: string, of: CopiedFile): string {
   return `${copies}/${filesDigest}/${of}`;
 }
 
@@ -169,7 +171,9 @@ function backendLines(
   const proxy = farm.clientAddress === 'proxy-protocol' ? ' send-proxy-v2' : '';
   const fast = time(Math.min(everyMs, 200));
   const serverNameOption = host === undefined ? '' : ` check-sni ${host.split(':')[0]}`;
-  const secure = https === undefined ? '' : ` check-ssl verify none${serverNameOption}`;
+  const caFile = copyPath(farmPlace(name).copies, filesDigest, 'ca');
+  const verify = check.ca === undefined ? 'none' : `required ca-file ${caFile}`;
+  const secure = https === undefined ? '' : ` check-ssl verify ${verify}${serverNameOption}`;
   const { stickyMs = 0 } = { ...usualValues(farmSettings), ...farm };
   const shared = [...balanceLines(farm), ...stickyLines(farm, clusterId)];
   const watched =

@@ -15,7 +15,7 @@ const STRAIN_MS = 15_000;
 const EAGER_EVERY_MS = 100;
 const EAGER_MS = 3000;
 
-type Timing = Pick<HealthCheck, 'everyMs' | 'timeoutMs' | 'fall'>;
+type Timing = Pick<HealthCheck, 'everyMs' | 'timeoutMs' | 'fall' | 'rise'>;
 
 /**
  * What a series of checks shows. `since` is the beginning of the first check with that result. `slow`: a check has timed out on a
@@ -44,7 +44,7 @@ export class CheckSeries {
     this.#begunAt = now;
   }
 
-  /** One answer is enough for `passing`; the other results need `fall` checks in a row. Undefined: not known yet. */
+  /** `passing` needs one answer, or `rise` after a failure; the other results need `fall` checks in a row. Undefined: not known yet. */
   get seen(): Seen | undefined {
     return this.#seen;
   }
@@ -76,7 +76,7 @@ export class CheckSeries {
   ): Pick<Asking, 'delayMs' | 'repeat'> & { readonly timeoutMs: number } {
     const isStrained = this.isStrained(now);
     const timeoutMs = Math.max(timing.timeoutMs, isStrained ? (this.#strain?.timeoutMs ?? 0) : 0);
-    const isPassing = this.#row?.kind === 'passing';
+    const isPassing = this.#row?.kind === 'passing' && this.#seen === this.#row;
     if (this.#lastAskedAt === undefined || (isUrgent && isPassing))
       return { timeoutMs, delayMs: 0 };
     const isEager = !this.#hasPassed && msBetween(this.#begunAt, now) < EAGER_MS;
@@ -96,10 +96,11 @@ export class CheckSeries {
     const longestMs = STRAIN_FACTOR * timing.timeoutMs;
     this.#lastAskedAt = since;
     if (finding.kind === 'passed') {
+      const rise = this.#hasPassed && this.#seen?.kind === 'failing' ? timing.rise : 1;
       this.#hasPassed = true;
       if (agoMs > timing.timeoutMs / 2)
         this.#strained(Math.min(longestMs, SLOW_FACTOR * agoMs), now);
-      return this.#add({ kind: 'passing', since: now, text }, timing);
+      return this.#add({ kind: 'passing', since: now, text }, { ...timing, rise });
     }
     const isStalled = finding.kind === 'unasked' && finding.cause === 'stalled';
     // The server may have stood still together with this node.
@@ -119,15 +120,17 @@ export class CheckSeries {
     this.#strain = { timeoutMs: Math.max(before, timeoutMs), until: addMs(now, STRAIN_MS) };
   }
 
-  #add(result: Seen, { fall, everyMs }: Timing): void {
+  #add(result: Seen, { fall, rise = 1, everyMs }: Timing): void {
     const row = this.#row?.kind === result.kind ? this.#row : undefined;
     const first = result.kind === 'failing' && this.#row?.kind === 'slow' ? this.#row : row;
     this.#row = { ...result, since: first?.since ?? result.since };
     if (row === undefined) this.#streak.reset();
     // Eager checks must not reach `fall` sooner than the usual ones.
     const lastsMs = msBetween(this.#row.since, result.since) + everyMs / 2;
-    const isLong = this.#streak.add(result.kind) >= fall && lastsMs >= (fall - 1) * everyMs;
-    if (result.kind === 'passing' || result.kind === 'slow' || isLong) this.#seen = this.#row;
+    const count = this.#streak.add(result.kind);
+    const isLong = count >= fall && lastsMs >= (fall - 1) * everyMs;
+    if (result.kind === 'passing' ? count >= rise : result.kind === 'slow' || isLong)
+      this.#seen = this.#row;
   }
 }
 

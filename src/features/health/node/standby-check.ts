@@ -92,7 +92,8 @@ export class StandbyCheck {
     const [first] = peer;
     if (first === undefined) return;
     const isKnown = mustBeOpen(healthOf(state.facts(), check.subject), node, state.level);
-    const port = series.last?.kind === 'passing' ? 'open' : isKnown ? 'closed' : 'unknown';
+    const isPassing = series.last?.kind === 'passing' && series.seen?.kind === 'passing';
+    const port = isPassing ? 'open' : isKnown ? 'closed' : 'unknown';
     // No client waits for this check, so it gives a busy host all the time that the others may get.
     const slow = {
       ...check,

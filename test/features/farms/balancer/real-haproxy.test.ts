@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer as createWebServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -52,6 +53,12 @@ async function listening(backEnd: Server): Promise<number> {
   backEnds.push(backEnd);
   await once(backEnd.listen(0, '127.0.0.1'), 'listening');
   return (backEnd.address() as AddressInfo).port;
+}
+
+/** A key and its certificate. */
+function selfSigned(name: string): string {
+  const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout -`;
+  return execFileSync('openssl', request.split(' '), { encoding: 'utf8', stdio: 'pipe' });
 }
 
 type Step = readonly number[] | 'reload' | 'restart';
@@ -173,12 +180,7 @@ test.each(['one file', 'a file and its key', 'a directory'])(
     const directory = join(balancer.directory, 'ssl');
     mkdirSync(directory);
     const [file, page] = [join(directory, 'shop.pem'), join(balancer.directory, 'sorry.html')];
-    const pair = (): string[] => {
-      const request =
-        'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout -';
-      const text = execFileSync('openssl', request.split(' '), { encoding: 'utf8', stdio: 'pipe' });
-      return text.split(/(?=-----BEGIN)/);
-    };
+    const pair = (): string[] => selfSigned('shop').split(/(?=-----BEGIN)/);
     const put = (key = '', certificate = ''): void => {
       writeFileSync(file, form === 'one file' ? certificate + key : certificate);
       if (form !== 'one file') writeFileSync(`${file}.key`, key);
@@ -203,3 +205,25 @@ test.each(['one file', 'a file and its key', 'a directory'])(
     expect(readdirSync(balancer.place.copies)).toHaveLength(1);
   },
 );
+
+test('with a CA, a back end needs a certificate of it for the name, also one that comes later', async () => {
+  const ca = join(balancer.directory, 'trusted.pem');
+  const [good = '', misnamed = '', unknown = ''] = ['shop', 'blog', 'shop'].map(selfSigned);
+  const ports = await Promise.all(
+    [good, misnamed, unknown].map((pem) =>
+      listening(createTlsServer({ key: pem, cert: pem }, (_, response) => response.end())),
+    ),
+  );
+  const farm = farmWith(
+    0,
+    `check: { check: "https://shop/", ca: ${ca}, every: 200ms, timeout: 5s }`,
+  );
+  const servers = ports.map((number) => server(number, 1));
+  expect(await balancer.want(farm, [server(1, 1)])).toContain(ca);
+  writeFileSync(ca, good + misnamed);
+  expect(await balancer.want(farm, [])).toBeUndefined();
+  balancer.start();
+  await untilFollowed();
+  await balancer.want(farm, servers);
+  await expect.poll(() => ports.map(stateOf), soon).toEqual(['up', 'down', 'down']);
+});
