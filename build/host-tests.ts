@@ -42,6 +42,7 @@ export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
  * - what the simulator and the unit tests cover for each change, and other tests on hosts in part.
  */
 export const leftToSoak: readonly string[] = [
+  'test/e2e/authority.test.ts',
   'test/e2e/behind.test.ts',
   'test/e2e/bgp.test.ts',
   'test/e2e/remnants.test.ts',

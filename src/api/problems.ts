@@ -12,6 +12,7 @@ import { isStateless } from '../model/survival.ts';
 import { unsteadyNodes } from '../model/unsteady.ts';
 import { type Unstoppable, unstoppable } from '../model/unstoppable.ts';
 import { placedMembers } from '../model/warm-standby.ts';
+import { authorityProblems } from './authority-problems.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
 import { disarmProblems, outsideProblems } from './disarm-problems.ts';
@@ -107,6 +108,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...modeProblems(status),
     ...guardProblems(status),
     ...protectionProblems(status),
+    ...authorityProblems(status),
     ...weaknessProblems(status),
     ...timeProblems(status),
   ];

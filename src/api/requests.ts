@@ -53,6 +53,8 @@ export type ApiRequest =
       readonly addresses: readonly MemberAddress[];
       /** SHA-256 of the certificate that it gets, hexadecimal. */
       readonly fingerprint: string;
+      /** That of the CA which has signed it; absent: the first one. */
+      readonly generation?: number;
       readonly isSharedWitness?: true;
     }
   | SectionQuestion

@@ -82,6 +82,7 @@ export type CoreProblemCode =
   | 'even-voters'
   | 'single-node'
   | 'single-point-of-failure'
+  | 'ca-key'
   | 'version-skew'
   | 'clocks-differ'
   | 'node-absent'

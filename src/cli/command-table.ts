@@ -41,7 +41,7 @@ const verbs: Readonly<Record<string, string>> = {
   backup: 'create show restore',
   quorum: 'recover status override',
   link: 'status set delete',
-  cluster: 'destroy create init join status start stop upgrade token',
+  cluster: 'destroy create init join status start stop upgrade token replace-ca',
 };
 
 /** Long commands with a file of their own, such as `commands/node/add.ts`. The others are in the file of their noun. */

@@ -147,6 +147,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'even-voters': 'an even number of voters protects no better than one less.',
   'single-node': 'the cluster has one node, and no failover.',
   'single-point-of-failure': 'the failure of one node stops services until it is back.',
+  'ca-key': 'the key that admits new nodes is lost, exposed, or on one node only.',
   'version-skew': 'the nodes run different versions.',
   'clocks-differ': 'the wall clock of a node differs from those of the other nodes.',
   'node-absent': 'a node was added and has never joined.',

@@ -8,6 +8,7 @@ import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identit
 import {
   type CertificateAndKey,
   fingerprint,
+  generationOf,
   RequestError,
   signRequest,
 } from '../runtime/pki/authority.ts';
@@ -72,10 +73,12 @@ export class Admission {
       node,
       requestPem: request.requestPem,
     });
-    const marks = tokenMarks(request.secret);
+    const generation = generationOf(authority.certificatePem);
+    const marks = tokenMarks(request.secret, generation);
     const answer = await this.#options.ask({
       kind: 'admit',
       ...marks,
+      generation,
       node,
       addresses: request.links,
       fingerprint: fingerprint(certificatePem),
@@ -95,7 +98,7 @@ export class Admission {
       const others = listText([...holders, ...unknown]);
       const remedy =
         holders.length + unknown.length === 0
-          ? 'no other node has it either: restore /etc/holdfast/authority.key'
+          ? 'no other node has it either: run "holdfast cluster replace-ca" on a member, and make a new token'
           : `it is on ${others}: start holdfast there, and make a new token`;
       const lack = `node ${this.#options.self} lacks the CA key, which admits new nodes`;
       throw new CredentialError('missing', `${lack}; ${remedy}`);

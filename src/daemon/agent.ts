@@ -244,6 +244,8 @@ export class Agent {
       send: (to, message) => this.#peerGate.send(to, message),
       ask: (request) => this.#ask(request),
       trials: this.#trials,
+      onAuthority: (authorityPem) =>
+        this.#streams.setCredentials({ ...options.credentials, authorityPem }),
     });
     this.#fenceDevices = new FenceDevices({
       self: node.node,
@@ -443,6 +445,7 @@ export class Agent {
         if (text !== undefined) this.#peerRequests.turnedAway(refused);
       },
       onRefusedByPeer: (peer, refusal) => logRefusal(this.#refusals.refusedBy(peer, refusal)),
+      joinIdentity: () => this.#peerRequests.authority.laterSigner,
       onJoin: (request, host, answer) => {
         void admission.answer(request, host).then(answer);
       },

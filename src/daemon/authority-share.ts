@@ -4,10 +4,12 @@ import {
   type AuthorityMember,
   type AuthorityStatus,
   KEY_COPIES,
+  type KeyTrouble,
   keyKeepers,
 } from '../model/authority.ts';
 import type { NodeId } from '../model/ids.ts';
 import { journal } from '../runtime/journal.ts';
+import type { CertificateAndKey } from '../runtime/pki/authority.ts';
 import { removeAuthorityKey, storeAuthorityKey } from '../runtime/pki/node-credentials.ts';
 import { OwnAuthority } from '../runtime/pki/own-authority.ts';
 import { CredentialError } from '../runtime/pki/secure-files.ts';
@@ -21,7 +23,7 @@ interface CopyReport {
   readonly hasKey: boolean;
   /** By its own log the sender should have the key, so it is not about to delete it. */
   readonly isKeeper: boolean;
-  readonly trouble: string | undefined;
+  readonly trouble: KeyTrouble | undefined;
 }
 
 interface KnownCopy extends CopyReport {
@@ -50,6 +52,8 @@ export interface AuthorityShareOptions {
   readonly numberOf: (peer: NodeId) => number | undefined;
   /** Voters by this node's applied log; empty while it has none, and while they are being changed. */
   readonly voters: () => readonly NodeId[];
+  /** Why this node still has a former CA. */
+  readonly changeTrouble: () => string | undefined;
   /** False if there is no stream. */
   readonly send: (to: NodeId, message: AuthorityMessage) => boolean;
 }
@@ -75,6 +79,8 @@ export class AuthorityShare {
   /** Numbers of looks in a row at which this copy was not needed, and at which the cluster had too few. */
   #spareLooks = 0;
   #lackingLooks = 0;
+  /** The CA at the last look: a new one gets time for its copies. */
+  #fingerprint = '';
 
   constructor(options: AuthorityShareOptions) {
     this.#options = options;
@@ -92,6 +98,12 @@ export class AuthorityShare {
     return this.#voters.length === 0 ? [] : keyKeepers(this.#options.members(), this.#voters);
   }
 
+  /** A CA that has replaced the first one, if this node has its key. */
+  get laterSigner(): CertificateAndKey | undefined {
+    const { signer, generation } = this.#own.held;
+    return generation > 0 ? signer : undefined;
+  }
+
   get status(): AuthorityStatus {
     const { keepers } = this;
     const { isShort, ...copies } = this.#copies(keepers, this.#ownReport(keepers));
@@ -105,6 +117,8 @@ export class AuthorityShare {
     const own = this.#ownReport(keepers);
     this.#report(keepers, own);
     const { holders, unknown, isShort } = this.#copies(keepers, own);
+    if (own.fingerprint !== this.#fingerprint) this.#lackingLooks = 0;
+    this.#fingerprint = own.fingerprint;
     this.#lackingLooks = isShort ? this.#lackingLooks + 1 : 0;
     this.#spareLooks = this.#isSpare(keepers, own) ? this.#spareLooks + 1 : 0;
     if (this.#spareLooks >= PATIENT_LOOKS) this.#remove();
@@ -148,7 +162,8 @@ export class AuthorityShare {
     const { fingerprint, signer, error } = this.#own.held;
     const [hasKey, isKeeper] = [signer !== undefined, keepers.includes(this.#options.self)];
     if (hasKey || !isKeeper) this.#writeTrouble = undefined;
-    const trouble = error?.message ?? this.#writeTrouble;
+    const text = error?.message ?? this.#options.changeTrouble() ?? this.#writeTrouble;
+    const trouble = text === undefined ? undefined : { text, isExposed: error?.kind === 'exposed' };
     return { kind: 'authority-copy', fingerprint, hasKey, isKeeper, trouble };
   }
 
@@ -170,7 +185,7 @@ export class AuthorityShare {
       const report = node === this.#options.self ? own : this.#reportOf(member);
       if (report === undefined && keepers.includes(node)) unknown.push(node);
       if (report?.hasKey && report.fingerprint === fingerprint) holders.push(node);
-      if (report?.trouble !== undefined) troubles.push({ node, text: report.trouble });
+      if (report?.trouble !== undefined) troubles.push({ node, ...report.trouble });
     }
     const isShort = holders.length + unknown.length < Math.min(KEY_COPIES, keepers.length);
     return { fingerprint, holders, unknown, troubles, isShort };

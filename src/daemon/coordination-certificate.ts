@@ -1,9 +1,11 @@
-import { createPublicKey, generateKeyPairSync } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import type { NodeId } from '../model/ids.ts';
 import { signCoordinationKey } from '../runtime/pki/authority.ts';
 import {
   coordinationCredentials,
+  coordinationMark,
   coordinationUri,
+  isOfPresentAuthority,
   nodeBehindUri,
   storeCoordinationCredentials,
 } from '../runtime/pki/coordination-credentials.ts';
@@ -47,6 +49,9 @@ export class CoordinationCertificate {
   readonly #journal = new RareJournal();
   /** The keys for which a certificate was requested. */
   #keys: { readonly publicKey: string; readonly privateKey: string } | undefined;
+  /** The files as they were when they had a certificate of the present CA. */
+  #goodMark: string | undefined;
+  /** There is a certificate, if only one of a former CA. */
   #isThere = false;
   #looks = 0;
 
@@ -66,9 +71,7 @@ export class CoordinationCertificate {
   /** Call it every second. */
   look(): void {
     const { self, directory, isNeeded, signers } = this.#options;
-    if (this.#isThere || !isNeeded()) return;
-    this.#isThere = coordinationCredentials(directory) !== undefined;
-    if (this.#isThere) return;
+    if (!isNeeded() || this.#hasCurrent()) return;
     this.#looks += 1;
     const others = signers().filter((node) => node !== self);
     const signer = hasAuthorityKey(directory) ? self : others[this.#looks % others.length];
@@ -79,6 +82,15 @@ export class CoordinationCertificate {
     this.#guarded(() =>
       message.kind === 'certificate' ? this.#keep(message) : this.#sign(from, message),
     );
+  }
+
+  #hasCurrent(): boolean {
+    const mark = coordinationMark(this.#options.directory);
+    if (mark === this.#goodMark) return true;
+    const own = coordinationCredentials(this.#options.directory);
+    this.#isThere = own !== undefined;
+    if (own !== undefined && isOfPresentAuthority(own)) this.#goodMark = mark;
+    return mark === this.#goodMark;
   }
 
   #guarded(act: () => void | Promise<void>): void {
@@ -121,7 +133,9 @@ export class CoordinationCertificate {
   /** A late answer to an earlier agent process is for another key: then the next look asks again. */
   #keep({ certificatePem }: { readonly certificatePem: string }): void {
     const { directory } = this.#options;
-    if (this.#keys === undefined || coordinationCredentials(directory) !== undefined) return;
+    if (this.#keys === undefined || this.#hasCurrent()) return;
+    const key = createPublicKey(this.#keys.publicKey);
+    if (!new X509Certificate(certificatePem).publicKey.equals(key)) return;
     storeCoordinationCredentials(directory, { certificatePem, keyPem: this.#keys.privateKey });
   }
 

@@ -2,9 +2,9 @@ import { createPrivateKey, hkdfSync } from 'node:crypto';
 import { join } from 'node:path';
 import type { NodeId } from '../model/ids.ts';
 import { journal } from '../runtime/journal.ts';
-import { fingerprint } from '../runtime/pki/authority.ts';
+import { fingerprint, generationOf } from '../runtime/pki/authority.ts';
 import { LogCipher } from '../runtime/pki/log-cipher.ts';
-import { authorityCertificate, loadAuthority } from '../runtime/pki/node-credentials.ts';
+import { issuerCertificate, loadAuthority } from '../runtime/pki/node-credentials.ts';
 import { CredentialError, readSecurely, writeAtomically } from '../runtime/pki/secure-files.ts';
 
 /** Messages between agents about the log key. Since feature level 11. */
@@ -17,7 +17,8 @@ export interface LogKeyShareOptions {
   readonly directory: string;
   /** The nodes that may be asked for the key; none while it is not needed. */
   readonly holders: () => readonly NodeId[];
-  readonly send: (to: NodeId, message: LogKeyMessage) => void;
+  /** False if there is no stream. */
+  readonly send: (to: NodeId, message: LogKeyMessage) => boolean;
 }
 
 const KEY_BYTES = 32;
@@ -25,14 +26,17 @@ const KEY_BYTES = 32;
 const PATIENT_LOOKS = 10;
 
 /**
- * Keeps the first key with which nodes seal the log for a shared witness on every node (docs/dev/adr/0069). Voters derive it
- * from the CA key, so all have the same one without an agreement; other nodes ask for it.
+ * Keeps the first key with which nodes seal the log for a shared witness on every node (docs/dev/adr/0069). Nodes derive it
+ * from the key of the first CA, so all have the same one without an agreement; others ask for it. A later CA would give
+ * another one, so it is used only if all nodes lack the key.
  */
 export class LogKeyShare {
   readonly #options: LogKeyShareOptions;
   #known: { readonly key: Buffer; readonly cipher: LogCipher } | undefined;
   /** Looks without the key; the first use does not wait for one. */
   #looks = 0;
+  /** Looks in a row at which every holder was asked. */
+  #unansweredLooks = 0;
 
   constructor(options: LogKeyShareOptions) {
     this.#options = options;
@@ -55,7 +59,8 @@ export class LogKeyShare {
 
   /** Call it every second. */
   look(): void {
-    if (this.#known === undefined && this.#options.holders().length > 0) this.#search();
+    if (this.#known !== undefined) return;
+    if (this.#looks > 0 || this.#options.holders().length > 0) this.#search();
   }
 
   receive(from: NodeId, message: LogKeyMessage): void {
@@ -64,32 +69,38 @@ export class LogKeyShare {
       if (this.#known === undefined && key.length === KEY_BYTES) this.#keep(key);
       return;
     }
-    if (this.#known === undefined) this.#load();
+    this.load();
     const keyBase64 = this.#known?.key.toString('base64');
     if (keyBase64 !== undefined) this.#options.send(from, { kind: 'log-key', keyBase64 });
   }
 
   #search(): void {
     this.#looks += 1;
-    this.#load();
+    this.load();
     if (this.#known !== undefined) return;
     const { holders, send } = this.#options;
-    for (const node of holders()) send(node, { kind: 'log-key-wanted' });
+    const sent = holders().map((node) => send(node, { kind: 'log-key-wanted' }));
+    this.#unansweredLooks = sent.includes(false) ? 0 : this.#unansweredLooks + 1;
   }
 
-  #load(): void {
+  /** Reads the key, or derives and stores it. */
+  load(): void {
+    if (this.#known !== undefined) return;
     const stored = orMissing(() => this.#stored());
     if (stored !== undefined) {
       this.#known = { key: stored, cipher: new LogCipher(stored) };
       return;
     }
     const authority = orMissing(() => loadAuthority(this.#options.directory));
-    const secret = authority && createPrivateKey(authority.keyPem).export({ format: 'jwk' }).d;
+    if (authority === undefined) return;
+    const isLater = generationOf(authority.certificatePem) > 0;
+    if (isLater && this.#unansweredLooks < PATIENT_LOOKS) return;
+    const secret = createPrivateKey(authority.keyPem).export({ format: 'jwk' }).d;
     if (secret === undefined) return;
     this.#keep(Buffer.from(hkdfSync('sha256', secret, '', 'holdfast log key', KEY_BYTES)));
   }
 
-  /** The file names its authority, because it may be left from another cluster. */
+  /** The file names the CA that has admitted this node, because it may be left from another cluster. */
   #stored(): Buffer | undefined {
     const [authority, text = ''] = readSecurely(this.#path, 'secret').trim().split(' ');
     const key = Buffer.from(text, 'base64');
@@ -110,7 +121,7 @@ export class LogKeyShare {
   }
 
   get #authority(): string {
-    return fingerprint(authorityCertificate(this.#options.directory));
+    return fingerprint(issuerCertificate(this.#options.directory));
   }
 }
 

@@ -4,6 +4,7 @@ import type { NodeId } from '../model/ids.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { type LogBoxes, LogCipher } from '../runtime/pki/log-cipher.ts';
 import type { LogKey, LogKeyStore } from '../runtime/pki/log-key-file.ts';
+import { authority, generationIn } from '../sections/authority/authority.ts';
 import { LogKeySet, markOf } from './log-key-set.ts';
 
 /** The feature level from which the log key is replaced: older programs cannot open the boxes of another key. */
@@ -141,10 +142,11 @@ export class LogKeys {
 
   /** The key is used immediately: to wait for other nodes would stop a cluster of one node and its witness. */
   #replace(): void {
-    const { level, removedCount } = this.#options.node().state;
-    if (level < LOG_KEYS_LEVEL || removedCount <= (this.#known.newest?.generation ?? 0)) return;
+    const { level } = this.#options.node().state;
+    const generation = this.#generation;
+    if (level < LOG_KEYS_LEVEL || generation <= (this.#known.newest?.generation ?? 0)) return;
     const others = this.#votersFirst().map(({ number }) => number);
-    this.#known.make(removedCount, [this.#options.number, ...others.slice(0, ENVELOPES_MAX)]);
+    this.#known.make(generation, [this.#options.number, ...others.slice(0, ENVELOPES_MAX)]);
   }
 
   /** A node that has the newest key seals with no other one, so each box of a former key is before the end of some log. */
@@ -224,8 +226,7 @@ export class LogKeys {
 
   /** A node that is behind the log still counts a removed node as a member. */
   #mayHave({ number }: MemberStatus, key: LogKey): boolean {
-    const { removedCount } = this.#options.node().state;
-    return removedCount >= key.generation || key.readers.includes(number);
+    return this.#generation >= key.generation || key.readers.includes(number);
   }
 
   #heldBy({ number, incarnation }: MemberStatus): Held | undefined {
@@ -242,6 +243,12 @@ export class LogKeys {
     const voters = this.#options.voters();
     const rank = ({ node }: MemberStatus): number => Number(!voters.includes(node));
     return this.#otherNodes().toSorted((a, b) => rank(a) - rank(b));
+  }
+
+  /** A new CA counts like a removal, because the first log key can be derived from the key of the first CA. */
+  get #generation(): number {
+    const { state } = this.#options.node();
+    return state.removedCount + generationIn(state.sections.of(authority));
   }
 
   get #lastIndex(): number {

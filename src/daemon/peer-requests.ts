@@ -19,6 +19,7 @@ import { AdminCommands } from './admin-commands.ts';
 import { AgentQuestions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
 import { AuditBook } from './audit-book.ts';
+import { AuthorityChange } from './authority-change.ts';
 import { type AuthorityMessage, AuthorityShare } from './authority-share.ts';
 import { type CertificateMessage, CoordinationCertificate } from './coordination-certificate.ts';
 import type { FeaturePorts } from './feature-ports.ts';
@@ -63,6 +64,8 @@ export interface PeerRequestsOptions {
   readonly peers: () => readonly PeerAddress[];
   readonly logKeys: Pick<LogKeysOptions, 'number' | 'node' | 'pairSecret' | 'store'>;
   readonly send: (to: NodeId, message: AgentMessage) => boolean;
+  /** The cluster has a new CA. */
+  readonly onAuthority: (authorityPem: string) => void;
   /** Any request, as a client of this node would make it. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }
@@ -86,6 +89,7 @@ export class PeerRequests {
   readonly authority: AuthorityShare;
   readonly #options: PeerRequestsOptions;
   readonly #firstLogKey: LogKeyShare;
+  readonly #authorityChange: AuthorityChange;
   readonly #certificate: CoordinationCertificate;
   readonly #packages: PackageCarrier;
   readonly #resources: AgentQuestions;
@@ -104,12 +108,17 @@ export class PeerRequests {
     const directory = directories.etc;
     this.authority = new AuthorityShare({
       ...{ self, directory, voters, send },
+      changeTrouble: () => this.#authorityChange.trouble,
       members: () => state().members(),
       numberOf: (peer) => options.peers().find(({ node }) => node === peer)?.number,
     });
     const signers = (): readonly NodeId[] => this.authority.keepers;
     const holders = (): readonly NodeId[] => this.#logKeyHolders();
     this.#firstLogKey = new LogKeyShare({ directory, holders, send });
+    this.#authorityChange = new AuthorityChange({
+      ...{ directory, state, ask: options.ask, onChange: options.onAuthority },
+      beforeChange: () => this.#firstLogKey.load(),
+    });
     const first = (): LogKeyShare['cipher'] => this.#firstLogKey.cipher;
     this.logKeys = new LogKeys({ ...options.logKeys, self, voters, holders, first, send });
     this.#certificate = new CoordinationCertificate({
@@ -158,6 +167,7 @@ export class PeerRequests {
 
   /** Now and then: who signs newcomers may have changed. */
   look(): void {
+    this.#authorityChange.look();
     this.authority.look();
     this.#firstLogKey.look();
     this.logKeys.look();
@@ -224,6 +234,8 @@ export class PeerRequests {
       });
     } else if (PackageCarrier.isRequest(request)) {
       void this.#packages.answerLater(request).then(respond);
+    } else if (request.kind === 'replace-ca') {
+      void this.#authorityChange.replace(request.by).then(respond);
     } else if (request.kind === 'run-command') {
       void this.#commands.begin(request).then(respond);
     } else if (

@@ -1,3 +1,4 @@
+import type { ClusterConfig } from './config.ts';
 import type { NodeId } from './ids.ts';
 import type { MemberStatus } from './status.ts';
 
@@ -12,6 +13,12 @@ export type AuthorityMember = Pick<
   'node' | 'number' | 'presence' | 'level' | 'isSharedWitness'
 >;
 
+export interface KeyTrouble {
+  readonly text: string;
+  /** Other users of the host could read or replace the key. */
+  readonly isExposed: boolean;
+}
+
 /** The CA of the cluster and the copies of its key, as one node knows them. */
 export interface AuthorityStatus {
   /** SHA-256 of its certificate, hexadecimal. */
@@ -21,7 +28,7 @@ export interface AuthorityStatus {
   /** The nodes that should have it and have not reported: they are off, or run an older program. */
   readonly unknown: readonly NodeId[];
   /** The nodes that cannot read or write their copy. */
-  readonly troubles: readonly { readonly node: NodeId; readonly text: string }[];
+  readonly troubles: readonly (KeyTrouble & { readonly node: NodeId })[];
   /** Copies have been missing for longer than it takes to make them. */
   readonly lacksCopies: boolean;
 }
@@ -42,4 +49,18 @@ export function keyKeepers(
     .filter((member) => !voting.includes(member))
     .toSorted((a, b) => rank(a) - rank(b) || a.number - b.number);
   return [...voting, ...others].slice(0, KEY_COPIES).map(({ node }) => node);
+}
+
+/** What a new CA means for programs outside the cluster that rely on the present one; undefined: there are none. */
+export function clientsOfAuthority(config: ClusterConfig | undefined): string | undefined {
+  const tls = config?.coordination?.tls;
+  if (tls === undefined) return undefined;
+  const needs = [
+    ...(tls.certificate === undefined ? ['the new /etc/holdfast/authority.pem'] : []),
+    ...(tls.authority === undefined
+      ? ['new certificates, if the former CA has signed theirs']
+      : []),
+  ];
+  if (needs.length === 0) return undefined;
+  return `with a new CA, TLS clients of the coordination service need ${needs.join(' and ')}`;
 }

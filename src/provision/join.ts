@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { lostKeyProblem } from '../api/authority-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { keyKeepers } from '../model/authority.ts';
@@ -16,7 +17,7 @@ import {
   storeNodeFile,
 } from '../runtime/identity/node-file.ts';
 import { JoinError, requestJoin } from '../runtime/net/join-client.ts';
-import { createRequest, fingerprint } from '../runtime/pki/authority.ts';
+import { createRequest, fingerprint, generationOf } from '../runtime/pki/authority.ts';
 import {
   formatJoinToken,
   type JoinAddress,
@@ -26,6 +27,7 @@ import {
 } from '../runtime/pki/join-token.ts';
 import {
   authorityCertificate,
+  issuerCertificate,
   loadCredentials,
   storeCredentials,
 } from '../runtime/pki/node-credentials.ts';
@@ -65,9 +67,12 @@ async function makeToken(options: TokenOptions): Promise<TokenReport> {
   loadNodeFile(directories);
   const authorityPem = authorityCertificate(directories.etc);
   const client = new ControlClient({ socket, by: options.by, timeoutMs: REQUEST_MS });
-  const addresses = signerAddresses(await client.status());
+  const status = await client.status();
+  const lost = lostKeyProblem(status);
+  if (lost !== undefined) throw new LocalError('unavailable', lost.text, lost.next);
+  const addresses = signerAddresses(status);
   const secret = randomBytes(16).toString('hex');
-  const { tokenId, secretHash } = tokenMarks(secret);
+  const { tokenId, secretHash } = tokenMarks(secret, generationOf(authorityPem));
   await client.createToken(tokenId, secretHash, lifetimeMs, options.uses);
   const untilMs = Date.now() + lifetimeMs;
   const token = formatJoinToken({
@@ -148,7 +153,8 @@ function sameNode(options: JoinOptions, token: JoinToken): JoinReport {
   const { directories } = options;
   const file = loadNodeFile(directories);
   const { authorityPem } = loadCredentials(directories.etc);
-  if (fingerprint(authorityPem) !== token.authority) throw memberAlready(directories, file);
+  const known = [authorityPem, issuerCertificate(directories.etc)].map(fingerprint);
+  if (!known.includes(token.authority)) throw memberAlready(directories, file);
   refuseOtherNode(options, file);
   return {
     cluster: file.cluster ?? file.clusterId,
@@ -176,6 +182,7 @@ async function askMembers(
   const endsAt = performance.now() + timeoutMs;
   const failures: string[] = [];
   const addresses = [...token.addresses];
+  let foreign: JoinError | undefined;
   for (const [at, address] of addresses.entries()) {
     if (performance.now() > endsAt) break;
     if (at >= token.addresses.length) await sleep(BUSY_PAUSE_MS * (0.5 + Math.random()));
@@ -190,13 +197,13 @@ async function askMembers(
       throw new LocalError(reply.code as LocalErrorCode, reply.message, hint);
     } catch (error) {
       if (!(error instanceof JoinError)) throw error;
-      if (error.kind === 'wrong-authority') {
-        throw new LocalError('bad-token', error.message, newTokenHint);
-      }
+      // A member without the key of a later CA looks the same, and the next one may have it.
+      if (error.kind === 'wrong-authority') foreign ??= error;
       if (error.kind === 'busy') addresses.push(address);
       failures.push(error.message);
     }
   }
+  if (foreign !== undefined) throw new LocalError('bad-token', foreign.message, newTokenHint);
   // The cluster's clock decides where the cluster can be asked; this machine's may be wrong.
   const unasked = `no member could be asked: ${[...new Set(failures)].join('; ')}`;
   if (token.expiresAtMs <= Date.now()) {

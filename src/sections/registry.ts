@@ -1,5 +1,6 @@
 import { sortedBy } from '../base/order.ts';
 import * as features from '../features/sections.ts';
+import { authority } from './authority/authority.ts';
 import { kept } from './kept/kept.ts';
 import type { Section } from './section.ts';
 import { tickets } from './tickets/tickets.ts';
@@ -11,4 +12,5 @@ export const registry: readonly Section[] = [
   tickets,
   kept,
   tokens,
+  authority,
 ];

@@ -220,6 +220,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'cluster join': { elsewhere: ownFiles },
   'cluster status': { reads: [] },
   'cluster upgrade': { elsewhere: 'packages: test/machines' },
+  'cluster replace-ca': { elsewhere: 'certificates: test/e2e/authority.test.ts' },
   'cluster token': { elsewhere: ownFiles },
   completion: { elsewhere: 'needs no cluster: test/cli/help.test.ts' },
   leave: { elsewhere: 'the program of the node ends with it: test/e2e/lifecycle.test.ts' },

@@ -8,7 +8,12 @@ import { Admission } from '../../src/daemon/admission.ts';
 import type { JoinAttempt } from '../../src/daemon/audit.ts';
 import { linkId, nodeId } from '../../src/model/ids.ts';
 import { type JoinRequest, tokenMarks } from '../../src/runtime/identity/join-messages.ts';
-import { createAuthority, createRequest, fingerprint } from '../../src/runtime/pki/authority.ts';
+import {
+  createAuthority,
+  createLaterAuthority,
+  createRequest,
+  fingerprint,
+} from '../../src/runtime/pki/authority.ts';
 import { storeAuthority } from '../../src/runtime/pki/node-credentials.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
@@ -64,6 +69,13 @@ describe('a newcomer', () => {
     expect(JSON.stringify([asked, attempts])).not.toContain(request.secret);
     const what = `join with token ${tokenMarks(request.secret).tokenId}`;
     expect(attempts).toEqual([{ host: '10.0.0.2', node: 'beta', what, index: 5 }]);
+  });
+
+  it('cannot use the secret of a token that is older than the CA', async () => {
+    storeAuthority(join(directory, 'later'), await createLaterAuthority(clusterId, 1));
+    await admission(join(directory, 'later')).answer(request, '10.0.0.2');
+    expect(asked).toMatchObject([{ generation: 1, ...tokenMarks(request.secret, 1) }]);
+    expect(JSON.stringify(asked)).not.toContain(tokenMarks(request.secret).secretHash);
   });
 
   it('gets no certificate where the cluster refuses it', async () => {

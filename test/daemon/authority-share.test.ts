@@ -68,6 +68,7 @@ function share(self: NodeId): AuthorityShare {
     self,
     directory: directory(self),
     voters: () => beliefs.get(self) ?? voters,
+    changeTrouble: () => undefined,
     members: () => members,
     numberOf: (peer) => members.find(({ node }) => node === peer)?.number,
     send: (to, message) => !off.has(to) && said.push({ from: self, to, message }) > 0,
@@ -222,7 +223,9 @@ describe('the status of the key', () => {
     settle();
     chmodSync(keyFile(beta), 0o644);
     settle();
-    expect(status()?.troubles).toEqual([{ node: beta, text: expect.stringContaining('0644') }]);
+    expect(status()?.troubles).toEqual([
+      { node: beta, text: expect.stringContaining('0644'), isExposed: true },
+    ]);
   });
 
   it('reports that no node has it', () => {

@@ -4,8 +4,16 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LogKeyShare } from '../../src/daemon/log-key-share.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
-import { type CertificateAndKey, createAuthority } from '../../src/runtime/pki/authority.ts';
-import { removeAuthorityKey, storeAuthority } from '../../src/runtime/pki/node-credentials.ts';
+import {
+  type CertificateAndKey,
+  createAuthority,
+  createLaterAuthority,
+} from '../../src/runtime/pki/authority.ts';
+import {
+  adoptAuthority,
+  removeAuthorityKey,
+  storeAuthority,
+} from '../../src/runtime/pki/node-credentials.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let root: string;
@@ -27,7 +35,10 @@ function start(name: string, role: 'voter' | 'learner'): LogKeyShare {
   const share = new LogKeyShare({
     directory,
     holders: () => [nodeId('alpha')].filter((node) => node !== self),
-    send: (to, message) => shares.get(to)?.receive(self, message),
+    send: (to, message) => {
+      shares.get(to)?.receive(self, message);
+      return shares.has(to);
+    },
   });
   shares.set(self, share);
   return share;
@@ -51,6 +62,27 @@ describe('the log key', () => {
     expect([mark(learner), learner.isMissing]).toEqual([key, false]);
     shares.clear();
     expect(mark(start('beta', 'learner'))).toBe(key);
+  });
+
+  it('outlives its CA, and a new node waits for it', async () => {
+    const key = mark(start('alpha', 'voter'));
+    authority = await createLaterAuthority('c1b8b6a2-0000-4000-8000-000000000001', 1);
+    adoptAuthority(join(root, 'alpha'), authority.certificatePem);
+    shares.clear();
+    const newcomer = start('beta', 'voter');
+    for (let look = 0; look < 20; look += 1) newcomer.look();
+    expect(mark(newcomer)).toBeUndefined();
+    start('alpha', 'voter');
+    newcomer.look();
+    expect(mark(newcomer)).toBe(key);
+  });
+
+  it('comes from a later CA if no node has one', async () => {
+    authority = await createLaterAuthority('c1b8b6a2-0000-4000-8000-000000000001', 1);
+    start('alpha', 'learner');
+    const voter = start('beta', 'voter');
+    for (let look = 0; look < 11; look += 1) voter.look();
+    expect(mark(voter)).toBeDefined();
   });
 
   it('of a former cluster is not used', async () => {

@@ -100,6 +100,20 @@ describe('the log key after the removal of a node', () => {
     expect(opens(gamma, seal(alpha))).toBe(false);
   });
 
+  it('is also replaced with the CA, whose key gives the first one', () => {
+    const command = { generation: 1, certificatePem: '' };
+    for (const node of nodes) {
+      on(node).raise();
+      on(node).world.apply({ kind: 'section', section: 'authority', command });
+    }
+    for (const _look of [1, 2]) on(alpha).keys.look();
+    expect(first.open(seal(alpha), 'place')).toBeUndefined();
+    expect([opens(beta, seal(alpha)), opens(beta, first.seal('text', 'place'))]).toEqual([
+      true,
+      false,
+    ]);
+  });
+
   it('reaches all nodes but the removed one, which a node that is behind still counts', () => {
     removeGamma(alpha, beta);
     on(alpha).keys.look();

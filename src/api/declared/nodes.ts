@@ -100,6 +100,13 @@ export const nodeRequests = {
     text: ({ node }: Values): string => `upgrade ${node}`,
     means: '`done`: the transfer has begun',
   },
+  'replace-ca': {
+    route: 'POST /v1/authority',
+    role: 'admin',
+    text: (): string => 'replace the CA',
+    means:
+      '`done`: the cluster has [a new CA](security.md#the-key-of-the-ca); `authority` in the status names the nodes with its key',
+  },
   'raise-level': {
     route: 'POST /v1/level',
     role: 'admin',

@@ -21,6 +21,7 @@ const weakFailover: ReadonlySet<ProblemCode> = new Set([
   'quorum-at-risk',
   'host-weaker',
   'node-reset',
+  'ca-key',
 ]);
 
 /** Problems that show only when hosts are compared, and those that the cluster itself reports. */

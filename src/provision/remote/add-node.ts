@@ -121,6 +121,7 @@ async function build(
       for (const { node } of status.facts.members) {
         if (node === work.node || node === replaces) await cluster.removeNode(node);
       }
+      await cluster.ensureAuthority();
       await work.join(cluster);
     } else if (!work.facts.isActive) await work.start();
     await work.verify(cluster);

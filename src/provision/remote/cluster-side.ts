@@ -1,5 +1,7 @@
+import { isAloneWithoutKey } from '../../api/authority-problems.ts';
 import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { clientsOfAuthority } from '../../model/authority.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
 import { renameNode } from '../../model/config-file/rename-node.ts';
@@ -18,6 +20,8 @@ export interface ClusterSide {
   config(): Promise<ClusterConfig | undefined>;
   /** The repository of holdfast that the asked node has. */
   repository(): Promise<Repository | undefined>;
+  /** Makes a new CA if the asked node is the only member and has no CA key. Throws if clients rely on the former CA. */
+  ensureAuthority(): Promise<void>;
   /** A token with which one node may join once. */
   token(): Promise<string>;
   /** The node's certificate and keys are worthless from then on. What the configuration says of it stays. */
@@ -59,6 +63,10 @@ export class RemoteCluster implements ClusterSide {
   async repository(): Promise<Repository | undefined> {
     const { stdout } = await this.#remote.read(onAnyHost((manager) => manager.showRepository));
     return parseRepository(stdout);
+  }
+
+  async ensureAuthority(): Promise<void> {
+    if (await needsNewAuthority(this)) await this.#ask('holdfast cluster replace-ca --json');
   }
 
   async token(): Promise<string> {
@@ -118,6 +126,16 @@ export class RemoteCluster implements ClusterSide {
     if (result.exitCode === 0) return JSON.parse(result.stdout) as T;
     throw new Error(errorWords(result.stdout) ?? (result.stderr.trim() || command));
   }
+}
+
+/** The check of `ensureAuthority`. */
+export async function needsNewAuthority(
+  cluster: Pick<ClusterSide, 'status' | 'config'>,
+): Promise<boolean> {
+  if (!isAloneWithoutKey(await cluster.status())) return false;
+  const clients = clientsOfAuthority(await cluster.config());
+  if (clients === undefined) return true;
+  throw new Error(`the key of the CA is lost; ${clients}. Run "holdfast cluster replace-ca" first`);
 }
 
 /** The message of an error that was printed as JSON. */

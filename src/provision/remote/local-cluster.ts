@@ -9,7 +9,7 @@ import { parseRepository, type Repository } from '../../model/package-manager/pa
 import { runProgram } from '../../programs/run-program.ts';
 import { createJoinToken } from '../join.ts';
 import type {} from '../local-types.ts';
-import type { ClusterSide } from './cluster-side.ts';
+import { type ClusterSide, needsNewAuthority } from './cluster-side.ts';
 
 const answerMs = 15_000;
 const tokenMs = 600_000;
@@ -44,6 +44,10 @@ export class LocalCluster implements ClusterSide {
   async repository(): Promise<Repository | undefined> {
     const script = onAnyHost((manager) => manager.showRepository);
     return parseRepository((await runProgram(['/bin/sh', '-c', script])).stdout);
+  }
+
+  async ensureAuthority(): Promise<void> {
+    if (await needsNewAuthority(this)) await this.#client.ask('replace-ca', {});
   }
 
   async token(): Promise<string> {

@@ -35,11 +35,19 @@ export type JoinReply =
       readonly hint: string | undefined;
     };
 
-/** The hash by which the cluster knows a token. The secret itself stays with the user. */
-export function tokenMarks(secret: string): {
+/**
+ * The hash by which the cluster knows a token. The secret itself stays with the user. `generation`: that of the CA. A token
+ * ends with its CA, because a thief of that key could pose as a member and get the secret from a new node.
+ */
+export function tokenMarks(
+  secret: string,
+  generation = 0,
+): {
   readonly tokenId: string;
   readonly secretHash: string;
 } {
-  const secretHash = createHash('sha256').update(`holdfast join ${secret}`).digest('hex');
-  return { tokenId: secretHash.slice(0, 12), secretHash };
+  const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
+  const first = hash(`holdfast join ${secret}`);
+  const secretHash = generation === 0 ? first : hash(`generation ${generation} ${first}`);
+  return { tokenId: first.slice(0, 12), secretHash };
 }

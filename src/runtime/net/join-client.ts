@@ -3,6 +3,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import type { JoinAddress } from '../pki/join-token.ts';
 import { identityOf } from '../pki/node-credentials.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
+import { fingerprintOf } from './peer-certificate.ts';
 import { frameType, joinMs, joinProtocol, joinReplyBytesMax } from './stream-contract.ts';
 
 export type JoinProblem =
@@ -73,18 +74,22 @@ export function requestJoin(
       if (signedBy(socket, authority)) {
         socket.write(encodeFrame(frameType.joinRequest, JSON.stringify(request)));
       } else {
-        fail('wrong-authority', 'it is not a member of the cluster of this token');
+        fail(
+          'wrong-authority',
+          'it is not a member of the cluster of this token, or the cluster has a new CA',
+        );
       }
     });
   });
 }
 
-/** Whether the certificate is that of a member, and was signed by the authority that it shows and that the token names. */
+/** Whether the certificate is that of the authority which the token names, or that of a member which it has signed. */
 function signedBy(socket: TLSSocket, authority: string): boolean {
   const certificate = socket.getPeerX509Certificate();
+  if (certificate !== undefined && fingerprintOf(certificate) === authority) return true;
   const issuer: X509Certificate | undefined = certificate?.issuerCertificate;
   if (certificate === undefined || issuer === undefined) return false;
-  const shown = issuer.fingerprint256.replaceAll(':', '').toLowerCase();
+  const shown = fingerprintOf(issuer);
   const isNode = identityOf(certificate) !== undefined;
   return isNode && shown === authority && certificate.verify(issuer.publicKey);
 }

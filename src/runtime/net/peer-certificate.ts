@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import type { NodeId } from '../../model/ids.ts';
+import { generationOf, parseAuthorityName } from '../pki/authority.ts';
 import { nodeBehind } from '../pki/coordination-credentials.ts';
 import { identityOf } from '../pki/node-credentials.ts';
 import type { StreamMember, StreamRefusal } from './stream-contract.ts';
@@ -47,20 +48,36 @@ export function judgeCertificate(
   const ofNode = (rules.isForCoordination ? nodeBehind(certificate) : undefined) ?? certificate;
   const identity = identityOf(ofNode);
   const claimed = identity?.node;
-  if (trouble !== undefined && !isOnlyOutOfDate(certificate, trouble, rules.authorityPem)) {
-    return refuse('foreign-authority', claimed);
+  const member = claimed === undefined ? undefined : rules.members.get(claimed);
+  const fingerprint = fingerprintOf(ofNode);
+  // The log names this very certificate, so it counts whichever CA has signed it (ADR 145).
+  const isPinned = member?.fingerprints?.includes(fingerprint) === true;
+  const isSigned =
+    trouble === undefined || isOnlyOutOfDate(certificate, trouble, rules.authorityPem);
+  if (!isPinned && !isSigned) {
+    if (!namesOtherGeneration(certificate, rules)) return refuse('foreign-authority', claimed);
+    // A removed node must learn why it is refused. Its name is not proven, so only a known one is reported.
+    if (claimed === rules.self) return refuse('own-identity', claimed);
+    return refuse(member === undefined ? 'not-a-member' : 'certificate-replaced', member?.node);
   }
   if (identity === undefined) return refuse('no-identity', undefined);
   if (identity.clusterUuid !== rules.clusterUuid) return refuse('other-cluster', claimed);
   if (identity.node === rules.self) return refuse('own-identity', claimed);
-  const member = rules.members.get(identity.node);
   if (member === undefined) return refuse('not-a-member', claimed);
-  const fingerprint = fingerprintOf(ofNode);
   if (!counts(fingerprint, member)) return refuse('certificate-replaced', claimed);
   if (rules.expected !== undefined && identity.node !== rules.expected) {
     return refuse('wrong-peer', claimed);
   }
   return { kind: 'accepted', node: identity.node, fingerprint, certificate };
+}
+
+/** Whether the certificate claims to be from a former or later CA of this cluster. */
+function namesOtherGeneration(certificate: X509Certificate, rules: CertificateRules): boolean {
+  const issuer = parseAuthorityName(certificate.issuer);
+  return (
+    issuer?.clusterUuid === rules.clusterUuid &&
+    issuer.generation !== generationOf(rules.authorityPem)
+  );
 }
 
 /** Whether a certificate is (still) one of those that count for a member. */

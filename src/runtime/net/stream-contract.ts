@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import type { CertificateAndKey } from '../pki/authority.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 
 /** This node's end of one link, for streams. */
@@ -164,6 +165,8 @@ export interface StreamCallbacks {
    * Undefined: it went without a request that could be read. Without this callback only members may connect.
    */
   readonly onJoin?: (request: unknown, host: string, answer: (reply: unknown) => void) => void;
+  /** What a newcomer sees in place of this node's certificate, which a former CA may have signed. */
+  readonly joinIdentity?: () => CertificateAndKey | undefined;
   /** A member has proven that it has the key of this certificate. Repeated with each connection. */
   readonly onCertificate?: (peer: NodeId, certificate: X509Certificate) => void;
   /** The host of a member refuses connections: its process has ended. Repeated with each attempt. */

@@ -1,5 +1,12 @@
 import { createServer as createTcpServer, type Server as TcpServer } from 'node:net';
-import { createServer, type Server, type TLSSocket } from 'node:tls';
+import {
+  createSecureContext,
+  createServer,
+  type SecureContext,
+  type Server,
+  type TLSSocket,
+} from 'node:tls';
+import type { CertificateAndKey } from '../pki/authority.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 import type { HandshakeTurns } from './handshake-turns.ts';
 import { portError } from './port-error.ts';
@@ -9,12 +16,19 @@ import type { StreamPlaces } from './stream-places.ts';
 /** Connections that wait to be accepted. With fewer, a flood makes the kernel drop those of members too. */
 const BACKLOG = 4096;
 
+interface Protocol {
+  /** For ALPN. */
+  readonly name: string;
+  /** The certificate for its clients, if that is not the one of the node. */
+  readonly identity?: (() => CertificateAndKey | undefined) | undefined;
+}
+
 /** Listens for streams on one link. While the link's address is missing it tries again and again. */
 export class StreamListener {
   readonly local: StreamLink;
   readonly #limits: StreamLimits;
   readonly #counters: StreamCounters;
-  readonly #protocols: readonly string[];
+  readonly #protocols: readonly Protocol[];
   readonly #onConnection: (socket: TLSSocket, link: StreamLink) => void;
   /** Gets only the connections that have a place: TLS takes memory before the first byte. */
   readonly #tls: Server;
@@ -27,7 +41,7 @@ export class StreamListener {
     credentials: NodeCredentials,
     limits: StreamLimits,
     counters: StreamCounters,
-    protocols: readonly string[],
+    protocols: readonly Protocol[],
     places: StreamPlaces,
     turns: HandshakeTurns,
     onConnection: (socket: TLSSocket, link: StreamLink) => void,
@@ -77,11 +91,17 @@ export class StreamListener {
   }
 
   #makeServer(credentials: NodeCredentials): Server {
+    const known = this.#protocols;
     const server = createServer({
       ...secureOptions(credentials),
       requestCert: true,
       rejectUnauthorized: false, // Checked afterwards, so that the reason can be reported.
-      ALPNProtocols: [...this.#protocols],
+      ALPNCallback(this: TLSSocket, { protocols }): string | undefined {
+        const chosen = known.find(({ name }) => protocols.includes(name));
+        const shown = chosen?.identity?.();
+        if (shown !== undefined) this.setKeyCert(contextOf(shown));
+        return chosen?.name;
+      },
       handshakeTimeout: this.#limits.handshakeMs,
     });
     server.on('secureConnection', (socket: TLSSocket) => this.#onConnection(socket, this.local));
@@ -125,6 +145,16 @@ export class StreamListener {
       });
     }, this.#limits.rebindMs);
   }
+}
+
+/** A context takes time and memory to create, and any stranger can ask for it. */
+const contexts = new WeakMap<CertificateAndKey, SecureContext>();
+
+function contextOf(shown: CertificateAndKey): SecureContext {
+  const { certificatePem: cert, keyPem: key } = shown;
+  const context = contexts.get(shown) ?? createSecureContext({ ca: cert, cert, key });
+  contexts.set(shown, context);
+  return context;
 }
 
 /** The settings of both ends of a stream. */

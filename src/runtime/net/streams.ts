@@ -188,9 +188,10 @@ export class Streams {
   }
 
   #makeListener(link: StreamLink): StreamListener {
+    const { onJoin, joinIdentity: identity } = this.#settings;
     const protocols = [
-      this.#protocol,
-      ...(this.#settings.onJoin === undefined ? [] : [joinProtocol]),
+      { name: this.#protocol },
+      ...(onJoin === undefined ? [] : [{ name: joinProtocol, identity }]),
     ];
     return new StreamListener(
       ...([link, this.#credentials, this.#limits, this.#counters, protocols] as const),

@@ -48,21 +48,58 @@ async function library(): Promise<typeof x509> {
   return loaded;
 }
 
-export async function createAuthority(
+/** The first CA of a cluster. */
+export function createAuthority(
   clusterUuid: string,
   validity: Validity = always,
 ): Promise<CertificateAndKey> {
+  return makeAuthority(clusterUuid, 0, validity);
+}
+
+/** A CA that replaces another one. Its name has its generation, so that a node knows that without the log. */
+export function createLaterAuthority(
+  clusterUuid: string,
+  generation: number,
+): Promise<CertificateAndKey> {
+  return makeAuthority(clusterUuid, generation, always);
+}
+
+/** The cluster and generation in the name of a CA, as `X509Certificate` prints it. */
+export function parseAuthorityName(
+  name: string | undefined,
+): { readonly clusterUuid: string; readonly generation: number } | undefined {
+  const [, clusterUuid, generation = 0] =
+    /^CN=holdfast cluster (\S+)(?:\nOU=generation (\d+))?$/.exec(name ?? '') ?? [];
+  return clusterUuid === undefined ? undefined : { clusterUuid, generation: Number(generation) };
+}
+
+/** 0 for the first CA of a cluster. */
+export function generationOf(authorityPem: string): number {
+  return parseAuthorityName(new X509Certificate(authorityPem).subject)?.generation ?? 0;
+}
+
+async function makeAuthority(
+  clusterUuid: string,
+  generation: number,
+  validity: Validity,
+): Promise<CertificateAndKey> {
   const lib = await library();
+  const isLater = generation > 0;
+  const { keyCertSign, digitalSignature } = lib.KeyUsageFlags;
   const keys = await generateKeys();
   const certificate = await lib.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
-    name: [{ CN: [`holdfast cluster ${clusterUuid}`] }],
+    name: [
+      { CN: [`holdfast cluster ${clusterUuid}`] },
+      ...(isLater ? [{ OU: [`generation ${generation}`] }] : []),
+    ],
     ...validity,
     signingAlgorithm,
     keys,
     extensions: [
       new lib.BasicConstraintsExtension(true, 0, true),
-      new lib.KeyUsagesExtension(lib.KeyUsageFlags.keyCertSign, true),
+      // A later CA also signs the handshake with a new node.
+      new lib.KeyUsagesExtension(keyCertSign | (isLater ? digitalSignature : 0), true),
       await lib.SubjectKeyIdentifierExtension.create(keys.publicKey),
     ],
   });

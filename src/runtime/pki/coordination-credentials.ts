@@ -1,8 +1,8 @@
 import { createPrivateKey, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import type { CertificateAndKey } from './authority.ts';
-import { loadCredentials, type NodeCredentials } from './node-credentials.ts';
-import { readSecurely, writeAtomically } from './secure-files.ts';
+import { authorityMark, loadCredentials, type NodeCredentials } from './node-credentials.ts';
+import { fileMark, readSecurely, writeAtomically } from './secure-files.ts';
 
 /** The feature level from which on the coordination process has a certificate of its own, which older ones refuse. */
 export const COORDINATION_CERTIFICATE_LEVEL = 11;
@@ -61,11 +61,20 @@ export function coordinationCredentials(directory: string): NodeCredentials | un
     const { authorityPem, certificatePem } = loadCredentials(directory);
     const isOwn =
       nodeBehind(certificate)?.raw.equals(new X509Certificate(certificatePem).raw) === true &&
-      certificate.checkPrivateKey(key) &&
-      certificate.verify(new X509Certificate(authorityPem).publicKey);
+      certificate.checkPrivateKey(key);
     const keyPem = key.export({ format: 'pem', type: 'pkcs8' }).toString();
     return isOwn ? { authorityPem, certificatePem: certificate.toString(), keyPem } : undefined;
   } catch {
     return undefined;
   }
+}
+
+/** Other servers also accept the certificate of a former CA, but clients do not. */
+export function isOfPresentAuthority({ authorityPem, certificatePem }: NodeCredentials): boolean {
+  return new X509Certificate(certificatePem).verify(new X509Certificate(authorityPem).publicKey);
+}
+
+/** Changes when `coordinationCredentials` may. */
+export function coordinationMark(directory: string): string {
+  return `${authorityMark(directory)},${fileMark(join(directory, file))}`;
 }

@@ -7,7 +7,7 @@ import { CredentialError, readSecurely, writeAtomically } from './secure-files.t
 export interface LogKey {
   /** Random. Two leaders may each make a key of the same generation. */
   readonly id: string;
-  /** The number of nodes that had been removed when it was made. None of them has it. */
+  /** The number of nodes that had been removed when it was made, plus the generation of the CA. No such node has it. */
   readonly generation: number;
   readonly keyBase64: string;
   /** The member numbers of some nodes that may have it, for a node that has not applied the removal yet. */

@@ -24,12 +24,17 @@ export interface LoadedCredentials extends NodeCredentials {
 
 const authorityFile = 'authority.pem';
 const authorityKeyFile = 'authority.key';
+/** The key of a CA that this node has made, until the cluster has accepted that CA. */
+const nextKeyFile = 'authority.next.key';
+/** The CA that has signed the certificate of this node, once the cluster has another one. */
+const issuerFile = 'node.issuer.pem';
 const certificateFile = 'node.pem';
 const keyFile = 'node.key';
 
 /** Stores a node's credentials; the certificate comes last, so that half a set is seen as a missing one. */
 export function storeCredentials(directory: string, credentials: NodeCredentials): void {
   secureDirectory(directory);
+  rmSync(join(directory, issuerFile), { force: true });
   writeAtomically(join(directory, keyFile), credentials.keyPem, 0o600);
   writeAtomically(join(directory, authorityFile), credentials.authorityPem, 0o644);
   writeAtomically(join(directory, certificateFile), credentials.certificatePem, 0o644);
@@ -71,6 +76,43 @@ export function removeAuthorityKey(directory: string): void {
   rmSync(join(directory, authorityKeyFile), { force: true });
 }
 
+export function storeNextAuthorityKey(directory: string, keyPem: string): void {
+  writeAtomically(join(directory, nextKeyFile), keyPem, 0o600);
+}
+
+/**
+ * Makes this the CA of the node, with its key if this node has made it. The node can start after each step, and a
+ * repetition does the rest. Returns whether the node had another CA.
+ */
+export function adoptAuthority(directory: string, certificatePem: string): boolean {
+  const certificate = new X509Certificate(certificatePem);
+  const isNew = !certificate.raw.equals(new X509Certificate(authorityCertificate(directory)).raw);
+  if (isNew) {
+    removeAuthorityKey(directory);
+    writeAtomically(join(directory, issuerFile), issuerCertificate(directory), 0o644);
+    writeAtomically(join(directory, authorityFile), certificatePem, 0o644);
+  }
+  const nextPath = join(directory, nextKeyFile);
+  const nextPem = existsSync(nextPath) ? readSecurely(nextPath, 'secret') : undefined;
+  // Another key stays: its CA may be further on in the log.
+  if (nextPem !== undefined && certificate.checkPrivateKey(parseKey(nextPath, nextPem))) {
+    storeAuthorityKey(directory, nextPem);
+    rmSync(nextPath);
+  }
+  return isNew;
+}
+
+/** The CA that has admitted this node. */
+export function issuerCertificate(directory: string): string {
+  return readCertificate(issuerPathIn(directory));
+}
+
+function issuerPathIn(directory: string): string {
+  const path = join(directory, issuerFile);
+  return existsSync(path) ? path : join(directory, authorityFile);
+}
+
+/** The present CA of the cluster. */
 export function authorityCertificate(directory: string): string {
   return readCertificate(join(directory, authorityFile));
 }
@@ -88,20 +130,20 @@ function readCertificate(path: string): string {
 
 /**
  * Loads and checks a node's credentials: no other user can read the key, key and certificate belong together, the
- * authority signed it, and it names a node. Its dates do not count (ADR 65). Throws a `CredentialError` otherwise.
+ * CA that admitted it has signed it, and it names a node. Its dates do not count (ADR 65). Throws a `CredentialError` otherwise.
  */
 export function loadCredentials(directory: string): LoadedCredentials {
-  const authorityPath = join(directory, authorityFile);
+  const issuerPath = issuerPathIn(directory);
   const certificatePath = join(directory, certificateFile);
   const keyPath = join(directory, keyFile);
   const keyPem = readSecurely(keyPath, 'secret');
-  const authorityPem = readSecurely(authorityPath, 'public');
+  const authorityPem = authorityCertificate(directory);
   const certificatePem = readSecurely(certificatePath, 'public');
-  const authority = parseCertificate(authorityPath, authorityPem);
+  const issuer = new X509Certificate(readCertificate(issuerPath));
   const certificate = parseCertificate(certificatePath, certificatePem);
   checkKey(certificate, parseKey(keyPath, keyPem), keyPath);
-  if (!certificate.verify(authority.publicKey)) {
-    const message = `${certificatePath} was not signed by ${authorityPath}`;
+  if (!certificate.verify(issuer.publicKey)) {
+    const message = `${certificatePath} was not signed by ${issuerPath}`;
     throw new CredentialError('mismatch', message);
   }
   const identity = identityOf(certificate);

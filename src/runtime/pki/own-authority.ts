@@ -1,4 +1,4 @@
-import { type CertificateAndKey, fingerprint } from './authority.ts';
+import { type CertificateAndKey, fingerprint, generationOf } from './authority.ts';
 import { authorityCertificate, authorityMark, loadAuthority } from './node-credentials.ts';
 import { CredentialError } from './secure-files.ts';
 
@@ -6,6 +6,7 @@ import { CredentialError } from './secure-files.ts';
 export interface HeldAuthority {
   /** SHA-256 of its certificate; empty if that cannot be read. */
   readonly fingerprint: string;
+  readonly generation: number;
   /** Undefined: this node has no key that it can use. */
   readonly signer: CertificateAndKey | undefined;
   /** Why a file that exists cannot be used. */
@@ -30,10 +31,19 @@ export class OwnAuthority {
   }
 
   #read(): HeldAuthority {
-    let held: HeldAuthority = { fingerprint: '', signer: undefined, error: undefined };
+    let held: HeldAuthority = {
+      fingerprint: '',
+      generation: 0,
+      signer: undefined,
+      error: undefined,
+    };
     try {
       const certificatePem = authorityCertificate(this.#directory);
-      held = { ...held, fingerprint: fingerprint(certificatePem) };
+      held = {
+        ...held,
+        fingerprint: fingerprint(certificatePem),
+        generation: generationOf(certificatePem),
+      };
       return { ...held, signer: loadAuthority(this.#directory) };
     } catch (error) {
       if (!(error instanceof CredentialError)) throw error;

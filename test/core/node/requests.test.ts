@@ -189,6 +189,15 @@ describe('a request to the leader', () => {
     ]);
   });
 
+  it('refuses a newcomer that a former CA has signed', () => {
+    fake.world.apply({ kind: 'token', id: 'x', secretHash: 'y', untilMs: 9e9, by: 'ann' });
+    const command = { generation: 1, certificatePem: '' };
+    fake.world.apply({ kind: 'section', section: 'authority', command });
+    const rest = { node: gamma, addresses: [], fingerprint: 'ff', generation: 0 };
+    requests.fromClient(1, { kind: 'admit', tokenId: 'x', secretHash: 'y', ...rest }, fake.context);
+    expect(fake.answers).toMatchObject([{ code: 'bad-token' }]);
+  });
+
   it('carries the certificate of a newcomer into the log', () => {
     fake.world.apply({ kind: 'token', id: 'x', secretHash: 'y', untilMs: 9e9, by: 'ann' });
     const admit: ApiRequest = {

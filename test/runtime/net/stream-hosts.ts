@@ -89,6 +89,7 @@ export class StreamHost {
   readonly joins: unknown[] = [];
   /** Peers whose hosts refused a connection. */
   readonly gone: NodeId[] = [];
+  joinIdentity: CertificateAndKey | undefined;
 
   private constructor(
     name: string,
@@ -115,6 +116,7 @@ export class StreamHost {
         this.joins.push(request);
         answer({ welcome: request });
       },
+      joinIdentity: () => this.joinIdentity,
       onGone: (peer) => this.gone.push(peer),
     });
   }

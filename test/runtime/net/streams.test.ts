@@ -1,6 +1,6 @@
 import { createServer, type Server, Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { encodeFrame } from '../../../src/runtime/net/frames.ts';
 import { requestJoin } from '../../../src/runtime/net/join-client.ts';
@@ -12,6 +12,7 @@ import {
 import {
   type CertificateAndKey,
   createAuthority,
+  createLaterAuthority,
   fingerprint,
   type Validity,
 } from '../../../src/runtime/pki/authority.ts';
@@ -412,6 +413,31 @@ describe('streams and certificates', () => {
     expect(caller.b.refused[0]).toMatchObject({ refusal, called: undefined });
     expect(caller.a.refusedByPeer[0]).toBe(refusal);
     expect(caller.b.streams.counters().refused[refusal as 'own-identity']).toBeGreaterThan(0);
+  });
+
+  it.each([
+    ['the pinned one', undefined],
+    ['another one of that name', 'certificate-replaced'],
+    ['that of no member', 'not-a-member'],
+  ])('judge a certificate of a former CA that is %s', async (what, refusal) => {
+    const later = await makeCredentials(await createLaterAuthority(clusterUuid, 1), 'beta');
+    const [a, b] = [await host('alpha'), await StreamHost.start('beta', later)];
+    onTestFinished(() => b.streams.close());
+    const pinned =
+      refusal === undefined ? await of('alpha') : await makeCredentials(authority, 'alpha');
+    const member = { ...a.member, fingerprints: [fingerprint(pinned.certificatePem)] };
+    b.streams.configure(what.includes('no member') ? [] : [member]);
+    a.streams.configure([{ ...b.member, fingerprints: [fingerprint(later.certificatePem)] }]);
+    expect(await until(() => a.events[0] ?? a.refusedByPeer[0])).toBe(refusal ?? 'up beta net0');
+  });
+
+  it('prove a later CA to a newcomer, which sends no token of the former one', async () => {
+    const a = await host('alpha');
+    a.joinIdentity = await createLaterAuthority(clusterUuid, 1);
+    const ask = ({ certificatePem }: CertificateAndKey) =>
+      requestJoin(a.links[0] ?? expect.fail('no link'), fingerprint(certificatePem), 'secret');
+    await expect(ask(authority)).rejects.toMatchObject({ kind: 'wrong-authority' });
+    expect(await ask(a.joinIdentity)).toEqual({ welcome: 'secret' });
   });
 
   it('refuse another member than the one that was called', async () => {

@@ -97,6 +97,7 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
   'it acts on a real host, outside the machines': [
     ...['alert-test', 'debug', 'power', 'measure-watchdog', 'run-command', 'upgrade-node'],
   ],
+  'the simulated hosts have no certificates': ['replace-ca', 'authority.announce'],
   'all simulated nodes have the newest level': ['raise-level', 'legacy.seen'],
   'the simulated hosts have no volumes and no DRBD': ['place-data', 'restore-data', 'drbd-ban'],
   'only commands hold the guard, and scenarios/last-copy.test.ts runs these': ['disruption'],

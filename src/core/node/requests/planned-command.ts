@@ -16,6 +16,7 @@ import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
 import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
 import { placedMembers, warmGroupOf } from '../../../model/warm-standby.ts';
+import { authority, generationIn } from '../../../sections/authority/authority.ts';
 import { tokens, tokenTrouble } from '../../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../../scheduler/explain-placement.ts';
 import { moveRefusal } from '../../scheduler/move-refusal.ts';
@@ -112,7 +113,9 @@ export function plannedCommand(
     }
     case 'admit': {
       const token = state.sections.of(tokens).get(request.tokenId);
-      const isRight = token?.secretHash === request.secretHash;
+      // A member that is behind the log may still sign with a former CA.
+      const isPresent = (request.generation ?? 0) >= generationIn(state.sections.of(authority));
+      const isRight = isPresent && token?.secretHash === request.secretHash;
       const trouble = tokenTrouble(isRight ? token : undefined, context.wallMs);
       // The first use of a valid secret with an expired or used token goes through the log, which refuses it and
       // records that.
@@ -168,6 +171,7 @@ export function plannedCommand(
     case 'audit':
     case 'links':
     case 'run-command':
+    case 'replace-ca':
     case 'read-section':
     case 'save-sections':
     case 'why':

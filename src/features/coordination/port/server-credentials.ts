@@ -1,6 +1,7 @@
 import {
   COORDINATION_CERTIFICATE_LEVEL,
   coordinationCredentials,
+  coordinationMark,
 } from '../../../runtime/pki/coordination-credentials.ts';
 import { loadCredentials, type NodeCredentials } from '../../../runtime/pki/node-credentials.ts';
 import { CredentialError } from '../../../runtime/pki/secure-files.ts';
@@ -9,6 +10,7 @@ import { CredentialError } from '../../../runtime/pki/secure-files.ts';
 export class ServerCredentials {
   readonly #directory: string;
   #own: NodeCredentials | undefined;
+  #mark = '';
   #ofNode: NodeCredentials | undefined;
 
   /** `directory`: of this node's keys. */
@@ -21,7 +23,11 @@ export class ServerCredentials {
    * otherwise. Undefined: the files of the node cannot be read, which the process reports.
    */
   at(level: number): NodeCredentials | 'awaited' | undefined {
-    this.#own ??= coordinationCredentials(this.#directory);
+    const mark = coordinationMark(this.#directory);
+    if (this.#own === undefined || mark !== this.#mark) {
+      this.#own = coordinationCredentials(this.#directory) ?? this.#own;
+      this.#mark = mark;
+    }
     if (this.#own !== undefined) return this.#own;
     if (level >= COORDINATION_CERTIFICATE_LEVEL) return 'awaited';
     try {

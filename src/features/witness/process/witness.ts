@@ -123,6 +123,11 @@ export class Witness {
       const present = [...this.#places.keys()].map((id) => this.#directories(id));
       const report = await runErrand({ kind: 'join', ...wish, links, directories, present });
       const { cluster, clusterId: id } = report;
+      if (this.#places.has(id)) {
+        // The errand knows a cluster only by the CA that has admitted this witness.
+        const hint = `there: holdfast node remove ${report.node}; if this witness was removed before: holdfast witness leave ${cluster}`;
+        throw new WitnessError('exists', `this witness is in cluster ${cluster} already`, hint);
+      }
       renameSync(join(this.#options.stateDirectory, name), join(this.#options.stateDirectory, id));
       const place = this.#placeOf(id);
       await this.#start(place);

@@ -5,9 +5,14 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CoordinationCertificate } from '../../../../src/daemon/coordination-certificate.ts';
 import { ServerCredentials } from '../../../../src/features/coordination/port/server-credentials.ts';
 import { type NodeId, nodeId } from '../../../../src/model/ids.ts';
-import { type CertificateAndKey, createAuthority } from '../../../../src/runtime/pki/authority.ts';
+import {
+  type CertificateAndKey,
+  createAuthority,
+  createLaterAuthority,
+} from '../../../../src/runtime/pki/authority.ts';
 import { coordinationCredentials } from '../../../../src/runtime/pki/coordination-credentials.ts';
 import {
+  adoptAuthority,
   loadCredentials,
   storeAuthority,
   storeCredentials,
@@ -54,6 +59,21 @@ describe('the certificate of a coordination process', () => {
     expect(found.keyPem).not.toBe(keyPem);
     // An agent that has just started may have an old state.
     expect([chosen.at(10), chosen.at(11)]).toEqual([found, found]);
+  });
+
+  it('is used until a new CA has signed another one', async () => {
+    const [agent, directory] = [await start('alpha'), join(root, 'alpha')];
+    const chosen = new ServerCredentials(directory);
+    agent.look();
+    const { certificatePem } = await until(() => own('alpha'));
+    expect(chosen.at(20)).toMatchObject({ certificatePem });
+    const later = await createLaterAuthority(clusterUuid, 1);
+    adoptAuthority(directory, later.certificatePem);
+    expect(chosen.at(20)).toMatchObject({ certificatePem, authorityPem: later.certificatePem });
+    storeAuthority(directory, later);
+    agent.look();
+    await until(() => own('alpha')?.certificatePem !== certificatePem);
+    expect(chosen.at(20)).toEqual(own('alpha'));
   });
 
   it('is signed by the node itself once the CA key is restored there', async () => {
