@@ -7,6 +7,7 @@ import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
+import { goneForGood } from './partner-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -29,8 +30,16 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
   const { node, proof, watchdogMs, outlasting = [] } = member;
   const down = `${node} has been down for ${spanText(status.wallMs - member.sinceMs)}`;
   const look = awayAdvice(status, node);
-  const said = (text: string, next: string): StatusProblem =>
-    problem('critical', 'node-lost', node, `${down}${text}`, next);
+  const isOfTwo = status.facts.members.length === 2 && switchOn(status, node) !== '';
+  const said = (text: string, next: string): StatusProblem => {
+    const lost = problem('critical', 'node-lost', node, `${down}${text}`, next);
+    if (!isOfTwo || next !== look) return lost;
+    const start = {
+      text: `${switchOn(status, node)}on ${node}`,
+      command: 'systemctl status holdfast',
+    };
+    return { ...lost, remedies: [start, ...goneForGood(node).remedies] };
+  };
   // Of two nodes, the other one cannot join without this one.
   if (isOutdated(status) && status.facts.members.length > 2 && outlasting.length === 0) {
     const text = `${node} was down when ${status.self} last had a quorum; it may have joined the others since`;

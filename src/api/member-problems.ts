@@ -5,6 +5,7 @@ import { loadIn } from '../model/load.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { namedCause } from './behind-problems.ts';
 import { awayAdvice, downProblem, switchOn } from './down-problem.ts';
+import { missingPartner } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { isJoinAwaited, isOutdated } from './seen-status.ts';
@@ -38,6 +39,7 @@ function fullDiskProblem(
 
 function memberProblem(status: StatusReport, member: MemberStatus): readonly StatusProblem[] {
   const { node, presence } = member;
+  if (node === missingPartner(status)) return [];
   if (isStillBooting(status, member)) {
     const text = `${node} has not joined since the cluster started: it may still be booting`;
     return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];

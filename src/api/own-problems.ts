@@ -5,32 +5,13 @@ import { pauseMaxMsOf } from '../model/lease-lost.ts';
 import { mustRunOnce } from '../model/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
+import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** A node that joins has its first lease long before this, or something is wrong. */
 const FIRST_LEASE_MS = 5000;
-
-/** The asked node continues alone. Undefined: it does not, or its peer is back and the quorum is not. */
-export function interimProblem(status: StatusReport): StatusProblem | undefined {
-  const { raft, self, peers, interim } = status;
-  if (interim === undefined) return undefined;
-  const peer = peers.find(({ node }) => raft.voters.includes(node));
-  if (peer === undefined) return undefined;
-  const { node, heard, forMs } = peer;
-  if (heard) {
-    if (quorumState(status) !== 'quorate') return undefined;
-    const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
-    return problem('warning', 'peer-back', node, text, 'holdfast wait');
-  }
-  const what = `${self} continues alone and runs ${listText(interim.resources)}`;
-  const text =
-    `no quorum: ${node} has been silent for ${spanText(forMs)}; ${what}. Nothing else can be started ` +
-    `or changed until ${node} is back: switch it on, or repair the network`;
-  const next = `if ${node} is gone for good: systemctl stop holdfast; holdfast quorum recover --lost ${node}; systemctl start holdfast`;
-  return problem('critical', 'no-quorum', undefined, text, next);
-}
 
 /** Problems of the asked node itself. `status`: with its own knowledge (`seenStatus`). */
 export function ownProblems(status: StatusReport): readonly StatusProblem[] {
@@ -48,11 +29,13 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   const { lease, self, options, facts, raft, wallMs, interim } = status;
   const member = facts.members.find(({ node }) => node === self);
   if (lease.standing || member?.presence !== 'joined') return [];
+  if (status.pair !== undefined && silentVoter(status) !== undefined) return [];
   if (raft.quorate && Math.abs(wallMs - member.sinceMs) < FIRST_LEASE_MS) {
     const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
     return [problem('note', 'lease-awaited', self, text)];
   }
   if (facts.disarmed?.unarmed.includes(self) && !facts.disarmed.holding.includes(self)) {
+    if (silentVoter(status) !== undefined) return []; // Nothing stops, and the cause is a problem itself.
     const text = `${self} has lost its lease, and keeps its resources because the cluster is disarmed: too few voters receive its heartbeats`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }

@@ -23,7 +23,8 @@ import { resetProblems, weaknessProblems } from './host-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { abstentionProblem, logProblems } from './log-problems.ts';
 import { memberProblems, partialCutText } from './member-problems.ts';
-import { interimProblem, ownProblems, troubleProblems } from './own-problems.ts';
+import { ownProblems, troubleProblems } from './own-problems.ts';
+import { partnerProblem, returnProblem } from './partner-problems.ts';
 import { survivalProblems } from './present-survival.ts';
 import { promotionProblems } from './primary-problems.ts';
 import {
@@ -120,7 +121,7 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
   const alone = twoNodeProblem(status);
   if (alone !== undefined) return [alone];
   const state = quorumState(status);
-  const special = abstentionProblem(status) ?? interimProblem(status);
+  const special = abstentionProblem(status) ?? partnerProblem(status) ?? returnProblem(status);
   if (special !== undefined) return [special];
   if (state === 'quorate') return [];
   if (state === 'electing') {

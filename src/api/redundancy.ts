@@ -3,6 +3,7 @@ import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { VOTERS_MIN } from '../model/survival.ts';
 import { namedCause } from './behind-problems.ts';
+import { missingPartner } from './partner-problems.ts';
 import { abstainingNodes, quorumState, votersInReach } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -86,7 +87,7 @@ function goneNodes(status: Members): readonly MemberStatus[] {
  */
 export function missingNodeProblems(status: StatusReport): readonly StatusProblem[] {
   const { facts, wallMs } = status;
-  if (facts.halt !== undefined) return [];
+  if (facts.halt !== undefined || missingPartner(status) !== undefined) return [];
   const gone = goneNodes(status);
   const leaving = gone.filter(({ presence }) => presence === 'joined');
   // One that runs again and cannot join has its own problem.
@@ -121,6 +122,7 @@ export function missingNodeProblems(status: StatusReport): readonly StatusProble
 function riskText(status: StatusReport): string | undefined {
   const { survives, staying } = redundancyOf(status);
   if (survives > 0 || quorumState(status) !== 'quorate' || staying.length === 0) return undefined;
+  if (status.pair !== undefined) return `if ${listText(staying)} fails, all resources stop`;
   return staying.length === 1
     ? `only ${listText(staying)} can still vote: if it fails, there is no quorum and all resources stop`
     : `if one more of ${listText(staying)} fails, there is no quorum and all resources stop`;

@@ -21,6 +21,7 @@ import type { DeclaredRequest } from './declared/declared.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { BegunCommand } from './host-commands.ts';
 import type { HostResponse } from './host-questions.ts';
+import type { AssumedReport, PairReport } from './pair-report.ts';
 import type { ProgressReport } from './progress-report.ts';
 import type { OwnReport } from './seen-status.ts';
 import type { TwoNodeReport } from './two-node-report.ts';
@@ -283,6 +284,8 @@ export type ErrorCode =
 export interface InterimReport {
   readonly sinceMs: number;
   readonly resources: readonly ResourceId[];
+  /** Screens show these fields in place of those from the log. Absent: the log is current again, or an older agent. */
+  readonly assumed?: AssumedReport | undefined;
 }
 
 /**
@@ -327,6 +330,7 @@ export interface StatusReport {
   };
   /** The effect of the two-node mode on this node now; undefined: it is off. */
   readonly twoNode?: TwoNodeReport | undefined;
+  readonly pair?: PairReport | undefined;
   /** Set while the asked node continues alone, without a quorum. */
   readonly interim?: InterimReport | undefined;
   /** From the effective times: silence until a node is lost, until its resources may start elsewhere. The longest of all nodes. */

@@ -5,7 +5,7 @@ import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing.ts';
 import { unfitCopies } from '../model/fitness.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { unitOf } from '../model/kinds/kinds.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
@@ -32,7 +32,8 @@ import { endOfMaintenance, unseenResources } from './disarm-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
-import { isOutdated, unseenPlaces } from './seen-status.ts';
+import { isRunAlone } from './seen-explanation.ts';
+import { isOutdated, sightsOf, unseenPlaces } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
@@ -44,10 +45,14 @@ export function resourceProblems(status: StatusReport): readonly StatusProblem[]
     status.facts.halt === undefined ? [...assignmentProblems(status), ...copyProblems(status)] : [];
   // By old facts nothing can be said about what runs on other nodes.
   const isOld = isOutdated(status) && status.facts.members.length > 1;
+  const isCurrent = ({ code, about = '' }: StatusProblem): boolean =>
+    !isOld ||
+    code !== 'resource-not-running' ||
+    (status.interim?.assumed !== undefined && isRunAlone(status, primitiveOf(about as InstanceId)));
   return [
     ...unboundProblems(status),
     ...instanceProblems(status),
-    ...planned.filter(({ code }) => !isOld || code !== 'resource-not-running'),
+    ...planned.filter(isCurrent),
     ...banProblems(status),
     ...sharedUnitProblems(status),
     ...dataProblems(status),
@@ -108,15 +113,15 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
 
-/** Whether an instance that the cluster does not own also runs on another member. */
-function runsTwice(item: InstanceStatus, { facts }: StatusReport): boolean {
+/** Whether an instance that the cluster does not own is known to run on another node too. */
+function runsTwice(item: InstanceStatus, status: StatusReport): boolean {
   if (item.outside === undefined || item.assignment !== undefined) return false;
-  const isMember = (node: NodeId): boolean =>
-    facts.members.some((member) => member.node === node && member.presence === 'joined');
-  const places = facts.instances.filter(
-    (other) => other.instance === item.instance && isAlive(other) && isMember(other.node),
+  const sights = sightsOf(status);
+  const isKnown = (node: NodeId): boolean => sights.get(node) === 'known';
+  const places = status.facts.instances.filter(
+    (other) => other.instance === item.instance && isAlive(other) && isKnown(other.node),
   );
-  return isMember(item.node) && places.length > 1;
+  return isKnown(item.node) && places.length > 1;
 }
 
 /** To stop it there is safe: whatever else runs of it is on another node. */
@@ -212,7 +217,9 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     const ticket = missingTicket(reason);
     if (status.options.maintenance && ticket === undefined) {
       const mode = status.facts.disarmed ? 'a disarmed' : 'in maintenance the';
-      const text = `${unit} does not run, and ${mode} cluster does not start it`;
+      const isWatching = status.facts.disarmed?.manager !== undefined;
+      const why = isWatching ? 'holdfast only watches' : `${mode} cluster does not start it`;
+      const text = `${unit} does not run, and ${why}`;
       found.push(problem('critical', 'resource-not-running', unit, text, endOfMaintenance(status)));
       continue;
     }
@@ -335,9 +342,10 @@ function cloneProblems(status: StatusReport, off: StoppedByWish): readonly Statu
 function aloneText(status: StatusReport, resource: ResourceId): string {
   const { members, level } = status.facts;
   const peer = members.find(({ node }) => node !== status.self);
-  if (members.length !== 2 || peer === undefined || peer.presence === 'joined') return '';
+  if (members.length !== 2 || peer === undefined) return '';
+  if (peer.presence === 'joined' && status.interim === undefined) return '';
   if (!mayOverlap(settingsOf(status, resource), level)) return '';
-  if (peer.presence === 'lost' || peer.presence === 'down') {
+  if (peer.presence !== 'left' && peer.presence !== 'absent') {
     return `. If ${peer.node} is only cut off, it may run ${resource} alone`;
   }
   if (!unseenPlaces(status, resource).includes(peer.node)) return '';

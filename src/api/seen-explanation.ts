@@ -13,7 +13,9 @@ import { isOutdated, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts
 /** Whether the asked node continues alone, and decides about this resource by itself. */
 export function isRunAlone(status: StatusReport, resource: ResourceId): boolean {
   const config = resourceById(status, resource);
-  if (status.interim === undefined || config === undefined || config.kind === 'clone') return false;
+  if (status.interim === undefined || config === undefined) return false;
+  if (status.pair !== undefined) return true;
+  if (config.kind === 'clone') return false;
   return primitivesOf(config).every(({ id }) =>
     mayOverlap(settingsOf(status, id), status.facts.level),
   );

@@ -24,13 +24,19 @@ export interface OwnReport {
 }
 
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
-export function seenStatus(status: StatusReport): StatusReport {
+export function seenStatus(report: StatusReport): StatusReport {
+  const status = withAssumed(report);
   const { own = guessedOwn(status), self, facts } = status;
   if (own === undefined) return status;
   const isOther = ({ node }: { readonly node: NodeId }): boolean => node !== self;
   const instances = [...facts.instances.filter(isOther), ...own.instances];
   const orders = [...facts.orders.filter(isOther), ...own.orders];
   return { ...status, facts: { ...facts, instances, orders } };
+}
+
+function withAssumed(status: StatusReport): StatusReport {
+  const assumed = status.interim?.assumed;
+  return assumed === undefined ? status : { ...status, ...assumed };
 }
 
 /** An older agent does not report its own resources. Without a lease it has stopped the exclusive ones. */
@@ -62,8 +68,9 @@ export function isOutdated(status: StatusReport): boolean {
  */
 export type Sight = 'known' | 'unknown' | 'gone';
 
-export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
-  const stated = new Map(status.progress?.map((report) => [report.node, report]));
+export function sightsOf(report: StatusReport): ReadonlyMap<NodeId, Sight> {
+  const status = withAssumed(report);
+  const stated = new Map(status.progress?.map((item) => [item.node, item]));
   const peers = new Map(status.peers.map((peer) => [peer.node, peer]));
   const isOld = isOutdated(status);
   const { disarmed, runs = [] } = status.facts;
@@ -73,8 +80,8 @@ export function sightsOf(status: StatusReport): ReadonlyMap<NodeId, Sight> {
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     const mayRun = presence === 'lost' || unarmed.has(node);
     if (presence !== 'joined') return mayRun ? 'unknown' : 'gone';
-    const report = stated.get(node);
-    if (report !== undefined) return isCurrent(report) ? 'known' : 'unknown';
+    const progress = stated.get(node);
+    if (progress !== undefined) return isCurrent(progress) ? 'known' : 'unknown';
     return isOld || lacksNews(peers.get(node)) ? 'unknown' : 'known';
   };
   return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
@@ -152,7 +159,7 @@ export function isJoinAwaited(
 export function nodesInReach(status: StatusReport): readonly MemberStatus[] {
   const sights = sightsOf(status);
   const heard = new Map(status.peers.map((peer) => [peer.node, !isSilent(status, peer)]));
-  return presentNodes(status).filter(
+  return presentNodes(withAssumed(status)).filter(
     ({ node }) => sights.get(node) === 'known' || node === status.self || heard.get(node),
   );
 }

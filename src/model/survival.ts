@@ -1,3 +1,4 @@
+import { attributeOfCheck } from './check-attribute.ts';
 import type { ClusterConfig, ResourceConfig } from './config.ts';
 import { unprovenFencing } from './config-file/unproven-fencing.ts';
 import { nodeId } from './ids.ts';
@@ -148,7 +149,10 @@ export function isStateless(
   resource: ResourceConfig,
   config: Pick<ClusterConfig, 'resources' | 'defaults'>,
 ): boolean {
-  return primitivesOf(resource).every(({ id }) => settingsOf(config, id).overlap === 'allowed');
+  return primitivesOf(resource).every(
+    (part) =>
+      settingsOf(config, part.id).overlap === 'allowed' || attributeOfCheck(part) !== undefined,
+  );
 }
 
 /** One of two nodes continues with it, or starts it, also without a quorum. */

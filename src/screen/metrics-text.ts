@@ -3,6 +3,7 @@ import { problemsOf } from '../api/problems.ts';
 import { causeOf, type ProgressReport } from '../api/progress-report.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { seenStatus } from '../api/seen-status.ts';
 import { fitResources } from '../model/fitness.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadKinds } from '../model/load.ts';
@@ -29,7 +30,7 @@ interface Metric {
  */
 export function metricsText(status: StatusReport | undefined): string {
   const up = gauge('up', 'whether the agent of this node answers', flag(status !== undefined));
-  const metrics = [up, ...(status === undefined ? [] : metricsOf(status))];
+  const metrics = [up, ...(status === undefined ? [] : metricsOf(seenStatus(status)))];
   return metrics.map(metricText).join('');
 }
 

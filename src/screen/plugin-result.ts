@@ -1,7 +1,7 @@
 import { problemsOf } from '../api/problems.ts';
 import { presentNodes } from '../api/redundancy.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { nodesInReach } from '../api/seen-status.ts';
+import { nodesInReach, seenStatus } from '../api/seen-status.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import { resourceViews } from './resource-view.ts';
 
@@ -26,7 +26,8 @@ export interface PluginResult {
 }
 
 /** The state of a cluster by its problems; notes are deliberate states, and no reason for an alarm. */
-export function checkedCluster(status: StatusReport): PluginResult {
+export function checkedCluster(report: StatusReport): PluginResult {
+  const status = seenStatus(report);
   const problems = problemsOf(status).filter(({ severity }) => severity !== 'note');
   const [first] = problems;
   const isCritical = first?.severity === 'critical';

@@ -1,5 +1,7 @@
+import { missingPartner } from '../api/partner-problems.ts';
 import { lacksPrimary, lostPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { isRunAlone } from '../api/seen-explanation.ts';
 import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
 import { agentName } from '../model/agent-spec.ts';
@@ -45,6 +47,8 @@ export interface ResourceView {
   readonly isFinished?: true | undefined;
   /** Its processes are frozen on the asked node, which has no lease. */
   readonly isPaused?: true | undefined;
+  /** With the state `unknown`: it is stopped on the asked node, which continues alone. */
+  readonly isStoppedHere?: true | undefined;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
   readonly sinceMs: number | undefined;
   readonly stoppedByWish: boolean;
@@ -98,7 +102,7 @@ function viewsOf(
   const chain = [resource, ...holders];
   const held = heldBy(status, chain);
   if (resource.kind === 'primitive') {
-    return [primitiveView(status, resource, holders.length, held)];
+    return [whileAlone(status, resource, primitiveView(status, resource, holders.length, held))];
   }
   const parts = partsOfResource(resource).flatMap((part) => viewsOf(status, part, chain));
   const whole = holderView(resource, holders.length, parts, held);
@@ -178,6 +182,26 @@ function primitiveView(
   };
 }
 
+/** A node that continues alone shows its own state of a resource, although a partner that is only cut off may run it. */
+function whileAlone(status: Seen, { id }: PrimitiveConfig, view: ResourceView): ResourceView {
+  if (view.state !== 'unknown' && view.state !== 'stopped') return view;
+  const isAlone = status.interim?.assumed
+    ? isRunAlone(status, id)
+    : missingPartner(status) !== undefined;
+  if (!isAlone) return view;
+  const { self, facts, bans = [], actions } = status;
+  const isOwn = ({ instance, node }: Pick<InstanceStatus, 'instance' | 'node'>): boolean =>
+    node === self && primitiveOf(instance) === id;
+  const failure = facts.failures.findLast(isOwn);
+  const waits =
+    bans.some(({ resource, node }) => resource === id && node === self) ||
+    actions.some((action) => isOwn(action) && action.blockedBy?.rule === 'backs-off');
+  if (failure !== undefined && waits && !view.stoppedByWish)
+    return { ...view, state: 'failed', nodes: [self], sinceMs: failure.atMs };
+  if (view.state === 'stopped') return view;
+  return { ...view, nodes: [], sinceMs: undefined, isStoppedHere: true };
+}
+
 /** Says which nodes the state is about, if that is not all of them. */
 function differences(
   state: ResourceState,
@@ -250,6 +274,7 @@ function holderView(
       ? { isFinished: true }
       : {}),
     ...(state !== 'running' && parts.some(({ isPaused }) => isPaused) && { isPaused: true }),
+    ...(state === 'unknown' && parts.some((it) => it.isStoppedHere) && { isStoppedHere: true }),
     sinceMs: undefined,
     ...held,
   };
@@ -271,6 +296,7 @@ function warmView(
   const addresses = parts.filter(({ name }) => names.includes(name));
   const { stoppedByWish, managed } = whole;
   const { state, nodes } = holderView(group, whole.depth, addresses, { stoppedByWish, managed });
+  if (addresses.some(({ isStoppedHere }) => isStoppedHere)) return { ...whole, nodes };
   if (state !== 'running' || whole.runningOn.length > 0) {
     return { ...whole, state: state === 'stopped' ? whole.state : state, nodes };
   }
@@ -284,6 +310,7 @@ export function stateText(view: ResourceView): string {
   if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
   if (view.isFinished) return 'finished';
   if (view.isPaused) return 'paused here';
+  if (view.isStoppedHere) return stoppedByWish ? 'stopped here (on request)' : 'stopped here';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }
 

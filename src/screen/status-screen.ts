@@ -1,9 +1,10 @@
 import { featureStatuses } from '../api/feature-status.ts';
+import { missingPartner, silentVoter } from '../api/partner-problems.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { problemsOf } from '../api/problems.ts';
 import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { nodesInReach } from '../api/seen-status.ts';
+import { nodesInReach, seenStatus } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import { MESH_NODES_MAX } from '../model/cluster-size.ts';
@@ -15,6 +16,7 @@ import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
 import { type NodeState, type NodeView, nodeViews, runsText } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
+import { addressTexts, foldedChecks } from './pair-lines.ts';
 import {
   placesText,
   type ResourceState,
@@ -42,7 +44,8 @@ const NOTES_SHOWN = 3;
 const BRIEF = { lines: 23, problemLines: 6, places: 3 } as const;
 
 /** `holdfast status`: problems first, then nodes, then resources. Fits 80 × 24 for a small cluster, and for a large one, of which it shows less. */
-export function statusScreen(status: StatusReport, screen: Screen): string {
+export function statusScreen(report: StatusReport, screen: Screen): string {
+  const status = seenStatus(report);
   const problems = problemsOf(status);
   if (abstainingNodes(status).includes(status.self)) {
     const head = `${status.self} takes no part in its cluster, and does not know what runs there`;
@@ -81,8 +84,38 @@ export function statusScreen(status: StatusReport, screen: Screen): string {
   ];
   const tables = isBrief
     ? briefLines(status, BRIEF.lines - above.length - below.length, screen)
-    : [...nodeLines(status, screen), ...resourceLines(status, screen)];
+    : wholeLines(status, screen);
   return [...above, ...tables, ...below].join('\n');
+}
+
+/** The nodes and resources of a small cluster. A stateless pair shows its votes and the rows of its checks only with `--all`. */
+function wholeLines(status: StatusReport, screen: Screen): readonly string[] {
+  const { width, paint, all } = screen;
+  const usual = (): string[] => [...nodeLines(status, screen), ...resourceLines(status, screen)];
+  if (status.pair === undefined) return usual();
+  const views = resourceViews(status);
+  const addresses = addressTexts(status, views).flatMap((text) => wrap(safeText(text), width));
+  const first = addresses.length === 0 ? [] : [...addresses, ''];
+  if (all) return [...first, ...usual()];
+  const checks = foldedChecks(status, views);
+  const isShown = (name: string): boolean => !checks.some(({ rows }) => rows.includes(name));
+  const nodes = nodeViews(status).map((view) => ({ ...view, runs: view.runs.filter(isShown) }));
+  const resources = views.filter(({ name }) => isShown(name));
+  const tables = [
+    withoutColumn(nodeTable(status, nodes), 'VOTE'),
+    resourceTable(status, resources),
+  ];
+  const results = checks.map(({ text }) => text).join(', ');
+  return [
+    ...first,
+    ...tables.flatMap(({ head, rows }) => tableLines(head, rows, width, paint)),
+    ...(results === '' ? [] : wrap(safeText(`checks: ${results}`), width)),
+  ];
+}
+
+function withoutColumn({ head, rows }: Table, name: string): Table {
+  const at = head.indexOf(name);
+  return { head: head.toSpliced(at, 1), rows: rows.map((row) => row.toSpliced(at, 1)) };
 }
 
 /** The number of problems that fit into their part of the screen; at least one. */
@@ -153,14 +186,29 @@ export function headlineOf(status: StatusReport, urgent: number): Headline {
   const points = survival !== undefined && isAtRisk(survival) ? survival.pointsOfFailure : [];
   const calm =
     here === all ? calmText(points) : `${counted(all - here, 'node is', 'nodes are')} missing`;
-  const problems = urgent === 0 ? calm : counted(urgent, 'problem', 'problems');
   const leader = status.raft.leader === undefined ? 'no leader' : `leader ${status.raft.leader}`;
-  const alone = status.interim === undefined ? '' : `, ${status.self} continues alone`;
+  const parts = [`${here} of ${all} nodes`, ...(status.pair === undefined ? [leader] : [])];
   return {
-    state: quorumState(status) === 'lost' ? `no quorum${alone}` : problems,
+    state: troubleText(status, urgent) ?? calm,
     mood: urgent > 0 ? 'bad' : here === all && points.length === 0 ? 'good' : 'warn',
-    rest: `${here} of ${all} nodes, ${leader}, configuration ${status.configVersion}`,
+    rest: `${parts.join(', ')}, configuration ${status.configVersion}`,
   };
+}
+
+function troubleText(status: StatusReport, urgent: number): string | undefined {
+  const alone = `${status.self} continues alone`;
+  if (missingPartner(status) !== undefined) return alone;
+  const isExplained = status.pair !== undefined && silentVoter(status) !== undefined;
+  if (quorumState(status) === 'lost' && !isExplained)
+    return status.interim === undefined ? 'no quorum' : `no quorum, ${alone}`;
+  if (urgent === 0) return undefined;
+  // That holdfast watches is a warning itself.
+  if (urgent === 1 && isWatching(status)) return 'holdfast only watches';
+  return counted(urgent, 'problem', 'problems');
+}
+
+function isWatching({ facts: { disarmed } }: StatusReport): boolean {
+  return disarmed?.manager !== undefined && disarmed.phase !== 'ending';
 }
 
 /** If one failure stops everything, this says so instead of "no problems". */
@@ -223,12 +271,17 @@ export function failoverLine(status: StatusReport, { width, paint }: Screen): st
 }
 
 /** The times that follow from the present settings. */
-export function failoverText({ failover, options, facts }: StatusReport): string {
+export function failoverText(status: StatusReport): string {
+  const { failover, options, facts, pair } = status;
+  if (isWatching(status)) return `failover: by ${facts.disarmed?.manager}; holdfast only watches`;
   if (facts.disarmed !== undefined) return 'failover: none by holdfast, which is disarmed';
+  if (missingPartner(status) !== undefined) return `failover: none without ${pair?.partner}`;
   const spreadMs = failover.detectMs - (failover.usualDetectMs ?? failover.detectMs);
   const seconds = (ms: number): string =>
     `${spreadMs > 0 ? `${((ms - spreadMs) / 1000).toFixed(1)}-` : ''}${secondsText(ms)}`;
   const lost = `failover: a node is lost after ${seconds(failover.detectMs)} of silence`;
+  if (pair !== undefined && options.takeover !== 'fencing')
+    return `${lost}, and taken over immediately`;
   const after =
     options.takeover === 'fencing'
       ? 'taken over after a confirmed fencing'
@@ -276,7 +329,10 @@ export function nodeTable(
   const rows = views.map(
     (node): Row => [
       node.self ? `${node.node} (here)` : node.node,
-      { text: node.state, mood: nodeMoods[node.state] },
+      {
+        text: node.state === 'maintenance' && isWatching(status) ? 'watching' : node.state,
+        mood: nodeMoods[node.state],
+      },
       node.vote,
       node.links === undefined ? '-' : `${node.links.up}/${node.links.all}`,
       node.sinceMs > 0 ? spanText(status.wallMs - node.sinceMs) : '-',

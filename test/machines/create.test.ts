@@ -210,6 +210,7 @@ Host *
       111,
       expect.stringContaining('the cluster has a node of that name; fix: holdfast node replace'),
     ]);
+    // As `status` proposes it: holdfast node replace delta root@HOST
     const place = `root@${delta.address()}`;
     expect(await holdfast(alpha, 'node', 'replace', 'delta', place, ...flags)).toContain(
       'delta is a node of the cluster',

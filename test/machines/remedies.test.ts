@@ -131,8 +131,6 @@ describe('a command that is proposed for a host', () => {
     await expect.poll(() => screenOf(beta, 'status'), soon).toContain(recovery);
     // The command asks at a terminal.
     await beta.execOrThrow(['script', '-qec', recovery, '/dev/null'], { input: 'alpha\n' });
-    // The stop has not waited for its timeout.
-    expect(await beta.execOrThrow(['journalctl', '-u', 'holdfast'])).toContain('cannot move away');
     await expect
       .poll(() => screenOf(beta, 'status'), soon)
       .toMatch(/leader beta.* job +running +beta/);

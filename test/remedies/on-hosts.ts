@@ -360,5 +360,4 @@ export const looks: readonly string[] = [
 ];
 
 /** Of a node that continues alone. */
-export const recovery =
-  'systemctl stop holdfast; holdfast quorum recover --lost alpha; systemctl start holdfast';
+export const recovery = 'holdfast node remove alpha';

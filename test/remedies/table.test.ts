@@ -100,7 +100,10 @@ describe('a new remedy is noticed', () => {
   test.each([
     ["problem('note', 'x', id, text, 'holdfast node list --json')", 'holdfast node list --json'],
     ["const next = 'on alpha: systemctl mask nginx';", 'systemctl mask nginx'],
-    ["const steps = { x: () => fix('node remove alpha') };", 'holdfast node remove alpha'],
+    [
+      "const steps = { x: () => fix('node remove alpha --json') };",
+      'holdfast node remove alpha --json',
+    ],
   ])('by its command: %s', (source, command) => {
     expect(untested(proposalsIn(source))).toEqual([command]);
   });

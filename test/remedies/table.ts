@@ -28,6 +28,7 @@ export const testedElsewhere: readonly {
   readonly code?: string;
   readonly proposes: string;
 }[] = [
+  { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {
     file: 'test/machines/patch.test.ts',
     code: 'patch-stopped',

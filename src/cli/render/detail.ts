@@ -64,7 +64,7 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
   const end = after.findIndex(({ depth }) => depth <= view.depth);
   const parts = [view, ...(end < 0 ? after : after.slice(0, end))].map((part) => part.name);
   const facts = placesOf(status, parts);
-  const failures = status.facts.failures.filter(({ instance }) =>
+  const failures = seenStatus(status).facts.failures.filter(({ instance }) =>
     parts.includes(primitiveOf(instance)),
   );
   return [

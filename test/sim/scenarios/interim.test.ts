@@ -238,7 +238,7 @@ describe('the screens of the node that continues alone', () => {
     const text = statusScreen(status, screen);
     expect(text).toMatch(/^simulated: no quorum, bravo continues alone \(1 of 2 nodes/);
     expect(text).toContain('bravo continues alone and runs vip and web');
-    expect(text).toContain('holdfast quorum recover --lost alpha');
+    expect(text).toContain('holdfast node replace alpha root@HOST');
     expect(text).not.toContain('has stopped');
     expect(text).toMatch(/^alpha +silent .* unknown for 3 s +-$/m);
     expect(text).toMatch(/^bravo \(here\) .* vip web +-$/m);
@@ -284,8 +284,8 @@ describe('the screens of the node that continues alone', () => {
     other.powerOff();
     cluster.run(4500);
     expect(problemsOf(statusOf(cluster, voter))[0]).toMatchObject({
-      text: 'bravo has been down for 3 s: switch it on, or repair its network',
-      next: 'switch it on if it is off; otherwise on bravo: systemctl status holdfast',
+      text: 'bravo is down or cut off: start it, or repair the network. alpha continues alone and runs vip and web',
+      next: 'if bravo is gone for good: holdfast node replace bravo root@HOST',
     });
   });
 });

@@ -149,7 +149,7 @@ function nodeStatements(status: StatusReport, changing: ReadonlySet<string>): re
     const cells = textsOf(row);
     const [node = ''] = (cells[0] ?? '').split(' ');
     const [state = '', runs = ''] = ['STATE', 'RUNS'].map((name) => cells[head.indexOf(name)]);
-    const isMember = ['online', 'standby', 'maintenance', 'leaving'].includes(state);
+    const isMember = ['online', 'standby', 'maintenance', 'watching', 'leaving'].includes(state);
     const claims: Claim[] = isMember ? [{ kind: 'up', node }] : [];
     if (!isMember) claims.push({ kind: 'away', node });
     const listed = runs.split(' ');
@@ -182,6 +182,7 @@ function resourceStatements(status: StatusReport): readonly Statement[] {
 function stateClaims(status: StatusReport, resource: string, state: string): readonly Claim[] {
   if (state === 'running') return [{ kind: 'somewhere', resource }];
   if (state === 'unknown') return [{ kind: 'unknown', resource }];
+  if (state === 'stopped here') return [{ kind: 'absent', resource, node: status.self }];
   if (state === 'no primary' && !isChangingRole(status, resource)) {
     return [{ kind: 'nowhere', resource: promoted(resource) }];
   }

@@ -79,7 +79,7 @@ function whyAnswer(
   const { assignments, actions } = alone === undefined ? status : schedule(alone);
   const placements = placementsOf(alone ?? snapshot);
   const input = {
-    ...config,
+    ...(alone ?? snapshot).config,
     ...{ assignments, actions, facts: (alone ?? snapshot).status },
     quorate: alone !== undefined || status.raft.quorate,
     placementsOf: placements,

@@ -25,6 +25,8 @@ import { planNow } from '../leader/planning.ts';
 import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
 import { patientNodes } from '../work/own-patience.ts';
+import { assumedReport } from './assumed-report.ts';
+import { pairReport } from './pair-status.ts';
 import { sparedNodes } from './spared-nodes.ts';
 
 /** Even slow heartbeats name a new incarnation within this time. */
@@ -68,7 +70,8 @@ export function statusReport(
   const metrics = [...state.sections.all].flatMap(
     ({ section, state: own }) => section.metrics?.(own) ?? [],
   );
-  return {
+  const pair = planned && pairReport(context, planned);
+  const logged: StatusReport = {
     apiVersion: API_VERSION,
     version: context.version,
     cluster: state.config?.name ?? '',
@@ -110,11 +113,13 @@ export function statusReport(
     mayStop: mayStop(context),
     trouble,
     ...(twoNode === undefined ? {} : { twoNode }),
-    ...(interim === undefined ? {} : { interim }),
+    ...(pair === undefined ? {} : { pair }),
     ...(own === undefined ? {} : { own }),
     ...(ownReset === undefined ? {} : { ownReset }),
     wallMs: context.wallMs,
   };
+  if (interim === undefined || assumed === undefined) return logged;
+  return { ...logged, interim: { ...interim, assumed: assumedReport(logged, assumed) } };
 }
 
 function firstStartReport({ state, wallMs }: NodeContext): Pick<StatusReport, 'firstStarts'> {

@@ -142,7 +142,7 @@ abstract class AdoptBegin extends SshCommand {
 
   #endLines(report: BeginReport): readonly string[] {
     if (report.outcome === 'unfit') return [];
-    const { survival, cluster, outcome } = report;
+    const { survival, outcome } = report;
     const after =
       survival === undefined
         ? []
@@ -150,7 +150,7 @@ abstract class AdoptBegin extends SshCommand {
     if (outcome !== 'done') return [...after, ...endLines(report)];
     return [
       ...after,
-      `cluster ${cluster} watches ${this.manager} and changes nothing`,
+      `holdfast only watches ${this.manager}, and changes nothing`,
       'next: holdfast adopt status, then holdfast adopt finish',
     ];
   }

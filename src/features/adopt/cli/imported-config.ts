@@ -1,4 +1,3 @@
-import { noteLines } from '../../../cli/import-notes.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { Note } from '../../../import/notes.ts';
 import type { KeepalivedSource, Source } from '../provision/former-manager.ts';
@@ -65,12 +64,10 @@ async function linesOf(notes: readonly Note[]): Promise<readonly string[]> {
       return `${word}: ${note.text}${place === undefined ? '' : ` (${place})`}`;
     };
   const plain = notes.filter(({ needsDecision }) => needsDecision !== true);
+  const adapted = plain.filter(({ kind }) => kind === 'adapted').length;
   return [
     ...notes.filter(({ needsDecision }) => needsDecision === true).map(line('to decide')),
     ...plain.filter(({ kind }) => kind === 'left-out').map(line('left out')),
-    ...noteLines(
-      plain.filter(({ kind }) => kind === 'adapted'),
-      0,
-    ),
+    ...(adapted === 0 ? [] : [`adapted: ${adapted}; see the comments in: holdfast config show`]),
   ];
 }

@@ -1,0 +1,73 @@
+import { sortedTexts } from '../base/order.ts';
+import { type NodeId, primitiveOf } from '../model/ids.ts';
+import { listText } from '../model/reason-text.ts';
+import { works } from '../model/status.ts';
+import type { Remedy } from '../model/survival.ts';
+import { quorumState } from './quorum.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** The partner in a stateless pair, if it is silent and the asked node continues without it. `status`: from `seenStatus`. */
+export function missingPartner(status: StatusReport): NodeId | undefined {
+  const { pair, peers, facts, interim } = status;
+  if (pair === undefined || peers.some(({ heard }) => heard)) return undefined;
+  if (facts.disarmed !== undefined) return undefined;
+  if (interim !== undefined) return pair.partner;
+  const presence = facts.members.find(({ node }) => node === pair.partner)?.presence;
+  const isAway = presence === 'lost' || presence === 'down';
+  return isAway && quorumState(status) === 'quorate' ? pair.partner : undefined;
+}
+
+/** The other one of two nodes, if it is silent and has the only vote. */
+export function silentVoter({ facts, raft, peers }: StatusReport): NodeId | undefined {
+  if (facts.members.length !== 2 || raft.voters.length !== 1) return undefined;
+  return peers.find(({ node, heard }) => !heard && raft.voters.includes(node))?.node;
+}
+
+/** What to do about the other one of two nodes if it does not return. */
+export function goneForGood(node: NodeId): {
+  readonly next: string;
+  readonly remedies: readonly Remedy[];
+} {
+  const command = `holdfast node replace ${node} root@HOST`;
+  return {
+    next: `if ${node} is gone for good: ${command}`,
+    remedies: [
+      { text: 'if it is gone for good', command },
+      { text: 'or, to keep only this node', command: `holdfast node remove ${node}` },
+    ],
+  };
+}
+
+/** The loss of the other one of two nodes. In a stateless pair only the code shows which of them had the vote. */
+export function partnerProblem(status: StatusReport): StatusProblem | undefined {
+  const node = missingPartner(status) ?? silentVoter(status);
+  if (node === undefined) return undefined;
+  const code = status.raft.voters.includes(node) ? 'no-quorum' : 'node-lost';
+  const start = status.pair === undefined ? 'no quorum: ' : '';
+  const text = `${start}${node} is down or cut off: start it, or repair the network. ${consequence(status)}`;
+  return { ...problem('critical', code, node, text), ...goneForGood(node) };
+}
+
+function consequence(status: StatusReport): string {
+  const { self, facts, interim, pair } = status;
+  if (interim === undefined && missingPartner(status) === undefined) {
+    return `Without it ${self} starts and changes nothing, and this status may be out of date`;
+  }
+  const own = facts.instances.filter((item) => item.node === self && works(item));
+  const names = sortedTexts(
+    new Set(interim?.resources ?? own.map(({ instance }) => primitiveOf(instance))),
+  );
+  const alone = `${self} continues alone and runs ${names.length === 0 ? 'nothing' : listText(names)}`;
+  return pair === undefined ? `${alone}. Resources that must run only once wait` : alone;
+}
+
+/** The peer is back, and the asked node still acts by itself. */
+export function returnProblem(status: StatusReport): StatusProblem | undefined {
+  const { raft, self, peers, interim } = status;
+  const node = peers.find((peer) => peer.heard && raft.voters.includes(peer.node))?.node;
+  if (interim === undefined || node === undefined || quorumState(status) !== 'quorate')
+    return undefined;
+  const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
+  return problem('warning', 'peer-back', node, text, 'holdfast wait');
+}

@@ -1,0 +1,69 @@
+import type { PairReport, Takeover } from '../../../api/pair-report.ts';
+import { explainNodes } from '../../../explain/explain-nodes.ts';
+import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { Snapshot } from '../../../model/plan.ts';
+import { chainTo, settingsOf } from '../../../model/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources.ts';
+import { mayRunAlone } from '../../../model/runs-alone.ts';
+import { causesText, type LastNode } from '../../../model/standing/harm.ts';
+import { type MemberStatus, works } from '../../../model/status.ts';
+import { mayOverlap } from '../../../model/takeover-needs.ts';
+import { placementsOf } from '../../scheduler/explain-placement.ts';
+import type { NodeContext } from '../context.ts';
+import { type Planned, snapshotNow } from '../leader/planning.ts';
+import { isWitness } from '../witness-role.ts';
+
+/** Undefined unless the cluster has two nodes, and either of them may run all resources without the other. */
+export function pairReport(context: NodeContext, planned: Planned): PairReport | undefined {
+  const { state, self } = context;
+  const { config, level } = state;
+  const members = state.members();
+  const partner = members.find(({ node }) => node !== self)?.node;
+  if (config === undefined || partner === undefined || members.length !== 2) return undefined;
+  if (config.options.twoNode || members.some(({ node }) => isWitness(context, node)))
+    return undefined;
+  const isStateless =
+    planned.plan.assignments.every(({ instance }) => mayRunAlone(instance, config, level)) &&
+    allPrimitives(config).some(({ id }) => mayOverlap(settingsOf(config, id), level));
+  if (!isStateless) return undefined;
+  const isWhole = members.every(({ presence }) => presence === 'joined');
+  const snapshot = isWhole ? snapshotNow(context) : undefined;
+  if (snapshot === undefined) return { partner, takeovers: [] };
+  const takeovers = [
+    ...takeoversOf(self, partner, snapshot, planned.lastNodes),
+    ...takeoversOf(partner, self, snapshot, planned.lastNodes),
+  ];
+  return { partner, takeovers };
+}
+
+/** Asks the scheduler where the addresses of a node would go if that node were off. */
+function takeoversOf(
+  from: NodeId,
+  to: NodeId,
+  snapshot: Snapshot,
+  lastNodes: readonly LastNode[],
+): readonly Takeover[] {
+  const { config, status } = snapshot;
+  const running = status.instances
+    .filter((item) => item.node === from && isExclusive(item.instance) && works(item))
+    .map(({ instance }) => primitiveOf(instance));
+  const members = status.members.map(
+    (it): MemberStatus => (it.node === from ? { ...it, presence: 'down', proof: 'confirmed' } : it),
+  );
+  const placements = placementsOf({ ...snapshot, status: { ...status, members } });
+  return allPrimitives(config)
+    .filter((primitive) => running.includes(primitive.id) && isFloatingAddress(primitive))
+    .map(({ id: resource }): Takeover => {
+      const verdict = placements(resource)
+        .flatMap((placement) => explainNodes(placement, config.resources))
+        .find(({ node }) => node === to);
+      // The scheduler also chooses a node with a fault, if no other one is left.
+      const chain = chainTo(config.resources, resource).map(({ id }) => id);
+      const last = lastNodes.find((it) => chain.includes(it.resource));
+      if (last !== undefined) return { resource, from, to, obstacle: causesText(last.causes) };
+      if (verdict?.chosen) return { resource, from, to };
+      const obstacle = verdict?.possible === false ? verdict.text : `${resource} would not start`;
+      return { resource, from, to, obstacle };
+    });
+}
