@@ -47,7 +47,7 @@ export function lastNodeText({ resource, node, causes }: LastNode): string {
   return `no node could take ${resource} over from ${node}: ${causesText(causes)}`;
 }
 
-function causesText(causes: readonly Reason[]): string {
+export function causesText(causes: readonly Reason[]): string {
   return [...new Set(causes.map(reasonText))].slice(0, CAUSES_MAX).join(', and ');
 }
 
