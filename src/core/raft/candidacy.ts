@@ -1,4 +1,5 @@
 import type { NodeId } from '../../model/ids.ts';
+import { membersOf } from './configuration.ts';
 import type { RaftCore } from './core.ts';
 import type { VoteMessage } from './messages.ts';
 import { type VoteOutcome, VoteTally } from './quorum.ts';
@@ -27,6 +28,13 @@ export class PreCandidacy {
   }
 }
 
+/** An election without members that have no power. Its winner is the only voter. */
+export interface Claim {
+  readonly without: readonly NodeId[];
+  /** They never return, so they are no learners afterwards, and all other members must grant their votes. */
+  readonly isRecovery: boolean;
+}
+
 /**
  * Asks for votes in a new term (3.4), once this node's own vote is on disk: a candidate that asked earlier and then
  * lost its memory could collect the votes for another log than it has.
@@ -36,15 +44,14 @@ export class Candidacy {
   readonly #core: RaftCore;
   readonly #tally: VoteTally = new VoteTally();
   readonly #isTransfer: boolean;
-  /** The other of two voters, if it is proven to have no power: it is not asked. */
-  readonly claimed: NodeId | undefined;
+  readonly claim: Claim | undefined;
   /** The write that contains this node's own vote. */
   readonly #ticket: number;
   #isAsking = false;
 
-  constructor(core: RaftCore, isTransfer: boolean, claimed: NodeId | undefined = undefined) {
+  constructor(core: RaftCore, isTransfer: boolean, claim: Claim | undefined = undefined) {
     this.#core = core;
-    this.claimed = claimed;
+    this.claim = claim;
     this.#isTransfer = isTransfer;
     core.enterTerm(core.term + 1);
     core.voteFor(core.self);
@@ -61,12 +68,10 @@ export class Candidacy {
     if (this.#isAsking || ticket < this.#ticket) return 'open';
     this.#isAsking = true;
     const { log, outbox, self, term } = this.#core;
-    if (this.claimed !== undefined) this.#tally.record(this.claimed, true);
     const { lastIndex, lastTerm } = log;
     const transfer = this.#isTransfer;
-    for (const voter of this.#core.otherVoters) {
-      if (voter === this.claimed) continue;
-      const about = aboutVoter(this.#core, voter);
+    for (const voter of this.#electors.filter((node) => node !== self)) {
+      const about = this.claim ? { isRecovery: true as const } : aboutVoter(this.#core, voter);
       outbox.send(voter, { kind: 'vote', term, lastIndex, lastTerm, transfer, ...about });
     }
     return this.record(self, true);
@@ -74,7 +79,15 @@ export class Candidacy {
 
   record(voter: NodeId, granted: boolean): VoteOutcome {
     this.#tally.record(voter, granted);
-    return this.#tally.outcome(this.#core.log.configuration.configuration.voters);
+    const electors = this.#electors;
+    return this.#tally.outcome(electors, this.claim && electors.length);
+  }
+
+  /** A learner may have committed entries that no remaining voter has, so a recovery asks the learners too. */
+  get #electors(): readonly NodeId[] {
+    const { configuration } = this.#core.log.configuration;
+    const all = this.claim?.isRecovery ? membersOf(configuration) : configuration.voters;
+    return all.filter((node) => !this.claim?.without.includes(node));
   }
 }
 

@@ -76,6 +76,11 @@ export type RaftInput<Data extends SnapshotData = string> =
    * this node the only voter. Ignored in any other set.
    */
   | { readonly kind: 'claim'; readonly peer: NodeId }
+  /**
+   * These members never return. If all others, voters or not, grant their votes, this node has every committed entry that still
+   * exists, and becomes the only voter.
+   */
+  | { readonly kind: 'recover'; readonly lost: readonly NodeId[] }
   /** T6: while held, a lone voter does not begin to lead. */
   | { readonly kind: 'hold'; readonly on: boolean }
   /**

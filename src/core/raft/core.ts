@@ -130,6 +130,12 @@ export class RaftCore {
     this.log.commitTo(Math.min(index, Math.max(this.#agreed, this.log.commit)));
   }
 
+  /** The learner of a pair may boot without a leader, and then acts on what its disk shows as committed. */
+  saveCommitOfPair(): void {
+    const { voters, learners } = this.log.configuration.configuration;
+    if (voters.length === 1 && learners.length === 1) this.outbox.writeCommit(this.log.commit);
+  }
+
   enterTerm(term: number): void {
     assert(term > this.#term, 'raft: a term must grow');
     this.#agreed = 0;

@@ -1,7 +1,8 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant, msBetween } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { changeProblem } from './configuration.ts';
+import type { Claim } from './candidacy.ts';
+import { changeProblem, membersOf } from './configuration.ts';
 import { Confirmations } from './confirmations.ts';
 import type { RaftRefusal, RaftRequest } from './contract.ts';
 import type { RaftCore } from './core.ts';
@@ -58,8 +59,8 @@ export class Leadership {
   /** If the disk has not answered for this long, this leader tries again to transfer leadership. */
   #handOverAtLagMs: number | undefined;
 
-  /** `claimed`: the other of two voters, which has no power (T5). It loses its vote in the same write. */
-  constructor(core: RaftCore, now: Instant, claimed: NodeId | undefined = undefined) {
+  /** With a `claim`, all others lose their votes in the same write (T5). */
+  constructor(core: RaftCore, now: Instant, claim: Claim | undefined = undefined) {
     const { log } = core;
     this.#core = core;
     this.#replication = new Replication(core);
@@ -68,7 +69,7 @@ export class Leadership {
     this.#firstIndex = log.lastIndex + 1;
     this.#settledConfiguration = log.committedConfiguration.index;
     this.#heartbeatAt = addMs(now, core.settings.heartbeatMs);
-    this.#append({ kind: 'no-op' }, ...this.#firstConfiguration(claimed));
+    this.#append({ kind: 'no-op' }, ...this.#firstConfiguration(claim));
     this.#replication.replicateAll();
   }
 
@@ -279,10 +280,11 @@ export class Leadership {
    * The configuration with which a cluster was started is in no log. Its first leader appends it, so that nodes that
    * are added later know it, and each configuration has an index.
    */
-  #firstConfiguration(claimed: NodeId | undefined): readonly EntryContent[] {
+  #firstConfiguration(claim: Claim | undefined): readonly EntryContent[] {
     const { index, configuration } = this.#core.log.configuration;
-    if (claimed !== undefined) {
-      const learners = [...configuration.learners, claimed];
+    if (claim !== undefined) {
+      const out = [this.#core.self, ...(claim.isRecovery ? claim.without : [])];
+      const learners = membersOf(configuration).filter((node) => !out.includes(node));
       return [{ kind: 'configuration', configuration: { voters: [this.#core.self], learners } }];
     }
     return index === 0 ? [{ kind: 'configuration', configuration }] : [];

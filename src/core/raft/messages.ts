@@ -71,6 +71,8 @@ export interface VoteMessage extends VoteRequest {
   readonly lastTerm: number;
   /** The old leader asked for this election: voters that hear it do not refuse (4.2.3). */
   readonly transfer: boolean;
+  /** The candidate wants to continue without nodes that are gone for good. */
+  readonly isRecovery?: true;
 }
 
 export interface VoteReply {

@@ -23,7 +23,7 @@ export class VoteTally {
   }
 
   /** Only voters count, whichever nodes answered. Without voters nothing is won. */
-  outcome(voters: readonly NodeId[]): VoteOutcome {
+  outcome(voters: readonly NodeId[], needed: number = majority(voters.length)): VoteOutcome {
     let granted = 0;
     let refused = 0;
     for (const voter of voters) {
@@ -31,7 +31,6 @@ export class VoteTally {
       if (answer === true) granted += 1;
       if (answer === false) refused += 1;
     }
-    const needed = majority(voters.length);
     if (granted >= needed) return 'won';
     return voters.length - refused < needed ? 'lost' : 'open';
   }

@@ -3,8 +3,9 @@ import { type Instant, msBetween } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { acceptAppend, acceptCommitted } from './acceptance.ts';
-import { Candidacy, PreCandidacy } from './candidacy.ts';
+import { Candidacy, type Claim, PreCandidacy } from './candidacy.ts';
 import { CommitQuestions } from './commit-questions.ts';
+import { membersOf } from './configuration.ts';
 import type {
   LogCondition,
   RaftEffect,
@@ -58,6 +59,7 @@ export class Raft<Data extends SnapshotData = string>
   #isHeld = false;
   /** The leader that this node has followed last, also if it has given up waiting for it. */
   #lastLeader: NodeId | undefined;
+  #refusedBy: NodeId | undefined;
   /** The state as last reported by a `role` effect. */
   #reported: {
     readonly role: RaftRole;
@@ -84,7 +86,9 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader') return this.#role.leadership.deadline();
     if (this.#isHeld && this.#core.isLoneVoter) return undefined;
     const hasLeader = this.#role.kind === 'follower' && this.#role.leader !== undefined;
-    return hasLeader || this.#core.mayCampaign ? this.#watch.campaignAt : undefined;
+    return hasLeader || this.#core.mayCampaign || this.isClaiming
+      ? this.#watch.campaignAt
+      : undefined;
   }
 
   step(input: RaftInput<Data>, now: Instant): readonly RaftEffect<Data>[] {
@@ -102,7 +106,12 @@ export class Raft<Data extends SnapshotData = string>
 
   /** Whether it is about to continue alone. */
   get isClaiming(): boolean {
-    return this.#role.kind === 'candidate' && this.#role.claimed !== undefined;
+    return this.#role.kind === 'candidate' && this.#role.claim !== undefined;
+  }
+
+  /** The member that has refused its vote to the last recovery of this node. */
+  get refusedBy(): NodeId | undefined {
+    return this.#refusedBy;
   }
 
   get leader(): NodeId | undefined {
@@ -124,6 +133,10 @@ export class Raft<Data extends SnapshotData = string>
 
   get term(): number {
     return this.#core.term;
+  }
+
+  get lastTerm(): number {
+    return this.#core.log.lastTerm;
   }
 
   /** The term that this node leads; undefined if it does not. */
@@ -200,6 +213,9 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'claim':
         this.#claim(input.peer, now);
+        return;
+      case 'recover':
+        this.#recover(input.lost, now);
         return;
       case 'hold':
         this.#hold(input.on);
@@ -349,8 +365,20 @@ export class Raft<Data extends SnapshotData = string>
   #claim(peer: NodeId, now: Instant): void {
     const { isVoter, otherVoters } = this.#core;
     if (!isVoter || otherVoters.length !== 1 || otherVoters[0] !== peer) return;
+    this.#campaignWithout({ without: [peer], isRecovery: false }, now);
+  }
+
+  #recover(lost: readonly NodeId[], now: Instant): void {
+    const { log, self } = this.#core;
+    const isMember = membersOf(log.configuration.configuration).includes(self);
+    if (!isMember || lost.includes(self) || this.condition !== 'whole') return;
+    this.#campaignWithout({ without: lost, isRecovery: true }, now);
+  }
+
+  #campaignWithout(claim: Claim, now: Instant): void {
     this.#stepDown('newer-term', now);
-    this.#role = new Candidacy(this.#core, false, peer);
+    this.#refusedBy = undefined;
+    this.#role = new Candidacy(this.#core, false, claim);
     this.#watch.rearm(now);
   }
 
@@ -366,8 +394,8 @@ export class Raft<Data extends SnapshotData = string>
     const { outbox, term } = this.#core;
     if (outcome === 'won') {
       outbox.note({ kind: 'election-won', term });
-      const claimed = this.#role.kind === 'candidate' ? this.#role.claimed : undefined;
-      this.#role = { kind: 'leader', leadership: new Leadership(this.#core, now, claimed) };
+      const claim = this.#role.kind === 'candidate' ? this.#role.claim : undefined;
+      this.#role = { kind: 'leader', leadership: new Leadership(this.#core, now, claim) };
     } else if (outcome === 'lost') {
       outbox.note({ kind: 'election-lost', term });
       this.#role = { kind: 'follower', leader: undefined };
@@ -428,6 +456,7 @@ export class Raft<Data extends SnapshotData = string>
 
   #onVoteReply(from: NodeId, message: VoteReply, now: Instant): void {
     if (this.#role.kind !== 'candidate') return;
+    if (this.isClaiming && !message.granted) this.#refusedBy = from;
     this.#judgeElection(this.#role.record(from, message.granted), now);
   }
 
@@ -571,6 +600,7 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'heartbeat':
         this.#core.followCommit(message.commit);
+        this.#core.saveCommitOfPair();
         if (message.acknowledgements !== undefined) {
           const { acknowledgements, log } = this.#core;
           acknowledgements.merge(message.acknowledgements, log.configuration.configuration);
