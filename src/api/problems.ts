@@ -18,6 +18,7 @@ import { clockProblems } from './clock-problems.ts';
 import { disarmProblems, outsideProblems } from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
+import { removalProblem } from './gone-partner.ts';
 import { guardProblems } from './guard-problems.ts';
 import { resetProblems, weaknessProblems } from './host-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
@@ -80,6 +81,8 @@ function waitsForAnother(reason: Reason): boolean {
 /** Everything that a person should know about the cluster, worst first. */
 export function problemsOf(report: StatusReport): readonly StatusProblem[] {
   const status = seenStatus(report);
+  const removal = removalProblem(report);
+  if (removal !== undefined) return [removal];
   // Its state says nothing about the cluster.
   if (abstainingNodes(status).includes(status.self)) {
     return [...logProblems(status), ...troubleProblems(status)];

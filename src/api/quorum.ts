@@ -17,7 +17,7 @@ export function quorumState(status: StatusReport): QuorumState {
   // With all voters in reach, what is written shows it better: the report of a full disk may be old.
   const isReduced = reached.length < raft.voters.length;
   const mute = isReduced ? muteVoters(status).length : abstainingVoters(status).length;
-  if (abstainingNodes(status).includes(status.self)) return 'lost';
+  if (abstainingNodes(status).includes(status.self) || status.removedBy) return 'lost';
   if (isStalled(status) || (mute > 0 && reached.length - mute < needed)) return 'lost';
   if (raft.quorate && !isLeaderCutOff(status)) return 'quorate';
   return reached.length < needed ? 'lost' : 'electing';

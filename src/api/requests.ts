@@ -294,6 +294,8 @@ export interface InterimReport {
  */
 export interface StatusReport {
   readonly apiVersion: typeof API_VERSION;
+  /** This peer has reported that the cluster has removed the asked node, so all else in the report is outdated. */
+  readonly removedBy?: NodeId;
   readonly version: string;
   readonly cluster: string;
   readonly clusterId: string;
@@ -310,6 +312,8 @@ export interface StatusReport {
     readonly commitIndex: number;
     readonly appliedIndex: number;
     readonly lastIndex: number;
+    /** The term of that entry; only without a quorum. */
+    readonly lastTerm?: number;
     /**
      * How long nothing has been committed although entries are waiting; absent: none are waiting, or an older agent.
      */

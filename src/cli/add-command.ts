@@ -10,6 +10,7 @@ import type { PackageSource } from '../provision/remote/package-source.ts';
 import type { WantedHost } from '../provision/remote/survey.ts';
 import type { SshOptions } from '../provision/ssh/ssh-session.ts';
 import { safeText } from '../screen/safe-text.ts';
+import { confirmGone, type GoneFlags } from './confirm-gone.ts';
 import { dryRunFlag } from './flags.ts';
 import { invoker } from './invoker.ts';
 import { SshCommand } from './ssh-command.ts';
@@ -23,7 +24,7 @@ import {
 } from './ssh-flags.ts';
 import { UserError } from './user-error.ts';
 
-interface AddFlags extends SshFlags, PackageFlags {
+export interface AddFlags extends SshFlags, PackageFlags {
   via: string | undefined;
   install: boolean | undefined;
   'dry-run': boolean;
@@ -51,7 +52,11 @@ export abstract class AddCommand extends SshCommand {
     'dry-run': dryRunFlag(),
   };
 
-  protected async addHost(text: string, flags: AddFlags, replaces?: string): Promise<AddReport> {
+  protected async addHost(
+    text: string,
+    flags: AddFlags & Partial<GoneFlags>,
+    replaces?: string,
+  ): Promise<AddReport> {
     const host = await readHost(text, '', 'holdfast node add root@delta');
     const { addNode } = await import('../provision/remote/add-node.ts');
     const { readSource } = await import('../provision/remote/package-source.ts');
@@ -73,6 +78,7 @@ export abstract class AddCommand extends SshCommand {
       dryRun: flags['dry-run'],
       installs: flags.install === undefined ? 'known' : flags.install ? 'all' : 'none',
       replaces,
+      confirmGone: (status, node) => confirmGone(status, node, { yes: false, ...flags }),
       say: (it) => {
         if (it.state !== 'doing') this.log(safeText(`${it.host}: ${it.text}`));
       },

@@ -1,6 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import type { Unstamped } from '../forecast/dry-run.ts';
 import type { Command } from '../model/command.ts';
+import { goneCommands } from '../model/gone-nodes.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberStatus } from '../model/status.ts';
 
@@ -33,4 +34,11 @@ export function leavingCommand({ node, incarnation }: MemberStatus): Entry {
 
 export function removeCommand(node: NodeId): Entry {
   return { kind: 'remove-node', node, newDatagramSecret: undefined, by: '' };
+}
+
+export function goneEntries({ facts, wallMs: atMs }: StatusReport, node: string): readonly Entry[] {
+  const word = { by: '', atMs, level: facts.level ?? 1, newDatagramSecret: undefined };
+  return facts.members.flatMap((member) =>
+    member.node === node ? goneCommands(member, word) : [],
+  );
 }

@@ -1,6 +1,7 @@
+import { quorumState } from '../api/quorum.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
+import { type ChangeOptions, type ChangeResult, changeConfig, makeChange } from './change.ts';
 import { checkChangeable, checkKnown, resourceNames } from './known-names.ts';
 
 /** Sets whether the cluster may act on a resource. */
@@ -17,7 +18,7 @@ export function switchManagement(
 }
 
 /** Starts or stops a resource by its intended state; with --wait, checks that it came so. */
-export function switchResource(
+export async function switchResource(
   client: ControlClient,
   resource: string,
   stopped: boolean,
@@ -26,7 +27,12 @@ export function switchResource(
   const what = `resource ${stopped ? 'stop' : 'start'} ${resource}`;
   const change = { key: 'stopped', on: stopped } as const;
   const wanted = stopped ? options : { ...options, mustRun: resource };
-  return editResource(client, resource, what, change, wanted);
+  const status = await client.status();
+  if (status.interim === undefined || quorumState(status) === 'quorate')
+    return editResource(client, resource, what, change, wanted);
+  checkKnown('resource', resource, resourceNames(status.resources));
+  const { dryRun } = options;
+  return makeChange(client, () => client.ask('switch', { resource, stopped, dryRun }), wanted);
 }
 
 async function editResource(

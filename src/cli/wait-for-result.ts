@@ -1,5 +1,6 @@
 import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { seenStatus } from '../api/seen-status.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
@@ -47,11 +48,12 @@ export async function waitForResult(
   written: Written,
 ): Promise<StatusReport> {
   const { before, waitMs, mustRun, isFile = false } = written;
-  const effectsIn = (status: StatusReport) => new ChangeEffects(before, status, mustRun);
+  const effectsIn = (status: StatusReport) =>
+    new ChangeEffects(acting(before), acting(status), mustRun);
   const { settled, endsAt } = await untilSettled(client, written, effectsIn);
   checkUpdates(
-    before,
-    settled,
+    acting(before),
+    acting(settled),
     (resource) => isFile && (written.names?.includes(resource) ?? true),
   );
   const status = await afterDelays(client, settled, effectsIn, endsAt);
@@ -67,6 +69,11 @@ export async function waitForResult(
   const isNamed = mustRun !== undefined && partsOf(status, mustRun).includes(first.resource);
   const head = written.changed && !isNamed ? 'the change was made, but ' : '';
   throw new UserError('unsatisfied', `${head}${text}${othersText(shortfalls)}`, hint);
+}
+
+/** A node that continues alone carries changes out on its assumed state. */
+function acting(status: StatusReport): StatusReport {
+  return status.interim === undefined ? status : seenStatus(status);
 }
 
 /** The time begins again with each copy of an update, because a large clone needs any time. `endsAt`: of `performance.now`. */
@@ -130,7 +137,8 @@ async function afterDelays(
 }
 
 /** A node was lost and is about to be proven down, or the asked node is about to join again. */
-function isMembershipOpen({ facts, self, lease, wallMs }: StatusReport): boolean {
+function isMembershipOpen({ facts, self, lease, wallMs, interim }: StatusReport): boolean {
+  if (interim !== undefined) return false;
   return facts.members.some(({ node, presence, sinceMs }) =>
     node === self && presence !== 'left'
       ? lease.incarnation === 0

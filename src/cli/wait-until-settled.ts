@@ -72,6 +72,7 @@ export async function waitUntilLeft(
   let aloneSince: number | undefined;
   await poll(client, timeoutMs, (status) => {
     if (status !== undefined && presenceOf(status) === 'left' && status.mayStop) return true;
+    if (status?.removedBy !== undefined) return true;
     const now = performance.now();
     const isAlone = status !== undefined && (isNeedless(status) || isCutOff(status));
     aloneSince = isAlone ? (aloneSince ?? now) : undefined;

@@ -15,6 +15,7 @@ import type {
 } from '../api/host-questions.ts';
 import type { ApiResponse, StatusReport } from '../api/requests.ts';
 import type { Values } from '../model/arguments/argument.ts';
+import { nodeId } from '../model/ids.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { ClusterError } from './cluster-error.ts';
 import { isDryRun, refuseInDryRun } from './dry-run.ts';
@@ -132,8 +133,11 @@ export class ControlClient {
     return { value: answer as Extract<HostAnswer, { readonly kind: K }>, clock };
   }
 
-  removeNode(node: string): Promise<DoneAnswer> {
-    return this.ask('remove-node', { node });
+  /** `isGone`: a person has confirmed that it is off for good. */
+  removeNode(node: string, isGone = false): Promise<DoneAnswer> {
+    return isGone
+      ? this.ask('recover', { lost: [nodeId(node)] })
+      : this.ask('remove-node', { node });
   }
 
   ticket(ticket: string, state: 'granted' | 'standby' | 'revoked'): Promise<DoneAnswer> {

@@ -65,6 +65,7 @@ import { OwnFile } from './own-file.ts';
 import { PeerGate } from './peer-gate.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { raiseLevel } from './raise-level.ts';
+import { switchedText } from './read-config-text.ts';
 import { ReadinessWatch } from './readiness-watch.ts';
 import { Refusals } from './refusals.ts';
 import { RemnantSweeper, resourceRemnants } from './remnants.ts';
@@ -444,8 +445,13 @@ export class Agent {
         logRefusal(text);
         if (text !== undefined) this.#peerRequests.turnedAway(refused);
       },
-      onRefusedByPeer: (peer, refusal) => logRefusal(this.#refusals.refusedBy(peer, refusal)),
       joinIdentity: () => this.#peerRequests.authority.laterSigner,
+      onRefusedByPeer: (peer, refusal) => {
+        logRefusal(this.#refusals.refusedBy(peer, refusal));
+        const isWitness = this.#machine.state.member(peer)?.isSharedWitness;
+        if (refusal === 'removed' && !isWitness) this.#driver.feed({ kind: 'removed', by: peer });
+      },
+      removed: () => this.#machine.state.removed?.flatMap((it) => it.fingerprint ?? []) ?? [],
       onJoin: (request, host, answer) => {
         void admission.answer(request, host).then(answer);
       },
@@ -526,6 +532,10 @@ export class Agent {
       }
       case 'peers':
         return this.#peersChanged(effect.peers, effect.secrets);
+      case 'edit-text':
+        return void switchedText(effect.text, effect.change).then((text) =>
+          this.#driver.feed({ kind: 'text-edited', text }),
+        );
       case 'links':
         return this.#linksChanged(effect.links, effect.since);
       case 'decided':
@@ -701,7 +711,7 @@ export class Agent {
 
 /** A removal needs a new datagram key. It is created here, because a key from a client may be known to others. */
 function withFreshKey(request: ApiRequest): ApiRequest {
-  if (request.kind !== 'remove-node') return request;
+  if (request.kind !== 'remove-node' && request.kind !== 'recover') return request;
   return { ...request, newDatagramSecret: randomBytes(32).toString('base64') };
 }
 

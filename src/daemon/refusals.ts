@@ -12,6 +12,7 @@ export const refusalWords: Readonly<Record<StreamRefusal, string>> = {
   'no-identity': 'its certificate has no node name',
   'other-cluster': 'it belongs to another cluster',
   'not-a-member': 'it is not, or no longer, a member of the cluster',
+  removed: 'it is no longer a member of the cluster',
   'certificate-replaced': 'it has joined again since then, with another certificate',
   'own-identity':
     'it uses the name of the node that it connects to: a copied machine, or a wrong address',
@@ -26,6 +27,7 @@ const datesAdvice = 'correct the clock of the refusing node, or upgrade holdfast
 /** Advice for the node that was refused. */
 const advice: Partial<Readonly<Record<StreamRefusal, string>>> = {
   'not-a-member': 'to join again, move its directories away and use a new token',
+  removed: 'to join again, move its directories away and use a new token',
   'certificate-replaced': 'to join again, move its directories away and use a new token',
   // Only nodes of older versions check dates.
   'certificate-expired': datesAdvice,

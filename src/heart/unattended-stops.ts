@@ -2,7 +2,7 @@ import type { Instant } from '../base/instant.ts';
 import type { HeartMemory } from '../core/membership/heart-machine.ts';
 import { never, sooner } from '../core/membership/never.ts';
 import { TicketDeadlines } from '../core/membership/ticket-deadlines.ts';
-import { type GateNumber, gateNumber } from '../model/gate-number.ts';
+import { type GateNumber, gateNumber, nameIn } from '../model/gate-number.ts';
 import type { HeldAddress } from '../runtime/gate/addresses.ts';
 
 /** A gate that must be stopped if no heart takes over. */
@@ -23,7 +23,7 @@ export function unattendedStops(memory: HeartMemory, now: Instant): readonly Una
     const inGate = (item: { readonly keeps?: boolean | undefined }): boolean =>
       memory.isDisarmed !== true && (item.keeps ?? false) === keeps;
     return {
-      gate: gateNumber(memory.gate ?? memory.incarnation, keeps),
+      gate: gateNumber(nameIn(memory, keeps) ?? memory.incarnation, keeps),
       at,
       controlGroups: memory.guards.filter(inGate).flatMap((guard) => guard.controlGroups),
       addresses: memory.addresses.filter(inGate),

@@ -91,6 +91,8 @@ type CoreCommand =
       readonly putDown?: number;
       /** The gate of that incarnation is only paused (H7). Since feature level 18. */
       readonly isPaused?: true | undefined;
+      /** The node runs these resources alone, in the kept gate of that name. Since feature level 20. */
+      readonly alone?: { readonly gate: number; readonly keeps: readonly ResourceId[] } | undefined;
       /** No gate has been open since the host booted. Since feature level 17. */
       readonly isAfterBoot?: true | undefined;
       readonly addresses: readonly MemberAddress[];

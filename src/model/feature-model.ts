@@ -11,6 +11,12 @@ import type { ClusterStatus } from './status.ts';
  * `holdfast status` need it and do not load the reader. The feature exports it from its `model.ts`.
  */
 export interface FeatureModel extends Ranked {
+  /** Its own fields of the configuration after a resource was stopped or started. */
+  readonly switched?: (
+    config: ClusterConfig,
+    resource: string,
+    stopped: boolean,
+  ) => Partial<ClusterConfig> | undefined;
   /** The entry of the feature to which a resource belongs, so that commands cannot change the resource alone. */
   ownerOf?(config: ClusterConfig, resource: string): ResourceOwner | undefined;
   /** The setting for which a rule about this resource stands, such as `farms.web.on`. Such a rule cannot be deleted. */

@@ -20,7 +20,18 @@ export function gateOf({
   return exclusive ? gateNumber(incarnation, keeps === true) : undefined;
 }
 
-/** The incarnation after which the gates of a given one are named on the host of a member (H7). */
-export function gateNameOf(member: MemberStatus | undefined, incarnation: number): number {
-  return (member?.incarnation === incarnation ? member.gate : undefined) ?? incarnation;
+export type InheritedGates = Pick<MemberStatus, 'gate' | 'keptGate'>;
+
+/** The inherited name of the normal or the kept gate; undefined: it has that of its incarnation. */
+export function nameIn({ gate, keptGate }: InheritedGates, keeps: boolean): number | undefined {
+  return (keeps ? keptGate : undefined) ?? gate;
+}
+
+/** The incarnation after which a gate of a given one is named on the host of a member. */
+export function gateNameOf(
+  member: MemberStatus | undefined,
+  incarnation: number,
+  keeps = false,
+): number {
+  return (member?.incarnation === incarnation ? nameIn(member, keeps) : undefined) ?? incarnation;
 }

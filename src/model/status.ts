@@ -113,6 +113,8 @@ export interface MemberStatus {
   readonly presence: 'absent' | 'joined' | 'lost' | 'down' | 'left';
   /** H7: the earlier incarnation whose gate this one continues; undefined: it has its own. Since feature level 18. */
   readonly gate?: number | undefined;
+  /** The time alone whose kept gate this incarnation continues. Since feature level 20. */
+  readonly keptGate?: number | undefined;
   /** S of this incarnation (R7). */
   readonly selfStopMs: number;
   /** The timeout of the watchdog of this incarnation; undefined: it has none. */

@@ -2,7 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { assert } from '../base/assert.ts';
 import { refuseInDryRun } from '../client/dry-run.ts';
 import type { RaftSnapshot } from '../core/raft/entry.ts';
-import { type Command, HISTORY_LEVEL } from '../model/command.ts';
+import type { Command } from '../model/command.ts';
+import { goneCommands } from '../model/gone-nodes.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
 import type { LogStore } from '../runtime/disk/log-store.ts';
 import { loadNodeFile, logDirectory } from '../runtime/identity/node-file.ts';
@@ -169,15 +170,9 @@ function recovered(
     index += 1;
     state.apply(command, index);
   };
-  const silence = state.level >= HISTORY_LEVEL ? { silentMs: 'unknown' as const } : {};
-  for (const node of lost) {
-    const incarnation = state.member(node)?.incarnation ?? 0;
-    if (state.member(node)?.presence === 'joined') {
-      apply({ kind: 'lost', node, incarnation, atMs, ...silence });
-    }
-    apply({ kind: 'down', node, incarnation, proof: 'confirmed', by, atMs });
+  for (const member of lost.flatMap((node) => state.member(node) ?? [])) {
     const newDatagramSecret = randomBytes(32).toString('base64');
-    apply({ kind: 'remove-node', node, newDatagramSecret, by, atMs });
+    goneCommands(member, { by, atMs, level: state.level, newDatagramSecret }).forEach(apply);
   }
   const learners = state
     .members()

@@ -9,6 +9,8 @@ export const leftOutRequests: Readonly<Record<string, readonly string[]>> = {
     'remove-node',
     'fence-confirm',
     'override',
+    'recover',
+    'switch',
   ],
   'a patch needs systemd, which these hosts lack': [
     'patch.begin',

@@ -5,6 +5,7 @@ import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
 import type { DiskWrite, NodeEffect, NodeInput, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
 import { seekingOf } from '../../src/core/node/work/seeking.ts';
+import { setResourceSwitch } from '../../src/model/config-file/edit-config.ts';
 import type { FenceRun } from '../../src/model/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import type { HostClock } from './host-clock.ts';
@@ -20,6 +21,7 @@ export interface AgentOutlets {
   send(to: NodeId, message: PeerMessage): void;
   persist(ticket: number, write: DiskWrite): void;
   checkDisk(): void;
+  soon(action: () => void): void;
   toHeart(message: AgentToHeart): void;
   peers(peers: readonly PeerAddress[]): void;
   respond(id: number, response: ApiResponse): void;
@@ -136,6 +138,12 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
       case 'fence-cancel':
         this.#outlets.cancelFence(effect.run);
         break;
+      case 'edit-text': {
+        const { resource, stopped } = effect.change;
+        const text = setResourceSwitch(effect.text, resource, 'stopped', stopped);
+        this.#outlets.soon(() => this.deliver({ kind: 'text-edited', text }));
+        break;
+      }
       case 'look-up':
         // Nothing is kept here.
         this.deliver({

@@ -6,7 +6,7 @@ import type { Command } from '../../src/model/command.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 
 /** What is durable on the disk of a node. Changed in place by one write after the other. */
-export interface DiskImage {
+export interface DiskImage extends Pick<DiskWrite, 'switches' | 'removedBy'> {
   term: number;
   votedFor: NodeId | undefined;
   commit: number;
@@ -51,8 +51,8 @@ export function readImage(image: DiskImage): DiskState {
 
 /** Carries out one atomic write. */
 export function applyWrite(image: DiskImage, write: DiskWrite): DiskImage {
-  const { raft, promises, floor, detectMaxMs, unreported } = write;
-  if (unreported !== undefined) image.unreported = unreported;
+  const { raft, promises, floor, detectMaxMs, ...facts } = write;
+  Object.assign(image, facts);
   if (raft !== undefined) applyRaft(image, raft);
   if (promises !== undefined) image.promises = [...promises];
   if (detectMaxMs !== undefined) image.detectMaxMs = detectMaxMs;

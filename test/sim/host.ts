@@ -585,6 +585,7 @@ export class Host {
       persist: (ticket, write) => this.disk.write(ticket, write),
       checkDisk: () => this.disk.check((error) => agent.deliver({ kind: 'disk-checked', error })),
       toHeart: (message) => this.#toHeart(message),
+      soon: (action) => this.#later(50, action),
       peers: (peers) => this.#setPeers(peers),
       respond: (id, response) => this.#world.respond(this.index, id, response),
       end: (reason) => this.#later(0, () => this.#leave(reason)),
@@ -627,6 +628,8 @@ export class Host {
     const name = (peer: number): NodeId => this.#nameOf(peer);
     this.#world.streams.open(this.index, {
       streamUp: (peer) => agent.deliver({ kind: 'stream', peer: name(peer), up: true }),
+      hasRemoved: (peer) => agent.state?.removed?.some(({ node }) => node === name(peer)) ?? false,
+      removedBy: (peer) => agent.deliver({ kind: 'removed', by: name(peer) }),
       streamDown: (peer) => agent.deliver({ kind: 'stream', peer: name(peer), up: false }),
       message: (peer, message) => agent.deliver({ kind: 'message', from: name(peer), message }),
     });

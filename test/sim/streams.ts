@@ -8,6 +8,8 @@ import { between } from './random-streams.ts';
 export interface StreamEnd<Message> {
   streamUp(peer: number): void;
   streamDown(peer: number): void;
+  hasRemoved?(peer: number): boolean;
+  removedBy?(peer: number): void;
   message(peer: number, message: Message): void;
 }
 
@@ -284,7 +286,23 @@ export class Streams<Message> {
     this.#attemptSoon(connection);
   }
 
+  /** A removed node learns of that from its next call, which may yield to the other end first. */
+  #refuseRemoved(connection: Connection<Message>, from: number, to: number): void {
+    const isRefused = (): boolean =>
+      this.#ends[to]?.peers.has(from) === false &&
+      this.#ends[to].handler.hasRemoved?.(from) === true &&
+      this.#ends[from]?.called.has(to) === true &&
+      this.#wholeLink(connection) !== undefined &&
+      this.#passes(connection, from, HANDSHAKE_BYTES);
+    if (!isRefused()) return;
+    this.#queue.after(defaultStreamLimits.yieldMs + 60, () => {
+      if (isRefused()) this.#ends[from]?.handler.removedBy?.(to);
+    });
+  }
+
   #attemptSoon(connection: Connection<Message>): void {
+    this.#refuseRemoved(connection, connection.a, connection.b);
+    this.#refuseRemoved(connection, connection.b, connection.a);
     if (connection.up || connection.waiting || !this.#isWanted(connection)) return;
     if (this.#wholeLink(connection) === undefined || this.#caller(connection) === undefined) return;
     connection.waiting = true;

@@ -12,7 +12,7 @@
 #endif
 #define ALL_ALONE     1  /* X starts everything when it is alone */
 #define KEEPS_COPY    2  /* X keeps its copy although V has been running all the time */
-#define JOINS_EARLY   3  /* X joins before its copy has stopped */
+#define JOINS_EARLY   3  /* X joins with its copy, and V does not probe it */
 #define KEEPS_RUNNING 4  /* V makes way and keeps its own copy */
 #define ASKS_NOTHING  5  /* after the repair V continues by its log */
 #define STOPS_ALL     6  /* V makes way although it runs E, which X must not start */
@@ -28,7 +28,7 @@ bool joined = 1, lease = 1;     /* X believes in its membership; its lease is va
 bool alone;                     /* X continues by an assumed state, in which V is off */
 bool booted;                    /* V has booted since X was alone: it cannot know what X runs */
 bool gray, way;                 /* V cannot write; it has given up its incarnation for that reason */
-bool both, apart;               /* goals */
+bool both, apart, taken;        /* goals */
 
 #define UP     (on[V] && on[X] && net)
 #define QUIET  (UP && member && joined && lease && !alone && known && !booted && !way)
@@ -69,9 +69,10 @@ active proctype other() { do
 /* V is heard again. It has declared X lost, or it has been running all the time, or it has booted (above) */
 :: d_step { UP && joined && (lost || !member) -> stopX(); joined = 0; lease = 0; alone = 0 }
 :: d_step { UP && joined && member && !lost && alone && !booted && !way -> alone = 0; if :: ownO != X && OFF != KEEPS_COPY -> o[X] = 0 :: else fi; CHECK }
-/* X joins when everything has stopped: R12 */
-:: d_step { UP && WRITES && !joined && alone && OFF != JOINS_EARLY -> stopX(); alone = 0 }
-:: d_step { UP && WRITES && !joined && (!alone || OFF == JOINS_EARLY) -> joined = 1; lease = 1; member = 1; lost = 0; alone = 0; booted = 0; known = 1;
+/* X joins with O, and without E: R12. The probe makes it the owner, unless V runs O */
+:: d_step { UP && WRITES && joined && member && !lost && !known && !booted -> known = 1;
+     if :: o[X] && !o[V] -> ownO = X; taken = 1 :: else -> o[X] = 0 fi; CHECK }
+:: d_step { UP && WRITES && !joined -> joined = 1; lease = 1; member = 1; lost = 0; alone = 0; booted = 0; known = (OFF == JOINS_EARLY);
      if :: ownE == X -> ownE = V :: else fi; if :: ownO == X -> ownO = V :: else fi; CHECK }
 od }
 
@@ -93,4 +94,6 @@ active proctype goal() { assert(!(apart && !joined && o[X] && !on[V])) }
 active proctype goal() { assert(!(apart && QUIET && ownO == X && o[X] && !o[V])) }
 #elif GOAL == 4
 active proctype goal() { assert(!(way && UP && lease && o[X] && ownO == V)) }
+#elif GOAL == 5
+active proctype goal() { assert(!(taken && QUIET && o[X])) }
 #endif

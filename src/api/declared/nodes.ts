@@ -1,4 +1,5 @@
-import type { Values } from '../../model/arguments/argument.ts';
+import type { Reader, Values } from '../../model/arguments/argument.ts';
+import { readers } from '../../model/arguments/read-arguments.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 /** Requests about nodes and about the cluster as a whole. */
@@ -43,6 +44,24 @@ export const nodeRequests = {
       newDatagramSecret: undefined,
       by,
     }),
+  },
+  recover: {
+    route: 'POST /v1/recovery',
+    role: 'admin',
+    args: {
+      lost: { listOf: readers.node as Reader<NodeId>, max: 1000 },
+      dryRun: { type: 'flag', default: false },
+    },
+    text: ({ lost, dryRun }: Values): string | undefined =>
+      dryRun === true ? undefined : `continue without ${lost}, confirming the loss`,
+    request: (args: Pick<Recover, 'lost' | 'dryRun'>, by: string): Recover => ({
+      kind: 'recover',
+      ...args,
+      newDatagramSecret: undefined,
+      by,
+    }),
+    means:
+      '`done`: these nodes are removed, also without a quorum. If one still runs, its resources run twice',
   },
   'transfer-leadership': {
     route: 'POST /v1/leadership',
@@ -124,4 +143,10 @@ interface RemoveNode {
    */
   readonly newDatagramSecret: string | undefined;
   readonly by: string;
+}
+
+interface Recover extends Pick<RemoveNode, 'newDatagramSecret' | 'by'> {
+  readonly kind: 'recover';
+  readonly lost: readonly NodeId[];
+  readonly dryRun: boolean;
 }

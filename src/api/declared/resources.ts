@@ -21,6 +21,19 @@ export const resourceRequests = {
     text: ({ resource, together }: Values): string =>
       `restart ${resource}${together === true ? ', all copies together' : ''}`,
   },
+  switch: {
+    route: 'POST /v1/resources/{resource}/switch',
+    role: 'operate',
+    args: {
+      resource: { type: 'resource' },
+      stopped: { type: 'flag' },
+      dryRun: { type: 'flag', default: false },
+    },
+    text: ({ resource, stopped, dryRun }: Values): string | undefined =>
+      dryRun === true ? undefined : `${stopped ? 'stop' : 'start'} ${resource}`,
+    means:
+      '`done`. Only for a node that [continues alone](two-nodes.md#while-one-node-is-away); otherwise change the configuration',
+  },
   cleanup: {
     route: 'POST /v1/cleanup',
     role: 'operate',

@@ -16,7 +16,7 @@ export default class Leave extends ChangeCommand {
     // A shutdown of the host goes on whatever this command says.
     this.doubt(checkDataOn(status, [node], true));
     const member = facts.members.find((item) => item.node === node);
-    const changed = member?.presence === 'joined';
+    const changed = member?.presence === 'joined' && status.removedBy === undefined;
     // A disarmed cluster leaves its services running.
     if (changed && facts.disarmed === undefined)
       this.doubt(await harmWarnings(this.client, withoutNode(node, 'off')));

@@ -1,4 +1,5 @@
 import { string } from '@oclif/core/args';
+import { needsGoneWord } from '../../api/gone-partner.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
@@ -15,18 +16,19 @@ import { parseSettings } from '../change-settings.ts';
 import { allowStopFlag, checkDataOn, refuseForData } from '../check-data.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, confirmOff } from '../confirm.ts';
+import { confirmGone } from '../confirm-gone.ts';
 import { commandFeatures } from '../feature-commands.ts';
-import { durationFlag, safeFlag, switchFlag, yesFlag } from '../flags.ts';
+import { durationFlag, safeFlag, switchFlag, typedFlag, yesFlag } from '../flags.ts';
 import { stopGuard, withoutNode } from '../guarded.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { PartCommand } from '../part-command.ts';
 import { PowerCommand } from '../power-command.ts';
 import { checkPower, powerNode } from '../power-node.ts';
-import { previewCommand } from '../preview.ts';
+import { previewCommand, previewEvent } from '../preview.ts';
 import { NodeCommand } from '../resource-command.ts';
 import { checkRole } from '../shared-witness.ts';
-import { leavingCommand, removeCommand } from '../supposed-commands.ts';
+import { goneEntries, leavingCommand, removeCommand } from '../supposed-commands.ts';
 import { switchNode } from '../switch-node.ts';
 import { UserError } from '../user-error.ts';
 import { waitUntil } from '../wait-until-settled.ts';
@@ -285,9 +287,12 @@ class NodeSet extends PartCommand {
 
 class NodeRemove extends NodeCommand {
   static override summary = 'Remove a node from the cluster permanently.';
+  static override description =
+    'Either node of a pair can remove the other one, if that is gone for good. The services keep running.';
   static override examples = ['node remove charlie --yes', 'node remove charlie --leave --yes'];
   static override flags = {
     yes: yesFlag(),
+    typed: typedFlag(),
     leave: switchFlag('have a working node leave first, and wait for it'),
     'keep-config': switchFlag('keep its settings and rules, for a replacement'),
   };
@@ -302,23 +307,30 @@ class NodeRemove extends NodeCommand {
       const nothing = { changed: false };
       return this.report(await finish(this.client, nothing, options), sentence);
     }
-    refuseForData(whyNotRemoved(status, status.facts, node));
-    if (flags.leave) checkLeave(status, node);
+    await confirmOff(node, flags.typed, undefined);
+    const isGone = needsGoneWord(status, node);
+    // The remedies need a quorum. They work after the removal too, and the resources wait for them.
+    if (status.raft.quorate) refuseForData(whyNotRemoved(status, status.facts, node));
+    if (flags.leave && !isGone) checkLeave(status, node);
     this.doubt(checkDataOn(status, [node], true));
     const member = status.facts.members.find((item) => item.node === node);
     if (member?.presence !== 'joined') {
       const warnings = commandFeatures.flatMap((it) => it.removalWarnings?.(status, node) ?? []);
       this.doubt((await Promise.all(warnings)).flat());
     }
-    const leaves = flags.leave && member?.presence === 'joined';
+    const leaves = flags.leave && member?.presence === 'joined' && !isGone;
     if (options.dryRun) {
-      const would = await previewCommand(
-        this.client,
-        leaves ? leavingCommand(member) : removeCommand(nodeId(node)),
-      );
+      const would = isGone
+        ? await previewEvent(this.client, { commands: goneEntries(status, node) })
+        : await previewCommand(
+            this.client,
+            leaves ? leavingCommand(member) : removeCommand(nodeId(node)),
+          );
       return this.report(await finish(this.client, would, options), sentence);
     }
-    await confirm(`remove node ${node}: it needs a new join token to come back`, node, flags.yes);
+    const question = `remove node ${node}: it needs a new join token to come back`;
+    if (isGone) await confirmGone(status, node, flags);
+    else await confirm(question, node, flags.yes || flags.typed === node);
     const write = async (): Promise<Done> => {
       if (leaves) {
         const report = (line: string): void => this.logToStderr(line);
@@ -335,7 +347,7 @@ class NodeRemove extends NodeCommand {
         });
         await waitUntil(this.client, waitMs, (now) => !stillNeeds(now, nodeId(node)));
       }
-      const done = await this.client.removeNode(node);
+      const done = await this.client.removeNode(node, isGone);
       if (flags['keep-config']) return done;
       const { forgetNode } = await import('../../model/config-file/edit-config.ts');
       const edit = (text: string) => forgetNode(text, node);

@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import { exitCodes } from '../../api/exit-codes.ts';
+import { abstainingNodes } from '../../api/quorum.ts';
 import { nodeId } from '../../model/ids.ts';
 import { nodeDirectories } from '../../model/node-directories.ts';
 import type { RecoverReport } from '../../provision/local-types.ts';
@@ -14,8 +15,10 @@ import { invoker } from '../invoker.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { localProvision } from '../local-provision.ts';
 import { previewEvent } from '../preview.ts';
+import { recoverRunning } from '../recover-running.ts';
 import { type QuorumView, quorumLines, quorumView } from '../render/quorum-view.ts';
 import { overrideCommands } from '../supposed-commands.ts';
+import { ignorePassing } from '../wait-until-settled.ts';
 
 class QuorumRecover extends ClusterCommand {
   static override summary = 'Recover a cluster whose majority of voters is lost or damaged.';
@@ -43,7 +46,14 @@ class QuorumRecover extends ClusterCommand {
     const { recoverQuorum } = await localProvision();
     const [lost, damaged] = [namesIn(flags.lost), namesIn(flags.damaged)];
     const common = { directories: nodeDirectories(process.env), lost, damaged, by: invoker() };
-    const planned = await recoverQuorum({ ...common, dryRun: true });
+    // A damaged log can only be read and replaced while no agent has it.
+    const status = damaged.length > 0 ? undefined : await this.client.status().catch(ignorePassing);
+    const isRunning = status !== undefined && abstainingNodes(status).length === 0;
+    const recover = (dryRun: boolean): Promise<RecoverReport> =>
+      isRunning
+        ? recoverRunning(this.client, status, lost, dryRun)
+        : recoverQuorum({ ...common, dryRun });
+    const planned = await recover(true);
     this.#showKnownState(planned);
     if (lost.length + damaged.length === 0) {
       this.log('next, on the survivor with the newest log: holdfast quorum recover --lost NODE,…');
@@ -53,7 +63,11 @@ class QuorumRecover extends ClusterCommand {
     this.#showPlan(planned);
     if (flags['dry-run']) return planned;
     await confirm(conditionsOf(planned).join('; '), [...lost, ...damaged].join(','), flags.yes);
-    const report = await recoverQuorum({ ...common, dryRun: false });
+    const report = await recover(false);
+    if (isRunning) {
+      this.log('done: the cluster has a quorum again');
+      return report;
+    }
     this.log(`done; the previous log is saved in ${report.backup}`);
     this.log('next: systemctl start holdfast, first here, then on the other remaining nodes');
     return report;

@@ -69,6 +69,9 @@ export class AgentDialogue {
       case 'put-down':
         guard.stopAll(now, message.sparesPause);
         break;
+      case 'end-pause':
+        guard.endPause(now);
+        break;
       case 'bye':
         agent.leaves();
         break;
@@ -158,6 +161,7 @@ export class AgentDialogue {
       promises,
       addresses,
       ...shutGate,
+      ...(guard.alone !== undefined && { alone: guard.alone }),
       unwatchedSince: agent.unwatchedSince,
       deadlines: guard.deadlines,
       ...(guard.isDisarmed && { isDisarmed: true }),

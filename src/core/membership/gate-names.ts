@@ -1,23 +1,35 @@
-import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
+import {
+  type GateNumber,
+  gateNumber,
+  type InheritedGates,
+  nameIn,
+} from '../../model/gate-number.ts';
+import type { OpenedGate } from './heart-machine.ts';
 import type { Incarnation } from './packet.ts';
 
-/** H7: on its host, the gates of an incarnation may have the number of an earlier one. */
+/** On its host, the gates of an incarnation may have the number of an earlier one (H7), or of a time alone. */
 export class GateNames {
-  readonly #earlier = new Map<Incarnation, Incarnation>();
+  readonly #inherited = new Map<Incarnation, InheritedGates>();
 
-  continues(incarnation: Incarnation, earlier: Incarnation | undefined): void {
-    if (earlier !== undefined) this.#earlier.set(incarnation, earlier);
+  continues(incarnation: Incarnation, { gate, keptGate }: InheritedGates): void {
+    if ((gate ?? keptGate) !== undefined) this.#inherited.set(incarnation, { gate, keptGate });
   }
 
-  earlierOf(incarnation: Incarnation): Incarnation | undefined {
-    return this.#earlier.get(incarnation);
+  inheritedBy(incarnation: Incarnation): InheritedGates {
+    return this.#inherited.get(incarnation) ?? {};
   }
 
   numberOf(incarnation: Incarnation, keeps: boolean): GateNumber {
-    return gateNumber(this.#earlier.get(incarnation) ?? incarnation, keeps);
+    return gateNumber(nameIn(this.inheritedBy(incarnation), keeps) ?? incarnation, keeps);
+  }
+
+  opened(incarnation: Incarnation, keeps: boolean): OpenedGate {
+    const gate = this.numberOf(incarnation, keeps);
+    return keeps || gate === incarnation ? { gate } : { gate, usedBy: incarnation };
   }
 
   forgetBefore(oldest: Incarnation): void {
-    for (const former of this.#earlier.keys()) if (former < oldest) this.#earlier.delete(former);
+    for (const former of this.#inherited.keys())
+      if (former < oldest) this.#inherited.delete(former);
   }
 }

@@ -70,7 +70,7 @@ export type HeartEffect =
   | { readonly kind: 'start-agent' }
   | { readonly kind: 'kill-agent' }
   /** Creates the object in which operations of an incarnation run (R11). An earlier run may have created it already. */
-  | { readonly kind: 'open-gate'; readonly gate: GateNumber }
+  | ({ readonly kind: 'open-gate' } & OpenedGate)
   /**
    * Shuts the gate: nothing new can enter it. Removes the held addresses and signals the processes. Answered by
    * `put-down-progress`, after each request, until nothing is left. A repetition with the same signal only asks for
@@ -91,11 +91,7 @@ export type HeartEffect =
       readonly pause?: Pause;
     }
   /** Opens a paused gate, and lets its processes continue. It does nothing to a gate that is open. */
-  | {
-      readonly kind: 'thaw-gate';
-      readonly gate: GateNumber;
-      readonly controlGroups: readonly string[];
-    }
+  | ({ readonly kind: 'thaw-gate'; readonly controlGroups: readonly string[] } & OpenedGate)
   | { readonly kind: 'set-address'; readonly request: number; readonly held: HeldAddress }
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
   /** Takes the lifetime from those that are set, so that they stay without a heart. Answered by `addresses-released`. */
@@ -145,6 +141,8 @@ export interface HeartMemory {
   readonly selfStopMs: number;
   /** H7: the earlier incarnation after which its gates are named. */
   readonly gate?: Incarnation | undefined;
+  /** The time alone after which its kept gate is named instead. */
+  readonly keptGate?: Incarnation | undefined;
   readonly gateOpen: boolean;
   /** Everything in that gate is frozen, and may stay so until then. An older heart kills it. */
   readonly pausedUntil?: Instant | undefined;
@@ -152,6 +150,8 @@ export interface HeartMemory {
   readonly keptGateOpen: boolean;
   /** The same for a node that runs something without being a member: the next run of the heart stops that. */
   readonly alone?: Incarnation | undefined;
+  /** That gate is not being shut, so the next heart continues it. */
+  readonly isAloneOpen?: true | undefined;
   readonly addresses: readonly HeldAddress[];
   readonly guards: readonly GuardEntry[];
   /** Older hearts leave none. */
@@ -226,4 +226,16 @@ export interface HeartStart {
   readonly isEmbedded?: boolean;
   /** The host has no freezer, so the end of the lease stops the resources. */
   readonly cannotPause?: boolean;
+}
+
+export interface OpenedGate {
+  readonly gate: GateNumber;
+  /** The incarnation that uses it, if it has the name of an earlier one (H7). */
+  readonly usedBy?: Incarnation;
+}
+
+/** The incarnation whose exclusive resources may run after this effect. */
+export function openedFor(effect: HeartEffect): Incarnation | undefined {
+  if (effect.kind !== 'open-gate' && effect.kind !== 'thaw-gate') return undefined;
+  return effect.gate > 0 ? (effect.usedBy ?? effect.gate) : undefined;
 }

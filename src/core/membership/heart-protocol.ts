@@ -54,6 +54,8 @@ export interface MemberFact {
   readonly evicted?: true | undefined;
   /** H7, only about this node: the incarnation continues that earlier gate, with these instances of it. */
   readonly resumes?: { readonly gate: Incarnation; readonly instances: readonly InstanceId[] };
+  /** Only about this node: the incarnation continues the kept gate of that time alone. */
+  readonly keptGate?: Incarnation;
 }
 
 /** An address that the heart holds for an instance. It has a lifetime in the kernel, renewed while its gate is open. */
@@ -187,6 +189,8 @@ export type AgentToHeart =
   | { readonly kind: 'disarm'; readonly on: boolean }
   /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. `sparesPause`: H7. */
   | { readonly kind: 'put-down'; readonly sparesPause?: true }
+  /** Kills the paused processes, and continues the incarnation. Since feature level 20. */
+  | { readonly kind: 'end-pause' }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
   /**
@@ -221,6 +225,8 @@ export type HeartToAgent =
       readonly shut?: ShutGate;
       /** The same if the gate has opened again. */
       readonly wasShut?: ShutGate;
+      /** The open gate in which an earlier agent has continued alone, without a membership. */
+      readonly alone?: Incarnation;
       /** From then on, no agent may have watched the resources. Older hearts do not say. */
       readonly unwatchedSince?: Instant;
       /** Absent: an older heart, which keeps none. */

@@ -127,6 +127,11 @@ export class LeaseGuard {
     return incarnation <= this.#gate.retired ? 0 : incarnation;
   }
 
+  /** The gate of a time alone, if it is open and nothing else is left. */
+  get alone(): Incarnation | undefined {
+    return this.#keptGate.isOpen && this.#gate.incarnation === undefined ? this.#alone : undefined;
+  }
+
   get addresses(): readonly HeldAddress[] {
     return this.#addresses.held;
   }
@@ -197,6 +202,7 @@ export class LeaseGuard {
     if (this.#stood) this.#out.toAgent({ kind: 'lease', incarnation, standing: true });
     if (this.#gate.isPaused) this.#out.toAgent({ kind: 'paused' });
     if (this.isRunning) this.#out.toAgent({ kind: 'gate', incarnation, open: true });
+    if (this.alone) this.#out.toAgent({ kind: 'gate', incarnation: this.alone, open: true });
   }
 
   configure(message: AgentToHeart & { readonly kind: 'configure' }, now: Instant): void {
@@ -223,13 +229,13 @@ export class LeaseGuard {
   takeOwnFact(fact: MemberFact, firstSequence: number, now: Instant): boolean {
     const { incarnation } = this.lease;
     if (fact.incarnation < incarnation) return false;
-    this.#names.continues(fact.incarnation, fact.resumes?.gate);
+    this.#names.continues(fact.incarnation, { gate: fact.resumes?.gate, keptGate: fact.keptGate });
     if (fact.incarnation === incarnation) {
       if (fact.lost && !this.#lost) this.#isOver(incarnation, now, true); // R9: it has learned that it is lost.
       return false;
     }
     // R12: the join has ended the previous incarnation. One that is over already never runs beside a time alone.
-    const isResumed = this.#passOn(fact, now);
+    const isResumed = this.#passOn(fact, now) || this.#passOnAlone(fact);
     if (!isResumed && (!fact.lost || this.#alone === undefined)) this.#shutAll(now);
     if (this.#stood) this.#leaseEnded();
     this.lease.begin(fact.incarnation, firstSequence);
@@ -251,6 +257,18 @@ export class LeaseGuard {
     this.#addresses.keepOnly(({ instance }) => resumes.instances.includes(instance));
     this.#perform(this.#gate.passOn(incarnation, this.#selfStopMs, now), false, now);
     return true;
+  }
+
+  /** The gate of a time alone becomes the kept gate of the incarnation that has joined with it. False: it must be shut. */
+  #passOnAlone({ incarnation, lost, keptGate }: MemberFact): boolean {
+    if (lost || keptGate === undefined || keptGate !== this.alone) return false;
+    this.#alone = undefined;
+    this.#keptGate.open(incarnation);
+    return true;
+  }
+
+  endPause(now: Instant): void {
+    if (this.#gate.isInPause) this.#shut(false, now, now);
   }
 
   /** The incarnation that uses a gate at present. */
@@ -331,7 +349,7 @@ export class LeaseGuard {
 
   /**
    * This node is no member and hears no other one. What may overlap runs in the kept gate, under a number that no lease
-   * has: the normal gate stays shut. Everything stops before the node joins (R12).
+   * has: the normal gate stays shut. The gate is shut when the node joins, unless the join names it.
    */
   openAlone(incarnation: Incarnation, now: Instant): void {
     const isMember = this.incarnation !== 0;
@@ -414,7 +432,9 @@ export class LeaseGuard {
   handOver(now: Instant): number {
     this.remember();
     const leaseMs = this.#stood ? msBetween(now, this.lease.until) : 0;
-    if (this.#holdsAddresses) this.#out.push(this.#addresses.renewFor(leaseMs, this.#isHeld));
+    // Only addresses that need no lease are held without one.
+    const forMs = this.#stood ? leaseMs : (this.#configure?.timing.detectMaxMs ?? 0);
+    if (this.#holdsAddresses) this.#out.push(this.#addresses.renewFor(forMs, this.#isHeld));
     return leaseMs;
   }
 
@@ -427,13 +447,14 @@ export class LeaseGuard {
     this.#names.forgetBefore(Math.min(incarnation, kept ?? incarnation));
     const memory: HeartMemory = {
       incarnation,
-      gate: this.#names.earlierOf(incarnation),
+      ...this.#names.inheritedBy(incarnation),
       leaseUntil: this.lease.until === longAgo ? undefined : this.lease.until,
       selfStopMs: this.#selfStopMs,
       gateOpen: this.#gate.incarnation !== undefined,
       ...(this.#gate.isPaused && { pausedUntil: this.#pauseEnd }),
       keptGateOpen: kept !== undefined,
       ...(this.#alone === undefined ? {} : { alone: this.#alone }),
+      ...(this.alone !== undefined && { isAloneOpen: true }),
       addresses: this.#addresses.held,
       guards: this.#plan(),
       ...(this.deadlines.length === 0 ? {} : { deadlines: this.deadlines }),
@@ -547,10 +568,10 @@ export class LeaseGuard {
   /** H2: under a lease of the incarnation that was paused. */
   #thaw(): void {
     const { incarnation } = this.lease;
-    const gate = this.#names.numberOf(incarnation, false);
+    const gate = this.#names.opened(incarnation, false);
     this.#isThawing = false;
     this.#resumed = undefined;
-    this.#out.push({ kind: 'thaw-gate', gate, controlGroups: groupsOf(this.#plan(false)) });
+    this.#out.push({ kind: 'thaw-gate', ...gate, controlGroups: groupsOf(this.#plan(false)) });
     this.#out.toAgent({ kind: 'gate', incarnation, open: true });
   }
 
@@ -596,10 +617,7 @@ export class LeaseGuard {
     switch (action.kind) {
       case 'open':
         this.remember(); // Before anything can run in it: a later run must find it.
-        this.#out.push({
-          kind: 'open-gate',
-          gate: this.#names.numberOf(action.incarnation, keeps),
-        });
+        this.#out.push({ kind: 'open-gate', ...this.#names.opened(action.incarnation, keeps) });
         if (keeps) break;
         this.#out.toAgent({ kind: 'gate', incarnation: action.incarnation, open: true });
         break;
@@ -664,12 +682,12 @@ export class LeaseGuard {
     this.#guarded = memory.gateOpen || memory.keptGateOpen;
     this.#stood = this.lease.standing(now);
     const { incarnation } = memory;
-    this.#names.continues(incarnation, memory.gate);
+    this.#names.continues(incarnation, memory);
     if (memory.keptGateOpen) this.#perform(this.#keptGate.open(incarnation), true, now);
     if (memory.alone !== undefined) {
       this.#alone = memory.alone;
       this.#perform(this.#keptGate.open(memory.alone), true, now);
-      this.#shut(true, now, now);
+      if (!memory.isAloneOpen) this.#shut(true, now, now);
     }
     const retired = incarnation <= memory.retired;
     const endedAt = sooner(memory.leaseUntil ?? now, now);
@@ -681,7 +699,7 @@ export class LeaseGuard {
       return;
     }
     if (memory.gateOpen) this.#perform(this.#gate.open(incarnation), false, now);
-    if (retired) this.#shut(true, endedAt, now);
+    if (retired && !memory.isAloneOpen) this.#shut(true, endedAt, now);
     if (!memory.gateOpen) return;
     if (!retired && (this.#stood || this.#keeps)) {
       this.#isThawing = this.#pauses; // The former heart may have ended within a thaw.

@@ -11,6 +11,7 @@ import type { PendingProposals } from './log/pending-proposals.ts';
 import type { GateWatch } from './members/gate-watch.ts';
 import type { HeardPeers } from './members/heard-peers.ts';
 import type { OwnMembership } from './members/own-membership.ts';
+import type { OwnRemoval } from './members/own-removal.ts';
 import type { OwnStatement } from './members/own-statement.ts';
 import type { PairController } from './members/pair-controller.ts';
 import type { PeerStatements } from './members/peer-statements.ts';
@@ -43,6 +44,7 @@ export interface AnsweringParts {
   readonly pair: PairController;
   readonly progress: OwnStatement;
   readonly proposals: PendingProposals;
+  readonly removal: OwnRemoval;
   readonly requests: Requests;
   readonly runs: OwnRuns;
   readonly statements: PeerStatements;
@@ -62,16 +64,17 @@ export class ClientRequests {
   }
 
   take(id: number, request: ApiRequest, context: NodeContext): void {
-    const { all, currentReads, lookUps, requests } = this.#parts;
+    const { all, currentReads, lookUps, removal, requests } = this.#parts;
     const respond: Respond = (response) => context.emit({ kind: 'respond', id, response });
-    if (all.some((part) => part.request?.(request, respond, context))) return;
+    if (!removal.isRemoved && all.some((part) => part.request?.(request, respond, context))) return;
     if (request.kind === 'config') {
       return currentReads.ask((isCurrent) => respond(configAnswer(context, isCurrent)), context);
     }
     if (request.kind === 'read-section' || request.kind === 'save-sections') {
       return this.#readSection(request, respond, context);
     }
-    const answer = this.read(request, context) ?? this.#ownAnswer(request, context);
+    const answer =
+      this.read(request, context) ?? removal.refusal() ?? this.#ownAnswer(request, context);
     if (answer !== undefined) respond(answer);
     else if (isLookUp(request)) lookUps.fromClient(id, request, context);
     else requests.fromClient(id, request, context);
@@ -94,6 +97,9 @@ export class ClientRequests {
       hearsForMs: (node) => heard.hearsForMs(node, context.now),
     });
     const read = readAnswer(request, membership.incarnation, trouble(), modes, context);
+    const { by: removedBy } = this.#parts.removal;
+    if (read?.kind === 'status' && removedBy)
+      return { ...read, status: { ...read.status, removedBy } };
     return read?.kind === 'events' ? history.completed(read, context) : read;
   }
 

@@ -137,10 +137,9 @@ export function later(context: NodeContext, ms: number): Instant {
 }
 
 /** An operation or a run as its host needs it, which finds the gate by the incarnation. */
-export function forHost<T extends { readonly incarnation: number }>(
-  work: T,
-  { state, self }: NodeContext,
-): T {
-  const incarnation = gateNameOf(state.member(self), work.incarnation);
+export function forHost<
+  T extends { readonly incarnation: number; readonly keeps?: boolean | undefined },
+>(work: T, { state, self }: NodeContext): T {
+  const incarnation = gateNameOf(state.member(self), work.incarnation, work.keeps);
   return incarnation === work.incarnation ? work : { ...work, incarnation };
 }

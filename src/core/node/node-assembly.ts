@@ -2,6 +2,7 @@ import { defaultOptions } from '../../model/config.ts';
 import type { LogCondition } from '../raft/contract.ts';
 import { FormerInterim } from './alone/former-interim.ts';
 import { InterimWork } from './alone/interim-work.ts';
+import { OwnSwitches } from './alone/own-switches.ts';
 import type { NodeContext } from './context.ts';
 import { featureNodes, type PartAround } from './feature-node.ts';
 import { BehindLeader } from './leader/behind-leader.ts';
@@ -33,10 +34,12 @@ import { LossController } from './members/loss-controller.ts';
 import { Outages } from './members/outages.ts';
 import { OwnLinks } from './members/own-links.ts';
 import { OwnMembership } from './members/own-membership.ts';
+import { OwnRemoval } from './members/own-removal.ts';
 import { OwnStatement } from './members/own-statement.ts';
 import { PairController } from './members/pair-controller.ts';
 import { PeerBook } from './members/peer-book.ts';
 import { PeerStatements } from './members/peer-statements.ts';
+import { Recovery } from './members/recovery.ts';
 import { ShorterSelfStop } from './members/shorter-self-stop.ts';
 import { TransitTimes } from './members/transit-times.ts';
 import { WaitingReports } from './members/waiting-reports.ts';
@@ -44,6 +47,7 @@ import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import { LocalHistory } from './observe/local-history.ts';
 import { OutsideProbes } from './observe/outside-probes.ts';
+import { InterimRequests } from './requests/interim-requests.ts';
 import { LookUps } from './requests/look-ups.ts';
 import { Requests } from './requests/requests.ts';
 import { TopicWatch } from './topic-watch.ts';
@@ -103,6 +107,8 @@ export class NodeAssembly {
   readonly work: OwnWork;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
+  readonly switches: OwnSwitches;
+  readonly removal: OwnRemoval;
   readonly history: LocalHistory;
   readonly expected: ExpectedStarts = new ExpectedStarts();
   readonly loss: LossController;
@@ -113,8 +119,8 @@ export class NodeAssembly {
   readonly all: readonly NodePart[];
   /** Those that get the messages of the heart, in this order. */
   readonly listening: readonly NodePart[];
-  /** Those that may act with a log in each condition. The others only follow the applied entries. */
-  readonly acting: Readonly<Record<LogCondition, readonly NodePart[]>>;
+  /** Those that may act with a log in each condition, and after a removal. The others only follow the applied entries. */
+  readonly acting: Readonly<Record<LogCondition | 'removed', readonly NodePart[]>>;
 
   /** `context`: that of the machine, which is made after its parts. */
   constructor(start: NodeStart, context: () => NodeContext, isLogWriting: () => boolean) {
@@ -148,12 +154,15 @@ export class NodeAssembly {
     this.heard = new HeardPeers(self, start.isHeartEmbedded);
     this.links = new OwnLinks(start.addresses, start.linksAt ?? 0);
     const formerJoins = new FormerJoins(this.currentReads, start);
+    this.removal = new OwnRemoval(disk.removedBy);
+    this.switches = new OwnSwitches(disk.switches ?? [], this.proposals, this.currentReads);
     this.membership = new OwnMembership(
       this.links,
       this.proposals,
       formerJoins,
       this.progress.disk,
       start,
+      this.removal,
     );
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.deadlines = new HeartDeadlines(this.heartLink);
@@ -168,6 +177,7 @@ export class NodeAssembly {
       isOpen: (incarnation) => this.gates.isOpen(incarnation),
       wasOpen: (incarnation) => this.gates.wasOpen(incarnation),
       membership: this.membership,
+      switches: () => this.switches.all,
       isConnected: () => this.connections.isConnected,
     });
     this.formerInterim = new FormerInterim(disk.unreported ?? [], this.interim, this.reports);
@@ -215,6 +225,8 @@ export class NodeAssembly {
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
       this.interim,
       this.formerInterim,
+      new InterimRequests(this.interim, this.switches, this.proposals),
+      this.switches,
       ...(start.isSharedWitness ? [] : [new OutsideProbes(start, this.runs, this.interim)]),
       ...(start.isSharedWitness ? [] : [observer, new OwnArming(start, around, observer)]),
       this.runs,
@@ -231,6 +243,7 @@ export class NodeAssembly {
       this.currentReads,
       this.loss,
       this.pair,
+      new Recovery(this.interim, this.pair),
       this.fencing,
       this.sections,
       // A new leader first appends that it leads, and then the requests that have waited for it.
@@ -261,6 +274,7 @@ export class NodeAssembly {
       damaged: [...answering, this.log],
       // It has given up its membership, so its only work is to stop resources.
       differs: start.isSharedWitness ? answering : [...answering, this.work],
+      removed: [...answering, this.work, this.interim],
     };
     this.work.obey(this.all);
     outages.listenTo(this.all);

@@ -11,6 +11,7 @@ import type { BehindCause } from '../../model/progress.ts';
 import type { ReachTarget } from '../../model/reach-targets.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { FormerBoot } from '../../model/reset-note.ts';
+import type { ResourceSwitch } from '../../model/resource-switch.ts';
 import type { KeptDecision } from '../../model/saved-state.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { PreparationAttempt } from '../../model/updates/preparation.ts';
@@ -30,6 +31,9 @@ export type NodeInput =
   | { readonly kind: 'wake' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: PeerMessage }
   | { readonly kind: 'stream'; readonly peer: NodeId; readonly up: boolean }
+  /** A peer refuses this node, because the cluster has removed it. */
+  | { readonly kind: 'removed'; readonly by: NodeId }
+  | { readonly kind: 'text-edited'; readonly text: string }
   /** For a shared witness: a node has made this snapshot of an index that is applied here. */
   | { readonly kind: 'sealed-snapshot'; readonly index: number; readonly data: string }
   /** This write and all before it are on disk. */
@@ -89,6 +93,8 @@ export type NodeEffect =
       readonly peers: readonly PeerAddress[];
       readonly secrets: ClusterSecrets;
     }
+  /** Edits the text of a configuration; answered by `text-edited`. The machine itself does not load the parser. */
+  | { readonly kind: 'edit-text'; readonly text: string; readonly change: ResourceSwitch }
   /** This node listens at these addresses from now on. `since`: index of the entry that set them. */
   | {
       readonly kind: 'links';
@@ -150,12 +156,16 @@ export interface DiskWrite {
   readonly detectMaxMs?: number;
   /** Replaces the events that wait for a quorum. */
   readonly unreported?: readonly StoredEvent[];
+  /** Replaces the stops and starts that wait for a quorum. */
+  readonly switches?: readonly ResourceSwitch[];
+  /** The peer from which this node has learned of its removal. */
+  readonly removedBy?: NodeId;
 }
 
 /** An event that is not in the log yet. `wallMs`: by the wall clock of this node. */
 export type StoredEvent = Omit<LocalReport, 'agoMs'> & { readonly wallMs: number };
 
-export interface DiskState {
+export interface DiskState extends Pick<DiskWrite, 'switches' | 'removedBy'> {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
   readonly commit: number;

@@ -153,6 +153,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         this.#parts.proposals.repeat(this.#now);
         this.#parts.requests.leaderConnected(this.#context);
         return;
+      case 'removed':
+        return this.#parts.removal.reportedBy(input.by, this.#context);
+      case 'text-edited':
+        return this.#parts.switches.edited(input.text, this.#context);
       case 'sealed-snapshot': {
         const dropsTail = this.#parts.log.beginsInPlainText;
         if (!this.#parts.log.adopt(input.index, input.data)) return;
@@ -179,7 +183,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#parts.work.take(input, this.#context);
       case 'ended': {
         if (input.certain) this.#parts.runs.ended(input.instance);
-        const isInterim = this.#parts.interim.takes(input.instance, this.#context);
+        const isInterim = this.#parts.interim.takes(input.instance);
         return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }
       case 'appeared':
@@ -199,6 +203,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'readiness':
         return this.#parts.readiness.take(input.lacks, input.listening);
       case 'update-prepared':
+        this.#parts.interim.prepared(input.id, input.lack, this.#context);
         return this.#parts.preparations.take(input.id, input.lack, this.#context);
       case 'fence-done':
         return this.#parts.fencing.runDone(input.run, input.result, this.#context);
@@ -402,7 +407,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   }
 
   get #acting(): readonly NodePart[] {
-    return this.#parts.acting[this.#raft.condition];
+    return this.#parts.acting[this.#parts.removal.isRemoved ? 'removed' : this.#raft.condition];
   }
 
   /**

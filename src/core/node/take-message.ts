@@ -4,6 +4,7 @@ import type { NodeId } from '../../model/ids.ts';
 import type { HeartToAgent } from '../membership/heart-protocol.ts';
 import { abstains, type NodeContext } from './context.ts';
 import { needsWholeLog } from './log/log-health.ts';
+import { leavesFormerVoters } from './members/recovery.ts';
 import { arrivalFrom } from './members/transit-times.ts';
 import type { NodeAssembly } from './node-assembly.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -18,6 +19,7 @@ export function takePeerMessage(
   if (abstains(context) && needsWholeLog(message)) return;
   switch (message.kind) {
     case 'raft':
+      if ('isRecovery' in message.message && !leavesFormerVoters(context)) return;
       if (message.message.kind === 'heartbeat') parts.health.leaderHeard(context.now);
       parts.progress.raftSays(from, message, context);
       context.raftStep({ kind: 'message', from, message: message.message });

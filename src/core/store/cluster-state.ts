@@ -239,6 +239,10 @@ export class ClusterState {
     return this.#state.halt;
   }
 
+  get removed(): State['removed'] {
+    return this.#state.removed;
+  }
+
   get lastEvent(): number {
     return this.#state.nextEvent - 1;
   }

@@ -2,6 +2,7 @@ import { nodesMax } from '../../model/cluster-size.ts';
 import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { isConnectionAttribute } from '../../model/connections.ts';
+import { EQUALS_LEVEL } from '../../model/equal-pair.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease-lost.ts';
 import { numberLinks } from '../../model/member-links.ts';
@@ -43,6 +44,7 @@ type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 const OUTLASTING_LEVEL = 10;
 /** The feature level from which on all nodes refuse more nodes than the limit. */
 const NODES_MAX_LEVEL = 11;
+const REMOVED_KEPT = 32;
 
 /** A node becomes known; it joins by itself once it is connected. Counts as a use of the token. */
 export function addNode(state: State, command: Of<'add-node'>): Outcome {
@@ -98,6 +100,10 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   forgetRuns(state, command.node);
   endFencing(state, command.node, 'it was removed from the cluster', command.atMs);
   state.members.delete(command.node);
+  if (state.level >= EQUALS_LEVEL) {
+    const { node, fingerprint } = member;
+    state.removed = [...(state.removed ?? []), { node, fingerprint }].slice(-REMOVED_KEPT);
+  }
   if (keepsRuns(state)) forgetFindings(state, command.node);
   forgetChecksOn(state, command.node);
   noteNodeRemoved(state, command.node);
@@ -131,7 +137,9 @@ function forgetFindings(state: State, node: NodeId): void {
 export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
-  const { outlasting: _, evicted: _e, watchdogResetMs: _w, isSilent: _s, gate, ...member } = known;
+  const { outlasting: _, evicted: _e, watchdogResetMs: _w, isSilent: _s, ...lasting } = known;
+  const { gate, keptGate: _k, ...member } = lasting;
+  const { alone } = command;
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
   }
@@ -158,6 +166,10 @@ export function join(state: State, command: Of<'join'>): Outcome {
     ...(command.watchdogResetMs === undefined ? {} : { watchdogResetMs: command.watchdogResetMs }),
     mayKeep: state.config?.options.onLeaseLost === 'keep' || undefined,
     keeps: keptResources(state),
+    ...(alone && {
+      keptGate: alone.gate,
+      keeps: [...new Set([...(keptResources(state) ?? []), ...alone.keeps])],
+    }),
     proof: undefined,
     diskTrouble: undefined,
     sinceMs: command.atMs,

@@ -29,7 +29,13 @@ export interface StateData
 const secret: readonly string[] = ['secrets', 'tokens', 'sections'];
 
 /** No decision depends on these parts, so images leave them out. */
-const forDisplay: readonly string[] = ['events', 'earlierEvents', 'configSource', 'revisions'];
+const forDisplay: readonly string[] = [
+  'events',
+  'earlierEvents',
+  'configSource',
+  'revisions',
+  'removed',
+];
 
 /** An image writes these lists of pairs as records. */
 const records: readonly string[] = ['definitions', 'tickets', 'kept'];

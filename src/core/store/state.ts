@@ -3,6 +3,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
+import type { RemovedNode } from '../../model/gone-nodes.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
@@ -32,6 +33,8 @@ export interface State {
   revisions: readonly KeptRevision[];
   secrets: ClusterSecrets;
   readonly members: MemberTable;
+  /** The last removed nodes, so that one which returns learns of that. Since feature level 20. */
+  removed?: readonly RemovedNode[] | undefined;
   readonly leaving: Set<NodeId>;
   /** The instances by `instance@node`. */
   readonly instances: InstanceTable;

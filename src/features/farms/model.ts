@@ -151,6 +151,12 @@ export function farmPlace(farm: string): FarmPlace {
 }
 
 export const featureModel: FeatureModel = {
+  switched: ({ farms }, resource, stopped) =>
+    farms && {
+      farms: farms.map((farm) =>
+        farm.name === resource ? { ...farm, stopped: stopped || undefined } : farm,
+      ),
+    },
   ownerOf({ farms }, resource) {
     const found = farmOf(farms, resource);
     if (found === undefined || found.part === 'farm') return undefined;

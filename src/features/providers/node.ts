@@ -138,7 +138,7 @@ class ProviderWork implements NodePart {
     if (this.#proposed.get(resource) !== text || state !== context.state) this.#drop(resource);
     if (isLogged(state)) return;
     const entry = { kind: 'section', section: providers.name, command, by: context.self } as const;
-    if (state !== context.state) return assume(state, entry, context);
+    if (state !== context.state) return void assume(state, entry, context);
     this.#proposed.set(resource, text);
     const dated = { ...entry, atMs: context.wallMs };
     this.#around.proposals.add(proposalKey(resource), dated, isLogged, context.now);

@@ -1,3 +1,4 @@
+import { needsGoneWord } from '../../api/gone-partner.ts';
 import { isVoteAwaited } from '../../api/redundancy.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { nodeId } from '../../model/ids.ts';
@@ -42,6 +43,8 @@ export interface AddOptions {
   readonly installs: ServiceChoice;
   /** A member whose place it takes, under the same name unless the host was given one; it must not be at work. */
   readonly replaces: string | undefined;
+  /** Rejects unless a person confirms that the replaced node is gone for good. */
+  readonly confirmGone: (status: StatusReport, node: string) => Promise<void>;
   readonly say: (progress: Progress) => void;
 }
 
@@ -76,6 +79,8 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
     if (options.dryRun) {
       return { ...none, outcome: 'planned', changed: steps.length > 0, node, links, steps, faults };
     }
+    const gone = mustJoin ? goneNode(status, options) : undefined;
+    if (gone !== undefined) await options.confirmGone(status, gone);
     const work = new HostWork({ remote: host.remote, node, links, facts, say: options.say });
     const warnings = await build(work, plan, status, options);
     const { failure } = work;
@@ -92,6 +97,11 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
   } finally {
     host.remote.close();
   }
+}
+
+/** The replaced node, if the cluster cannot remove it by itself. */
+function goneNode(status: StatusReport, { replaces }: AddOptions): string | undefined {
+  return replaces !== undefined && needsGoneWord(status, replaces) ? replaces : undefined;
 }
 
 /** Returns warnings. */
@@ -114,12 +124,15 @@ async function build(
     });
     if (work.facts.member === undefined) {
       const { replaces } = options;
+      const gone = goneNode(status, options);
+      if (gone !== undefined) await cluster.removeNode(gone, true);
       if (replaces !== undefined && replaces !== work.node) {
         await cluster.renameNode(replaces, work.node);
       }
       // Settings that a former attempt, or the replaced host, left under this name or its former one.
       for (const { node } of status.facts.members) {
-        if (node === work.node || node === replaces) await cluster.removeNode(node);
+        if (node !== gone && (node === work.node || node === replaces))
+          await cluster.removeNode(node);
       }
       await cluster.ensureAuthority();
       await work.join(cluster);

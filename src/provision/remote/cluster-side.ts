@@ -24,8 +24,8 @@ export interface ClusterSide {
   ensureAuthority(): Promise<void>;
   /** A token with which one node may join once. */
   token(): Promise<string>;
-  /** The node's certificate and keys are worthless from then on. What the configuration says of it stays. */
-  removeNode(node: string): Promise<void>;
+  /** The node's certificate and keys are worthless from then on. What the configuration says of it stays. `isGone`: by a person's word. */
+  removeNode(node: string, isGone?: boolean): Promise<void>;
   renameNode(from: string, to: string): Promise<void>;
 }
 
@@ -74,8 +74,9 @@ export class RemoteCluster implements ClusterSide {
     return (await this.#ask<{ readonly token: string }>(command)).token;
   }
 
-  async removeNode(node: string): Promise<void> {
-    await this.#ask(`holdfast node remove ${quoted(node)} --keep-config --yes --json`);
+  async removeNode(node: string, isGone = false): Promise<void> {
+    const word = isGone ? `--typed ${quoted(node)}` : '--yes';
+    await this.#ask(`holdfast node remove ${quoted(node)} --keep-config ${word} --json`);
   }
 
   async renameNode(from: string, to: string): Promise<void> {

@@ -54,8 +54,8 @@ export class LocalCluster implements ClusterSide {
     return (await createJoinToken({ ...this.#place, lifetimeMs: tokenMs })).token;
   }
 
-  async removeNode(node: string): Promise<void> {
-    await this.#client.removeNode(node);
+  async removeNode(node: string, isGone = false): Promise<void> {
+    await this.#client.removeNode(node, isGone);
   }
 
   async renameNode(from: string, to: string): Promise<void> {

@@ -1,6 +1,5 @@
+import { awaitsFencing, needsGoneWord } from '../../api/gone-partner.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { unprovenOn } from '../../model/awaiting-proof.ts';
-import type { MemberStatus } from '../../model/status.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
 
@@ -41,6 +40,7 @@ export function memberFaults(
     const text = `cannot be called ${namesake.node}: the cluster has a node of that name`;
     say('name', text, `holdfast node replace ${namesake.node} ${host.host}, or NAME=${host.host}`);
   }
+  if (replaces !== undefined && needsGoneWord(status, replaces)) return faults;
   if (isNew && (former?.presence === 'joined' || former?.presence === 'lost')) {
     const text = `cannot replace ${former.node}, which is ${former.presence === 'joined' ? 'running' : 'lost and not yet confirmed down'}`;
     say(
@@ -54,9 +54,4 @@ export function memberFaults(
     say('name', text, `once it is off: holdfast fence confirm ${former.node}`);
   }
   return faults;
-}
-
-function awaitsFencing(member: MemberStatus, status: StatusReport): boolean {
-  const canBeFenced = status.fencing?.unfenceable.includes(member.node) === false;
-  return unprovenOn(member, status.facts, status, canBeFenced) !== undefined;
 }

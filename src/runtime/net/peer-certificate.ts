@@ -11,6 +11,8 @@ export interface CertificateRules {
   readonly authorityPem: string;
   readonly self: NodeId;
   readonly members: ReadonlyMap<NodeId, StreamMember>;
+  /** SHA-256 of the certificates of removed nodes. */
+  readonly removed?: readonly string[] | undefined;
   /** The node that must be at the other end; undefined where any member may. */
   readonly expected: NodeId | undefined;
   /** The coordination process of a member may speak for it. */
@@ -50,6 +52,7 @@ export function judgeCertificate(
   const claimed = identity?.node;
   const member = claimed === undefined ? undefined : rules.members.get(claimed);
   const fingerprint = fingerprintOf(ofNode);
+  if (rules.removed?.includes(fingerprint)) return refuse('removed', claimed);
   // The log names this very certificate, so it counts whichever CA has signed it (ADR 145).
   const isPinned = member?.fingerprints?.includes(fingerprint) === true;
   const isSigned =

@@ -42,6 +42,8 @@ export const streamRefusals = [
   'other-cluster',
   /** The certificate names a node that is no member (any more). */
   'not-a-member',
+  /** The cluster has removed the node with this certificate. Unlike the others, this is never due to an outdated state. */
+  'removed',
   /** The certificate names a member that has got another certificate since. */
   'certificate-replaced',
   /** The certificate names this node itself: a copy of this machine, or a wrong address. */
@@ -160,6 +162,8 @@ export interface StreamCallbacks {
   readonly onRefused: (refused: StreamRefused) => void;
   /** The peer said why it does not talk to this node. */
   readonly onRefusedByPeer: (peer: NodeId, refusal: StreamRefusal) => void;
+  /** SHA-256 of the certificates of removed nodes. */
+  readonly removed?: () => readonly string[];
   /**
    * A newcomer without a certificate asks to join; nothing that it says is proven. Answered once, or not at all.
    * Undefined: it went without a request that could be read. Without this callback only members may connect.

@@ -231,7 +231,11 @@ export class Streams {
     const { self, clusterUuid, isForCoordination = false } = this.#settings;
     const { authorityPem } = this.#credentials;
     const rules = { self, clusterUuid, authorityPem, members: this.#members, expected };
-    const verdict = judgePeer(socket, { ...rules, isForCoordination });
+    const verdict = judgePeer(socket, {
+      ...rules,
+      isForCoordination,
+      removed: this.#settings.removed?.(),
+    });
     if (verdict.kind === 'accepted')
       this.#settings.onCertificate?.(verdict.node, verdict.certificate);
     return verdict;

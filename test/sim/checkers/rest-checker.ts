@@ -3,6 +3,7 @@ import type { DiskWrite, NodeEffect, NodeInput } from '../../../src/core/node/no
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
+import { gateNameOf } from '../../../src/model/gate-number.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import { isTaskRun } from '../features/tasks.ts';
 
@@ -31,6 +32,8 @@ const lasting: readonly string[] = [
   'keeps',
   // A heart writes the numbers of its peers again when one of them restarts.
   'peerRuns',
+  // A removed node may return at any time.
+  'removed',
 ];
 /** The same by their paths: where the newest push came from and did harm, where an incident began, and who has seen it. */
 const history = /\.push\.(?:from|stoppedAt)$|\.incidents\.(?:firstNode|askedBy)$/;
@@ -135,7 +138,9 @@ export class RestChecker extends Observer {
     const onHosts = simulation.members.flatMap(({ id, index, memory, agent }) => {
       const former = [...simulation.world.kernel(index).gates].filter(
         ([gate, isOpen]) =>
-          isOpen && Math.abs(gate) !== (state?.member(id)?.gate ?? state?.member(id)?.incarnation),
+          isOpen &&
+          Math.abs(gate) !==
+            gateNameOf(state?.member(id), state?.member(id)?.incarnation ?? 0, gate < 0),
       );
       return [
         ...former.map(([gate]) => `the former gate ${gate} is open on ${id}`),

@@ -326,6 +326,7 @@ describe('the status', () => {
   it('shows what a node ran alone after its boot until that has ended', () => {
     const cluster = new Cluster({
       nodes: 2,
+      level: 19, // From level 20 on, the join ends nothing.
       resources: [frontGroup({ overlap: 'allowed' })],
     }).start();
     const { simulation } = cluster;

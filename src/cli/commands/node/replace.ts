@@ -1,7 +1,9 @@
 import { string } from '@oclif/core/args';
-import type { ArgInput } from '@oclif/core/interfaces';
+import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { AddReport } from '../../../provision/remote/add-node.ts';
-import { AddCommand } from '../../add-command.ts';
+import { AddCommand, type AddFlags } from '../../add-command.ts';
+import { confirmOff } from '../../confirm.ts';
+import { typedFlag, yesFlag } from '../../flags.ts';
 
 export default class NodeReplace extends AddCommand {
   static override summary = 'Replace a failed node by another server.';
@@ -16,9 +18,15 @@ export default class NodeReplace extends AddCommand {
     }),
     host: string({ description: '[NAME=][USER@]HOST[:PORT]', required: true }),
   };
+  static override flags: FlagInput<AddFlags & { yes: boolean; typed: string | undefined }> = {
+    ...AddCommand.flags,
+    yes: yesFlag(),
+    typed: typedFlag(),
+  };
 
   async run(): Promise<AddReport> {
     const { args, flags } = await this.parse(NodeReplace);
+    await confirmOff(args.node, flags.typed, undefined);
     return this.addHost(args.host, flags, args.node);
   }
 }

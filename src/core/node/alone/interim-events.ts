@@ -40,6 +40,10 @@ export class InterimEvents {
     });
   }
 
+  resume({ state }: NodeContext): void {
+    this.#read = state.lastEvent;
+  }
+
   follow(assumed: ClusterState, { self }: NodeContext): void {
     for (const { what } of assumed.eventsAfter(this.#read, Number.MAX_SAFE_INTEGER)) {
       if ('instance' in what && what.node === self) this.#take(what);

@@ -1,11 +1,13 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { needsFirstPlace } from '../../../model/local-data/data-ties.ts';
+import type { ResourceSwitch } from '../../../model/resource-switch.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
+import { changeOf } from '../../store/definition-on.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
 import type { NodeContext } from '../context.ts';
-import { assume, ownerAfter, stateWithout } from './interim-state.ts';
+import { assume, assumeSwitch, ownerAfter, stateWithout } from './interim-state.ts';
 
 /** How long after its return the cluster may take to decide about the resources that run here. */
 export const RETURN_MS = 10_000;
@@ -23,11 +25,13 @@ export class InterimPlan {
   readonly state: ClusterState;
   /** The incarnation of this node in the assumed state. */
   readonly incarnation: number;
-  /** This node was no member when it began. */
-  readonly isOutside: boolean;
-  /** Orders of the log from this one on are newer than the assumption. */
+  /** The incarnation of this node in the log; 0 while it is no member. */
+  member: number;
+  /** Orders of the log from this one on are newer than the assumption. A node that was off cannot know that of any. */
   readonly firstOrder: number;
   readonly sinceMs: number;
+  /** An earlier agent has begun this time alone. */
+  isResumed = false;
   /** The other node is heard again since then. */
   returnedAt: Instant | undefined;
   readonly #mayOverlap: MayOverlap;
@@ -35,15 +39,36 @@ export class InterimPlan {
   #planAgain: Instant | undefined;
 
   /** Assumes that the peer is off, and gives the first orders. */
-  constructor(peer: NodeId, mayOverlap: MayOverlap, context: NodeContext) {
+  constructor(
+    peer: NodeId,
+    mayOverlap: MayOverlap,
+    switches: readonly ResourceSwitch[],
+    context: NodeContext,
+  ) {
     this.basis = context.state.index;
     this.state = stateWithout(peer, context);
     this.incarnation = this.state.member(context.self)?.incarnation ?? 0;
-    this.isOutside = context.incarnation === 0;
-    this.firstOrder = context.state.nextOrder;
+    this.member = context.incarnation;
+    this.firstOrder = this.isOutside ? Number.POSITIVE_INFINITY : context.state.nextOrder;
+    for (const item of switches) assumeSwitch(this.state, item, context);
     this.sinceMs = context.wallMs;
     this.#mayOverlap = mayOverlap;
     this.schedule(context);
+  }
+
+  get isOutside(): boolean {
+    return this.member === 0;
+  }
+
+  /** Whether the log has changed an instance in a way that its run on this node must end. */
+  isOutdated(instance: InstanceId, { state, self }: NodeContext): boolean {
+    if (this.state.instance(instance, self)?.role !== 'started') return false;
+    // The cluster restarts what it knows as running, copy by copy.
+    const known = state.instance(instance, self)?.assignment !== undefined;
+    if (known && !this.isOutside) return false;
+    const [started, next] = [this.state.definition(instance, self), state.present(instance, self)];
+    if (next === undefined || !this.#mayOverlap(instance, state)) return true;
+    return started !== undefined && changeOf(started, next) !== 'none';
   }
 
   /** Whether nothing that the assumption rests on has changed since it was made. */
@@ -65,10 +90,13 @@ export class InterimPlan {
     const input = state.schedulerInput(context.wallMs);
     if (input === undefined) return;
     const plan = schedule(input);
+    for (const { id, fulfilled } of plan.wishesDone)
+      assume(state, { kind: 'wish-done', id, fulfilled }, context);
     const orders = nextOrders(plan, state.facts()).filter(
       ({ node, instance, action }) =>
         node === context.self &&
         this.#mayOverlap(instance, state) &&
+        (action !== 'start' || this.#mayOverlap(instance, context.state)) &&
         // The log could not note where it writes, and would give it to the other node later.
         !(action === 'start' && needsFirstPlace(input.config, state.facts(), instance, node)),
     );
@@ -76,6 +104,10 @@ export class InterimPlan {
       assume(state, { kind: 'order', decision: state.index + 1, orders }, context);
     }
     this.#plannedAt = state.changed;
+    // Only the restarts that were asked for here: the log would not know of progress in one of its own updates.
+    const steps = context.state.facts().updates === undefined ? (plan.updateCommands ?? []) : [];
+    for (const step of steps) assume(state, step, context);
+    if (state.changed !== this.#plannedAt) context.changed();
     const againMs = (plan.recheckAtMs ?? Number.POSITIVE_INFINITY) - context.wallMs;
     this.#planAgain = Number.isFinite(againMs)
       ? addMs(context.now, Math.max(againMs, 10))
@@ -83,7 +115,7 @@ export class InterimPlan {
   }
 
   /**
-   * Orders the stop of what the log has given to the other node, and of what it has not decided in time. Returns whether
+   * Orders the stop of what the log has given to the other node or has changed, and of what it has not decided in time. Returns whether
    * nothing is left to do here: each instance that runs here is ordered for this node in the log, or stopped. One that
    * cannot be stopped is left to the cluster.
    */
@@ -96,15 +128,16 @@ export class InterimPlan {
       orders.some((order) => order.node === self && order.instance === instance);
     // What is being started runs in a moment.
     let isDecided = !orders.some(
-      ({ instance }) => isOpen(instance) && this.#mayOverlap(instance, context.state),
+      ({ instance }) => isOpen(instance) && this.#mayOverlap(instance, state),
     );
     for (const { instance, node, assignment, role, blocked } of instances) {
       if (node !== self || !this.#mayOverlap(instance, state)) continue;
       if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
       const owner = ownerAfter(instance, firstOrder, context);
-      if (owner === self) continue;
+      const isOutdated = this.isOutdated(instance, context);
+      if (owner === self && !isOutdated) continue;
       isDecided = false;
-      if (owner === undefined && !isLate) continue;
+      if (owner === undefined && !isLate && !isOutdated) continue;
       if (!isOpen(instance)) this.#orderStop(instance, context);
     }
     return isDecided;

@@ -1,5 +1,7 @@
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
+import { type Outcome, unchanged } from '../../../model/outcome.ts';
+import { type ResourceSwitch, switchText, withSwitch } from '../../../model/resource-switch.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext, Unstamped } from '../context.ts';
 
@@ -15,6 +17,13 @@ export function onlyVoterOf({ raft, self, state }: NodeContext): NodeId | undefi
   const { voters } = raft.configurationStatus().configuration;
   const [voter] = voters;
   return voters.length === 1 && voter !== self && state.members().length === 2 ? voter : undefined;
+}
+
+/** The other node of a pair, if this node is the only voter. */
+export function loneVotersPartner({ raft, self, state }: NodeContext): NodeId | undefined {
+  if (state.memberCount !== 2 || state.config?.options.twoNode === true) return undefined;
+  const { voters, learners } = raft.configurationStatus().configuration;
+  return voters.length === 1 && voters[0] === self ? learners[0] : undefined;
 }
 
 /** The heart has heard from a voter that the incarnation of this member is over. The applied log may not show that yet. */
@@ -52,8 +61,23 @@ export function assume(
   state: ClusterState,
   command: Unstamped<Command>,
   { wallMs }: Pick<NodeContext, 'wallMs'>,
-): void {
-  state.apply({ ...command, atMs: wallMs } as Command, state.index + 1);
+): Outcome {
+  return state.apply({ ...command, atMs: wallMs } as Command, state.index + 1);
+}
+
+export function assumeSwitch(
+  state: ClusterState,
+  item: ResourceSwitch,
+  context: NodeContext,
+): Outcome {
+  if (state.config === undefined) return unchanged;
+  const config = withSwitch(state.config, item);
+  const text = { source: state.configSource, by: item.by, what: switchText(item) };
+  return assume(
+    state,
+    { kind: 'configure', config, ifVersion: state.configVersion, ...text },
+    context,
+  );
 }
 
 /**
@@ -63,10 +87,10 @@ export function assume(
 export function ownerAfter(
   instance: InstanceId,
   firstOrder: number,
-  { self, state, view }: Pick<NodeContext, 'self' | 'state' | 'view'>,
+  { self, state, view, incarnation }: NodeContext,
 ): NodeId | undefined {
   const isSame = (node: NodeId): boolean => {
-    if (node === self) return true;
+    if (node === self) return incarnation !== 0;
     const seen = view?.peers.find((peer) => peer.node === node);
     const member = state.member(node);
     return member?.presence === 'joined' && seen?.incarnation === member.incarnation;

@@ -2,6 +2,7 @@ import type { ApiRequest, InterimReport } from '../../../api/requests.ts';
 import { unreachable } from '../../../base/assert.ts';
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
 import type { ClusterConfig, Settings } from '../../../model/config.ts';
+import { PARTNER_WAIT_MS } from '../../../model/equal-pair.ts';
 import type { LocalHappening } from '../../../model/event.ts';
 import {
   type InstanceId,
@@ -10,7 +11,9 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../../model/ids.ts';
+import type { Lack } from '../../../model/readiness/lacks.ts';
 import { settingsOf } from '../../../model/resource-settings.ts';
+import type { ResourceSwitch } from '../../../model/resource-switch.ts';
 import { allPrimitives } from '../../../model/resources.ts';
 import { mayRunAlone } from '../../../model/runs-alone.ts';
 import { type InstanceStatus, isAlive, works } from '../../../model/status.ts';
@@ -26,14 +29,13 @@ import type { NodePart } from '../node-part.ts';
 import { dutiesOf } from '../work/duties.ts';
 import type { FoundFailure } from '../work/failure-times.ts';
 import { nodePatience } from '../work/own-patience.ts';
+import { OwnPreparations } from '../work/own-preparations.ts';
 import { Reports } from '../work/reports.ts';
 import { InterimEvents } from './interim-events.ts';
 import { InterimPlan } from './interim-plan.ts';
-import { assume, isLost, onlyVoterOf } from './interim-state.ts';
+import { assume, isLost, isOwnedElsewhere, onlyVoterOf } from './interim-state.ts';
 import { VoterWay } from './voter-way.ts';
 
-/** How long a node that has booted listens for the other one, which may be booting as well. */
-const BOOT_MS = 3000;
 /** While clients cannot reach this node, it checks that again after this time. */
 const LOOK_AGAIN_MS = 500;
 /** Ids of operations differ from those of the ordinary executor. */
@@ -55,9 +57,18 @@ export interface InterimHost {
   readonly found: (failure: FoundFailure, assumed: NodeContext) => FoundFailure;
   /** Has the cluster probe a resource on this node. */
   readonly appeared: (resource: ResourceId) => void;
+  /** The stops and starts that the log does not have yet. */
+  readonly switches: () => readonly ResourceSwitch[];
   readonly membership: Pick<
     OwnMembership,
-    'waitsSince' | 'isAlone' | 'beAlone' | 'endAlone' | 'hasJoinedItself' | 'rejoin'
+    | 'waitsSince'
+    | 'isAlone'
+    | 'beAlone'
+    | 'formerGate'
+    | 'mayJoinAlone'
+    | 'endAlone'
+    | 'hasJoinedItself'
+    | 'rejoin'
   >;
 }
 
@@ -71,7 +82,7 @@ export interface InterimHost {
  *   only what may overlap. Nothing of this reaches the log. These resources run in the gate that outlives the lease
  *   (docs/dev/adr/0033), so the heart stops them as soon as this incarnation is known to be over.
  *   A node that has booted alone does the same in an incarnation that exists only in the assumed state, and in a gate of
- *   that number. It stops everything when it can join again.
+ *   that number. Its next join continues that gate (ADR 144).
  *   So does a node that has learned from a voter that it is lost, if that voter fails before the log has arrived.
  * - **returning**: nothing new starts. What the log now gives to this node continues under its order; what it has given
  *   to the other node is stopped here, and so is everything about which nothing is decided in time.
@@ -82,6 +93,7 @@ export class InterimWork implements NodePart {
   readonly #executor: Executor;
   readonly #proposals = new PendingProposals();
   readonly #reports = new Reports(this.#proposals);
+  readonly #preparations = new OwnPreparations(this.#proposals, FIRST_ID);
   readonly #host: InterimHost;
   readonly #events: InterimEvents;
   readonly #way = new VoterWay();
@@ -117,6 +129,34 @@ export class InterimWork implements NodePart {
     return this.#interim?.state;
   }
 
+  /** The same, but not once the cluster decides again. */
+  get deciding(): ClusterState | undefined {
+    return this.#interim?.returnedAt === undefined ? this.state : undefined;
+  }
+
+  running(context: NodeContext): readonly InstanceId[] {
+    return this.#running(context, isAlive);
+  }
+
+  /**
+   * The instances whose probes must wait, because the answer would make this node their owner in the log: while that has another
+   * owner, another definition, or lacks a stop or start.
+   */
+  heldProbes(context: NodeContext): readonly InstanceId[] {
+    const interim = this.#interim;
+    if (interim === undefined) return [];
+    const isHeld = (instance: InstanceId): boolean =>
+      this.#host.switches().length > 0 ||
+      isOwnedElsewhere(instance, context) ||
+      interim.isOutdated(instance, context);
+    return [...context.state.orders()]
+      .filter(
+        ({ node, action, instance }) =>
+          node === context.self && action === 'probe' && isHeld(instance),
+      )
+      .map(({ instance }) => instance);
+  }
+
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
     return this.#interim === undefined ? this.#executor.stops.map(({ instance }) => instance) : [];
@@ -147,19 +187,31 @@ export class InterimWork implements NodePart {
   }
 
   /** Whether this part is responsible for an instance at present, instead of the ordinary executor. */
-  takes(instance: InstanceId, { state }: Pick<NodeContext, 'state'>): boolean {
-    return this.#interim !== undefined && this.mayOverlap(instance, state);
+  takes(instance: InstanceId): boolean {
+    return this.#interim !== undefined && this.mayOverlap(instance, this.#interim.state);
   }
 
   deadline(context: NodeContext): Instant | undefined {
     const interim = this.#interim;
     const own = interim === undefined ? this.#beginAt(context) : interim.deadline(context);
-    return earliest(own, this.#executor.deadline(), this.#way.lookAt);
+    return earliest(
+      own,
+      this.#executor.deadline(),
+      this.#preparations.deadline(),
+      this.#way.lookAt,
+    );
   }
 
   wake(context: NodeContext): void {
     this.take({ kind: 'wake' }, context);
     this.#way.wake(context);
+    this.#preparations.wake(context);
+  }
+
+  prepared(id: number, lack: Lack | undefined, context: NodeContext): void {
+    if (this.state === undefined) return;
+    this.#preparations.take(id, lack, { ...context, state: this.state });
+    this.#applyReports(context);
   }
 
   /** R21, for the heart of the voter. */
@@ -193,8 +245,8 @@ export class InterimWork implements NodePart {
   /** If the peer is still silent, the heart has stopped everything because holdfast ends. No later process could say when. */
   #allDown(down: HeartToAgent & { readonly kind: 'all-down' }, context: NodeContext): void {
     if (this.#interim === undefined || this.#interim.returnedAt !== undefined) return;
-    const { isOutside, incarnation, state } = this.#interim;
-    const isDown = isOutside ? down.incarnation === incarnation : down.retired >= incarnation;
+    const { isOutside, incarnation, member, state } = this.#interim;
+    const isDown = isOutside ? down.incarnation === incarnation : down.retired >= member;
     if (isDown) this.#events.putDown(this.#running(context, isAlive), state, context);
   }
 
@@ -221,22 +273,36 @@ export class InterimWork implements NodePart {
       context.changed();
       return;
     }
+    this.#followJoin(interim, context);
     if (this.#isOver(interim, context)) return this.#end(context, true);
     const peer = onlyVoterOf(context);
     const isHere = peer === undefined || (isHeard(context, peer) && !this.#hasWay);
     // A node that has to join waits until there is a leader that can admit it.
     const isBack = isHere && !(interim.isOutside && context.raft.leader === undefined);
-    if (interim.isOutside && isBack) return this.#makeWay(context);
-    if (!isBack && isLost(context) && this.#host.membership.rejoin(interim.incarnation, context))
-      return;
+    const { membership, switches } = this.#host;
+    if (interim.isOutside && isBack && !membership.mayJoinAlone(context))
+      return this.#makeWay(context);
+    if (!isBack && isLost(context) && membership.rejoin(interim.member, context)) return;
     interim.returnedAt = isBack ? (interim.returnedAt ?? context.now) : undefined;
     if (interim.returnedAt === undefined) interim.schedule(context);
-    else if (interim.handBack(interim.returnedAt, context)) return this.#end(context);
+    else if (
+      interim.handBack(interim.returnedAt, context) &&
+      !interim.isOutside &&
+      switches().length === 0
+    )
+      return this.#end(context);
     this.#follow(interim, context);
   }
 
-  #isOver({ isOutside, incarnation }: InterimPlan, context: NodeContext): boolean {
-    return isOutside ? !this.#host.membership.isAlone : context.incarnation !== incarnation;
+  /** The cluster's time to decide begins again when this node has joined with its gate. */
+  #followJoin(interim: InterimPlan, { state, self, incarnation }: NodeContext): void {
+    if (!interim.isOutside || state.member(self)?.keptGate !== interim.incarnation) return;
+    interim.member = incarnation;
+    interim.returnedAt = undefined;
+  }
+
+  #isOver({ isOutside, member }: InterimPlan, context: NodeContext): boolean {
+    return isOutside ? !this.#host.membership.isAlone : context.incarnation !== member;
   }
 
   /** Everything here must stop before this node can join. */
@@ -247,6 +313,7 @@ export class InterimWork implements NodePart {
 
   /** Begins if the only voter is gone and clients can still reach this node. */
   #consider(context: NodeContext): void {
+    if (this.#host.membership.formerGate !== undefined) return this.#resume(context);
     const beginAt = this.#beginAt(context);
     const peer = onlyVoterOf(context);
     if (peer === undefined || beginAt === undefined || context.now < beginAt) return;
@@ -260,11 +327,34 @@ export class InterimWork implements NodePart {
       membership.rejoin(context.incarnation, context);
       return;
     }
-    this.#interim = this.#assume(peer, context);
+    const interim = this.#assume(peer, context);
+    this.#begin(interim, peer, context);
+    this.#events.begin(peer, interim.isOutside, this.#running(context, works), context);
+  }
+
+  /** The name of a gate contains the index of the log. If that is the same, the probes find all that the earlier agent has started. */
+  #resume(context: NodeContext): void {
+    const { membership } = this.#host;
+    const peer = onlyVoterOf(context);
+    const interim = peer === undefined ? undefined : this.#assume(peer, context);
+    if (
+      peer === undefined ||
+      interim === undefined ||
+      interim.incarnation !== membership.formerGate
+    )
+      return membership.endAlone(context);
+    interim.isResumed = true;
+    this.#begin(interim, peer, context);
+    this.#events.resume(context);
+  }
+
+  #begin(interim: InterimPlan, peer: NodeId, context: NodeContext): void {
+    this.#interim = interim;
     this.#expected = undefined;
     this.#hasAll = false;
-    if (this.#interim.isOutside) membership.beAlone();
-    this.#events.begin(peer, this.#interim.isOutside, this.#running(context, works), context);
+    const { isOutside, incarnation: gate, state } = interim;
+    if (isOutside)
+      this.#host.membership.beAlone({ gate, keeps: state.member(context.self)?.keeps ?? [] });
     context.emit({ kind: 'note', note: { kind: 'interim', peer } });
     context.changed();
   }
@@ -272,7 +362,12 @@ export class InterimWork implements NodePart {
   /** The state without the peer, with the orders for this node. What was made in advance is used if nothing has changed. */
   #assume(peer: NodeId, context: NodeContext): InterimPlan {
     if (this.#expected?.isCurrent(context)) return this.#expected;
-    return new InterimPlan(peer, (instance, state) => this.mayOverlap(instance, state), context);
+    return new InterimPlan(
+      peer,
+      (instance, state) => this.mayOverlap(instance, state),
+      this.#host.switches(),
+      context,
+    );
   }
 
   /** When to begin; undefined: the peer is heard, or nothing may overlap. */
@@ -281,7 +376,8 @@ export class InterimWork implements NodePart {
     if (!this.#hasWork(context)) return undefined;
     const since = context.incarnation === 0 ? this.#outsideSince(context) : this.#silentSince;
     if (since === undefined || this.#lookAt !== undefined) return since && this.#lookAt;
-    if (context.incarnation === 0 && !this.#wasHeard) return addMs(this.#silentSince, BOOT_MS);
+    if (context.incarnation === 0 && !this.#wasHeard)
+      return addMs(this.#silentSince, PARTNER_WAIT_MS);
     if (!this.#hasLease || this.#hasWay) return latest(since, this.#silentSince);
     // What may overlap does not wait for the longer lease of a costly resource.
     const voter = context.view?.peers.find(({ node }) => node === onlyVoterOf(context));
@@ -317,6 +413,7 @@ export class InterimWork implements NodePart {
   #follow({ state, incarnation, isOutside }: InterimPlan, context: NodeContext): void {
     const isOpen = !isOutside || this.#host.isOpen(incarnation);
     const gate = { gateOpen: isOpen && this.#host.isGuarded(), gateShut: false };
+    this.#preparations.advance({ ...context, state, incarnation });
     const duties = dutiesOf(state, context.self, incarnation, gate);
     this.take({ kind: 'duties', duties: this.#ownPart(duties, state) }, context);
   }
@@ -340,8 +437,7 @@ export class InterimWork implements NodePart {
     this.#events.end(running.filter(isExclusive), context);
     const own = isStopped ? [] : (this.#interim?.state.instancesOn(context.self) ?? []);
     for (const { instance, blocked } of own) {
-      if (blocked !== undefined && this.takes(instance, context))
-        this.#host.appeared(primitiveOf(instance));
+      if (blocked !== undefined && this.takes(instance)) this.#host.appeared(primitiveOf(instance));
     }
     const nothing = { orders: [], owned: [], absent: [], notices: [] };
     const gate = { gateOpen: false, gateShut: false };
@@ -350,6 +446,7 @@ export class InterimWork implements NodePart {
       context,
     );
     this.#executor.abandonOrders();
+    this.#preparations.advance({ ...context, incarnation: 0 });
     this.#interim = undefined;
     this.#proposals.clear();
     context.changed();
@@ -372,9 +469,9 @@ export class InterimWork implements NodePart {
     const assumed = { ...context, state: interim.state, now: context.now, wallMs: context.wallMs };
     switch (effect.kind) {
       case 'answer': {
-        // Without a quorum nothing is adopted: what was found running is restarted.
+        // Without a quorum nothing is adopted: what was found running is restarted, unless an earlier agent has started it.
         const result = { ...effect.result, outside: undefined };
-        return this.#reports.answer({ ...effect, result }, assumed);
+        return this.#reports.answer({ ...effect, result }, assumed, interim.isResumed);
       }
       case 'degraded':
         return this.#reports.degraded(effect, interim.incarnation, assumed);

@@ -34,7 +34,7 @@ export class GuardPlan {
       context,
     );
     if (interim?.state === undefined) return usual;
-    const isInterim = ({ instance }: GuardEntry): boolean => interim.takes(instance, context);
+    const isInterim = ({ instance }: GuardEntry): boolean => interim.takes(instance);
     const assumed = unitEntries({ state: interim.state, self: context.self });
     return [...usual.filter((entry) => !isInterim(entry)), ...assumed.filter(isInterim)];
   }

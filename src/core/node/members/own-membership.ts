@@ -2,7 +2,9 @@ import { unreachable } from '../../../base/assert.ts';
 import { Basis } from '../../../base/basis.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
+import type { Command } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
+import { EQUALS_LEVEL } from '../../../model/equal-pair.ts';
 import { isBeingFenced } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
@@ -18,6 +20,8 @@ import type { NodeStart } from '../node-io.ts';
 import type { DiskCheck } from './disk-check.ts';
 import type { FormerJoins } from './former-joins.ts';
 import type { OwnLinks } from './own-links.ts';
+import type { OwnRemoval } from './own-removal.ts';
+import { PartnerFirst } from './partner-first.ts';
 
 /** A node that boots has caught up with the log by then. */
 const LOG_CATCH_UP_MS = 3000;
@@ -25,6 +29,9 @@ const LOG_CATCH_UP_MS = 3000;
 const SOON_MS = 10_000;
 const FIRST_WAIT_MS = 1000;
 const LONGEST_WAIT_MS = 60_000;
+
+/** What a node that is no member runs alone. */
+type Alone = NonNullable<(Command & { readonly kind: 'join' })['alone']>;
 
 type Phase =
   /** The heart has not reported yet. */
@@ -34,9 +41,11 @@ type Phase =
   /** R12: before a join everything of the former incarnation is stopped. */
   | { readonly kind: 'putting-down'; readonly then: 'join' | 'leave'; readonly former: number }
   | { readonly kind: 'down'; readonly since: Instant }
-  /** The node continues alone with what may overlap, which must stop before a join. */
-  | { readonly kind: 'alone' }
-  | { readonly kind: 'joining'; readonly previous: number }
+  /** An earlier agent has continued alone in this gate, which is still open. */
+  | { readonly kind: 'was-alone'; readonly gate: number }
+  /** The node continues alone with what may overlap, and joins with that. */
+  | { readonly kind: 'alone'; readonly alone: Alone }
+  | { readonly kind: 'joining'; readonly previous: number; readonly alone: Alone | undefined }
   | { readonly kind: 'member'; readonly incarnation: number }
   | { readonly kind: 'leaving'; readonly incarnation: number }
   /** Everything has stopped; the log does not say yet that this node has left. */
@@ -56,6 +65,8 @@ export class OwnMembership {
   readonly #watchdogResetMs: number | undefined;
   readonly #formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>;
   readonly #diskCheck: Pick<DiskCheck, 'hasAnswered'>;
+  readonly #removal: Pick<OwnRemoval, 'isRemoved'>;
+  readonly #partner = new PartnerFirst();
   readonly #disk = new DiskReport();
   readonly #factsBasis = new Basis();
   #facts: readonly MemberFact[] = [];
@@ -83,7 +94,9 @@ export class OwnMembership {
     formerJoins: Pick<FormerJoins, 'isOnDisk' | 'areApplied'>,
     diskCheck: Pick<DiskCheck, 'hasAnswered'>,
     host: Pick<NodeStart, 'watchdogMs' | 'watchdogResetMs' | 'sawHalt'> = {},
+    removal: Pick<OwnRemoval, 'isRemoved'> = { isRemoved: false },
   ) {
+    this.#removal = removal;
     this.#formerJoins = formerJoins;
     this.#diskCheck = diskCheck;
     this.#watchdogMs = host.watchdogMs;
@@ -119,7 +132,9 @@ export class OwnMembership {
   }
 
   fromHeart(message: HeartToAgent, context: NodeContext): void {
-    if (message.kind === 'hello') this.heartHello(message.incarnation, context);
+    if (message.kind === 'hello' && message.alone)
+      this.#phase = { kind: 'was-alone', gate: message.alone };
+    else if (message.kind === 'hello') this.heartHello(message.incarnation, context);
     if (message.kind === 'deadline-passed') this.rejoin(message.incarnation, context);
     if (message.kind !== 'all-down' || (message.isPaused && !this.#sparesPause)) return;
     this.#sparesPause &&= message.isPaused === true;
@@ -135,16 +150,29 @@ export class OwnMembership {
 
   /** Since when nothing runs here and this node could join; undefined: it is a member, or not ready. */
   get waitsSince(): Instant | undefined {
+    if (this.#removal.isRemoved) return undefined;
     return this.#phase.kind === 'down' ? this.#phase.since : undefined;
   }
 
   /** This node continues alone although it is no member. */
   get isAlone(): boolean {
-    return this.#phase.kind === 'alone';
+    return 'alone' in this.#phase && this.#phase.alone !== undefined;
   }
 
-  beAlone(): void {
-    this.#phase = { kind: 'alone' };
+  /** The gate of an earlier agent, until `beAlone` or `endAlone`. */
+  get formerGate(): number | undefined {
+    return this.#phase.kind === 'was-alone' ? this.#phase.gate : undefined;
+  }
+
+  beAlone(alone: Alone): void {
+    this.#phase = { kind: 'alone', alone };
+  }
+
+  /** Whether this node can join without a stop of what it runs alone. */
+  mayJoinAlone({ state, self }: NodeContext): boolean {
+    const isFenced = isBeingFenced(state.fencing, self, state.member(self)?.incarnation ?? 0);
+    const isPlain = state.halt === undefined && state.disarmed === undefined && !isFenced;
+    return state.level >= EQUALS_LEVEL && state.memberCount <= 2 && isPlain && !this.#sparesPause;
   }
 
   /** Ends this incarnation immediately, also without a quorum (R12). False: it is ending or has ended. */
@@ -158,7 +186,7 @@ export class OwnMembership {
   /** Stops everything that this node runs for the cluster, so that other nodes can take over. */
   giveUp(context: NodeContext): void {
     const phase = this.#phase;
-    if (phase.kind === 'alone') this.endAlone(context);
+    if (this.isAlone || phase.kind === 'was-alone') this.endAlone(context);
     else if ('incarnation' in phase && phase.incarnation !== 0)
       this.rejoin(phase.incarnation, context);
   }
@@ -199,8 +227,10 @@ export class OwnMembership {
   advance(context: NodeContext): void {
     const member = context.state.member(context.self);
     if (member === undefined || context.state.config === undefined || abstains(context)) return;
+    if (this.#removal.isRemoved) return this.giveUp(context);
     switch (this.#phase.kind) {
       case 'waiting-for-heart':
+      case 'was-alone':
         return;
       case 'heart-known':
         return this.#compare(this.#phase.incarnation, member, context);
@@ -209,17 +239,20 @@ export class OwnMembership {
         if (this.#sparesPause && !mayResume(member, context))
           return this.#putDown('join', this.#putDownLast, context);
         if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) return;
-        if (this.#waitsForStart(context) || !this.#wouldStay(member, context)) return;
-        if (!this.#formerJoins.areApplied(context, () => this.advance(context))) return;
-        return this.#askJoin(member, context);
+        if (this.#waitsForStart(context)) return;
+        if (this.#isAfterBoot && this.#partner.waits(context)) return;
+        return this.#joinIfReady(member, undefined, context);
+      case 'alone':
+        if (this.mayJoinAlone(context)) this.#joinIfReady(member, this.#phase.alone, context);
+        return;
       case 'joining':
         if (member.incarnation === this.#phase.previous) return;
-        if (this.#formerJoins.isOnDisk(member.incarnation)) return this.#askJoin(member, context);
+        if (this.#formerJoins.isOnDisk(member.incarnation))
+          return this.#askJoin(member, this.#phase.alone, context);
         return this.#joined(member, context);
       case 'member':
       case 'leaving':
         return this.#stay(member, context);
-      case 'alone':
       case 'putting-down':
         return;
       case 'asking-leave':
@@ -422,10 +455,16 @@ export class OwnMembership {
     context.toHeart({ kind: 'put-down', ...(sparesPause && { sparesPause }) });
   }
 
-  #askJoin(member: MemberStatus, context: NodeContext): void {
+  #joinIfReady(member: MemberStatus, alone: Alone | undefined, context: NodeContext): void {
+    if (!this.#wouldStay(member, context)) return;
+    if (!this.#formerJoins.areApplied(context, () => this.advance(context))) return;
+    this.#askJoin(member, alone, context);
+  }
+
+  #askJoin(member: MemberStatus, alone: Alone | undefined, context: NodeContext): void {
     const previous = member.incarnation;
     const watchdogResetMs = context.state.level >= TRIAL_LEVEL ? this.#watchdogResetMs : undefined;
-    this.#phase = { kind: 'joining', previous };
+    this.#phase = { kind: 'joining', previous, alone };
     context.emit({ kind: 'note', note: { kind: 'join-asked', previous } });
     this.#proposals.add(
       `join ${previous}`,
@@ -436,6 +475,7 @@ export class OwnMembership {
         ...(this.#putDownLast === 0 ? {} : { putDown: this.#putDownLast }),
         ...(this.#isAfterBoot && context.state.level >= RUNS_LEVEL && { isAfterBoot: true }),
         ...(this.#sparesPause && { isPaused: true }),
+        ...(alone && { alone }),
         addresses: this.#links.addresses,
         selfStopMs: context.state.config?.options.selfStopMs ?? defaultOptions.selfStopMs,
         watchdogMs: this.#watchdogMs,
@@ -486,9 +526,10 @@ function mayResume({ node, incarnation }: MemberStatus, { state }: NodeContext):
 
 /** This node carries out no order until its heart has read this, so all that it owns by then comes from the join. */
 function resumesOf(
-  { node, gate }: MemberStatus,
+  { node, gate, keptGate }: MemberStatus,
   { state }: NodeContext,
-): Pick<MemberFact, 'resumes'> {
+): Pick<MemberFact, 'resumes' | 'keptGate'> {
+  if (keptGate !== undefined) return { keptGate };
   if (gate === undefined) return {};
   const owned = state.instancesOn(node).filter((status) => status.assignment && works(status));
   return { resumes: { gate, instances: owned.map(({ instance }) => instance) } };

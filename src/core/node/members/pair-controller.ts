@@ -99,7 +99,7 @@ export class PairController implements NodePart {
     const isOn = context.state.config?.options.twoNode === true;
     const wasPair = member !== undefined && member.incarnation > 0 && member.presence !== 'left';
     if (isOn && wasPair && incarnation === 0) this.#held = 'waits';
-    else this.#free(context);
+    else this.free(context);
   }
 
   #viewChanged(context: NodeContext): void {
@@ -124,7 +124,7 @@ export class PairController implements NodePart {
         if (message.ask !== this.#aloneAsk || from !== lonePeer(context)) return;
         if (this.#held !== 'waits' && this.#held !== 'other-history') return;
         if (message.alone) this.#held = 'other-history';
-        else this.#free(context);
+        else this.free(context);
         context.changed();
         return;
       default:
@@ -160,7 +160,7 @@ export class PairController implements NodePart {
     const incarnation = context.state.member(peer)?.incarnation ?? 0;
     this.#claim = { peer, incarnation, proof: 'confirmed', tries: [], off: [], by };
     if (lonePeer(context) === undefined) context.raftStep({ kind: 'claim', peer });
-    else this.#free(context);
+    else this.free(context);
     context.changed();
     return { kind: 'done', changed: true, index: context.state.index, plan: undefined };
   }
@@ -209,8 +209,8 @@ export class PairController implements NodePart {
     }
     return errorResponse(
       'unsafe',
-      `${context.self} and ${peer} are not the two voters: only one of two can go on alone`,
-      'see "holdfast quorum status"',
+      'an override is only for two nodes with fence devices',
+      `if ${peer} is gone for good: holdfast ${context.state.memberCount === 2 ? 'node remove' : 'quorum recover --lost'} ${peer}`,
     );
   }
 
@@ -299,7 +299,8 @@ export class PairController implements NodePart {
     context.send(peer, { kind: 'pair', message });
   }
 
-  #free(context: NodeContext): void {
+  /** T6: the lone voter may lead. */
+  free(context: NodeContext): void {
     this.#held = 'no';
     this.#aloneAskAt = undefined;
     context.raftStep({ kind: 'hold', on: false });

@@ -76,10 +76,7 @@ export class OutsideProbes implements NodePart {
       if (isBehind) this.#unapplied = unappliedStarts(context);
       const plain = incarnation === 0 ? plainCopies(context) : copies;
       this.#left = [...new Set([...plain, ...this.#unapplied, ...this.#startedAlone])].filter(
-        (id) =>
-          !this.#interim.takes(id, context) &&
-          !this.#runs.isStopped(id) &&
-          hasMonitors(id, context),
+        (id) => !this.#interim.takes(id) && !this.#runs.isStopped(id) && hasMonitors(id, context),
       );
     }
     if (!this.#isNeeded || this.#running !== undefined || this.#roundAt !== undefined) return;

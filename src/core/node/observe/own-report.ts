@@ -37,8 +37,7 @@ export interface OwnSources {
 export function ownReport(sources: OwnSources, context: NodeContext): OwnReport | undefined {
   const { runs, gates, interim, membership, proposals, requests, work } = sources;
   const { state, self, incarnation, view, now } = context;
-  const stateOf = (id: InstanceId): ClusterState =>
-    (interim.takes(id, context) && interim.state) || state;
+  const stateOf = (id: InstanceId): ClusterState => (interim.takes(id) && interim.state) || state;
   const stopped = gates.stopped(membership);
   const waiting = proposals.waiting(now);
   const answered = waiting.flatMap(({ command }) =>

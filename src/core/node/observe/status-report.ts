@@ -162,6 +162,7 @@ function raftReport(context: NodeContext): StatusReport['raft'] {
     commitIndex: status.commit,
     appliedIndex: status.applied,
     lastIndex: status.lastIndex,
+    ...(status.leader === undefined && { lastTerm: context.raft.lastTerm }),
     ...(context.stalledMs === undefined ? {} : { stalledMs: context.stalledMs }),
   };
 }

@@ -148,6 +148,9 @@ export function plannedCommand(
     case 'place-data':
     case 'restore-data':
       return dataCommand(request, context);
+    case 'switch':
+      return refuse('conflict', 'the cluster has a quorum: change the configuration instead');
+    case 'recover':
     case 'ask-host':
     case 'upgrade-node':
     case 'upgrades':

@@ -15,6 +15,7 @@ import { votersReached } from '../log/voters-reached.ts';
 import { errorResponse } from '../next-command.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
 import { plannedCommand, transferred } from './planned-command.ts';
+import { SecondCopy } from './second-copy.ts';
 
 /** After this time a client gets the answer that the result of its write is unknown. */
 const WRITE_TIMEOUT_MS = 10_000;
@@ -63,6 +64,7 @@ export class Requests implements NodePart {
   /** The writes by the id that this node has given it. */
   readonly #passedOn = new Map<number, UnderWay>();
   #parked: Parked[] = [];
+  readonly #secondCopy = new SecondCopy();
   readonly #sections: SectionController;
   #nextId: number;
 
@@ -73,7 +75,7 @@ export class Requests implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    let first: Instant | undefined;
+    let first = this.#secondCopy.deadline();
     for (const { question } of this.#appended.values()) first = earliest(first, question.dueAt);
     for (const { question } of this.#passedOn.values()) first = earliest(first, question.dueAt);
     for (const { tryAt } of this.#parked) first = earliest(first, tryAt);
@@ -135,7 +137,9 @@ export class Requests implements NodePart {
     const own = this.#appended.get(index);
     if (own?.term === term) {
       this.#appended.delete(index);
-      this.#reply(own.question, outcomeResponse(outcome, index), context);
+      const reply = (): void => this.#reply(own.question, outcomeResponse(outcome, index), context);
+      if (isReplaceable(own.question.request)) reply();
+      else this.#secondCopy.after(index, reply, context);
     }
     if (passedOn?.node !== context.self) return;
     const found = this.#passedOn.get(passedOn.id);
@@ -170,6 +174,10 @@ export class Requests implements NodePart {
     const parked = this.#parked;
     this.#parked = [];
     for (const { question } of parked) this.#take(question, context);
+  }
+
+  advance(context: NodeContext): void {
+    this.#secondCopy.advance(context);
   }
 
   wake(context: NodeContext): void {
@@ -264,7 +272,7 @@ function takesRequests(leader: NodeId | undefined, { state, self }: NodeContext)
   return leader === self || state.member(leader)?.isSharedWitness !== true;
 }
 
-function outcomeResponse(outcome: Outcome, index: number): ApiResponse {
+export function outcomeResponse(outcome: Outcome, index: number): ApiResponse {
   if (outcome.kind === 'applied') {
     return { kind: 'done', changed: outcome.changed, index, plan: undefined };
   }
@@ -277,6 +285,16 @@ export function noLeader(context: NodeContext): ApiResponse {
   const { voters, reached, isMajority } = votersReached(context);
   if (isMajority) {
     return errorResponse('no-leader', 'no leader is elected yet', 'try again in a moment');
+  }
+  const others = context.state.members().filter(({ node }) => node !== context.self);
+  const partner = others.length === 1 ? others[0]?.node : undefined;
+  if (partner !== undefined) {
+    const hint = `start it; if it is gone for good: holdfast node remove ${partner}`;
+    return errorResponse(
+      'no-quorum',
+      `no quorum: this needs ${partner}, which does not answer`,
+      hint,
+    );
   }
   return errorResponse(
     'no-quorum',

@@ -31,9 +31,10 @@ export class OwnPreparations implements NodePart {
   readonly #proposals: PendingProposals;
   readonly #works = new Map<ResourceId, Work>();
   readonly #basis = new Basis();
-  #lastId = 0;
+  #lastId: number;
 
-  constructor(proposals: PendingProposals) {
+  constructor(proposals: PendingProposals, firstId = 0) {
+    this.#lastId = firstId;
     this.#proposals = proposals;
   }
 

@@ -4,7 +4,6 @@ import type { InstanceId } from '../../../model/ids.ts';
 import type { Order } from '../../../model/status.ts';
 import { Executor } from '../../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../../executor/executor-io.ts';
-import { isOwnedElsewhere } from '../alone/interim-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
 import type { GateWatch } from '../members/gate-watch.ts';
@@ -88,7 +87,9 @@ export class OwnWork implements NodePart {
     const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
     const { stillStopping } = this.#interim;
     const hasFormer = this.#gates.hasFormer(incarnation);
+    const heldProbes = this.#interim.heldProbes(context);
     const basis = [
+      heldProbes.join(),
       hasFormer,
       stillStopping.join(),
       vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
@@ -112,20 +113,17 @@ export class OwnWork implements NodePart {
     const orders = duties.orders
       .filter(({ order }) => !hasFormer && !stillStopping.includes(order.instance))
       .map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
-    const own = this.#withoutInterim({ ...duties, orders }, context);
+    const own = this.#withoutInterim({ ...duties, orders }, heldProbes);
     this.take({ kind: 'duties', duties: own }, context);
   }
 
-  /**
-   * The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. But
-   * the answer makes this node the owner, so it waits while the log has another one.
-   */
-  #withoutInterim(duties: Duties, context: NodeContext): Duties {
+  /** The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. */
+  #withoutInterim(duties: Duties, heldProbes: readonly InstanceId[]): Duties {
     if (this.#interim.state === undefined) return duties;
     const isOwn = ({ instance }: { readonly instance: InstanceId }): boolean =>
-      !this.#interim.takes(instance, context);
+      !this.#interim.takes(instance);
     const mayAsk = ({ action, instance }: Order): boolean =>
-      action === 'probe' && !isOwnedElsewhere(instance, context);
+      action === 'probe' && !heldProbes.includes(instance);
     return {
       ...duties,
       orders: duties.orders.filter(({ order }) => isOwn(order) || mayAsk(order)),
@@ -178,8 +176,7 @@ export class OwnWork implements NodePart {
     if (marked.kind === 'answer') {
       const { order, result } = marked;
       const isOwn =
-        this.#interim.takes(order.instance, context) ||
-        this.#returning.continues(order, result, context);
+        this.#interim.takes(order.instance) || this.#returning.continues(order, result, context);
       this.#reports.answer(marked, context, isOwn);
     } else {
       this.#reports.failure(marked, this.#membership.incarnation, context);

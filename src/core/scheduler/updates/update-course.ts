@@ -351,7 +351,7 @@ export class UpdateCourse {
   /** A single resource has no copy to wait for, and its preparation has shown that it can start. */
   #refusal({ node: { id: node }, due: [first] }: UpdateCopy): UpdateWait | undefined {
     const { guard, rule } = this.#input;
-    if (rule.isSingle || first === undefined) return undefined;
+    if (rule.isSingle || first === undefined || this.#isAskedAlone) return undefined;
     const harm = guard.againstRestart({
       resource: primitiveOf(first.instance),
       node,
@@ -360,6 +360,15 @@ export class UpdateCourse {
     const [missing = node] =
       harm?.causes.flatMap((it) => ('node' in it ? (it.node ?? []) : [])) ?? [];
     return harm && { kind: 'last-copy', node: missing, harm };
+  }
+
+  /** A person has asked for the restart on the one node that is left of a pair. It is prepared, as for a single resource. */
+  get #isAskedAlone(): boolean {
+    const { isNew, restarts, sinceMs } = this.#update;
+    const { members } = this.#input.situation.facts;
+    if (isNew || members.length !== 2 || !restarts.every(({ kind }) => kind === 'asked'))
+      return false;
+    return members.some((it) => it.presence === 'down' && it.sinceMs <= sinceMs);
   }
 
   /** The other copies that serve clients, and have no turn. */

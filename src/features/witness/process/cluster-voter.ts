@@ -369,7 +369,7 @@ export class ClusterVoter {
       onDown: (peer) => this.feed({ kind: 'stream', peer, up: false }),
       onRefused: () => {},
       onRefusedByPeer: (_peer, refusal) => {
-        if (refusal !== 'not-a-member') return;
+        if (refusal !== 'not-a-member' && refusal !== 'removed') return;
         this.#refusedSinceMs ??= performance.now();
         // Only a witness that has left can do without its log: a node that refuses it may not know it yet.
         if (this.#isRefused && this.#hasLeft) this.#end({ kind: 'removed' });

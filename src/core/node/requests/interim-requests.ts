@@ -1,0 +1,105 @@
+import type { ApiRequest, ApiResponse } from '../../../api/requests.ts';
+import { isSameData } from '../../../base/same-data.ts';
+import { cloneShapeOf } from '../../../model/clone-shape.ts';
+import { featureModels } from '../../../model/feature-model.ts';
+import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { primitivesOf, resourceById } from '../../../model/resources.ts';
+import { ClusterState } from '../../store/cluster-state.ts';
+import { assume, assumeSwitch } from '../alone/interim-state.ts';
+import type { InterimWork } from '../alone/interim-work.ts';
+import type { OwnSwitches } from '../alone/own-switches.ts';
+import type { NodeContext } from '../context.ts';
+import type { PendingProposals } from '../log/pending-proposals.ts';
+import { errorResponse } from '../next-command.ts';
+import type { NodePart } from '../node-part.ts';
+import { plannedCommand } from './planned-command.ts';
+import { noLeader, outcomeResponse } from './requests.ts';
+
+type Own = ApiRequest & { readonly kind: 'restart' | 'cleanup' | 'refresh' | 'switch' };
+type Interim = Pick<InterimWork, 'deciding' | 'mayOverlap'>;
+
+/** The index in the answer to a change that is not in the log. */
+const NO_ENTRY = 0;
+
+/** The commands that a node carries out on its assumed state while it is alone. They are only for resources that may overlap. */
+export class InterimRequests implements NodePart {
+  readonly #interim: Interim;
+  readonly #switches: OwnSwitches;
+  readonly #proposals: PendingProposals;
+
+  constructor(interim: Interim, switches: OwnSwitches, proposals: PendingProposals) {
+    this.#proposals = proposals;
+    this.#interim = interim;
+    this.#switches = switches;
+  }
+
+  request(
+    request: ApiRequest,
+    respond: (response: ApiResponse) => void,
+    context: NodeContext,
+  ): boolean {
+    const state = this.#interim.deciding;
+    if (state === undefined || !isOwn(request)) return false;
+    const refusal = request.resource && this.#refusal(request.resource, state, context);
+    context.changed();
+    if (refusal) respond(refusal);
+    else if (request.kind !== 'switch') respond(carriedOut(request, state, context));
+    else this.#switch(request, respond, state, context);
+    if (request.kind === 'cleanup' || request.kind === 'refresh') this.#clearInLog(state, context);
+    return true;
+  }
+
+  #switch(
+    { resource, stopped, by, dryRun }: Own & { readonly kind: 'switch' },
+    respond: (response: ApiResponse) => void,
+    state: ClusterState,
+    context: NodeContext,
+  ): void {
+    const { config } = state;
+    // The text of the configuration has no place for a switch of what a feature has made.
+    if (featureModels.some((feature) => config && feature.ownerOf?.(config, resource)))
+      return respond(noLeader(context));
+    const item = { resource, stopped, by };
+    const changed = dryRun ? ClusterState.restore(state.snapshot()) : state;
+    const answer = outcomeResponse(assumeSwitch(changed, item, context), NO_ENTRY);
+    if (dryRun) respond(answer);
+    else this.#switches.add(item, () => respond(answer), context);
+  }
+
+  /** A failure from before the time alone must not count again when the other node returns. */
+  #clearInLog(assumed: ClusterState, { state, self: node, wallMs: atMs, now }: NodeContext): void {
+    for (const failure of state.facts().failures.filter((it) => it.node === node)) {
+      const isClearedIn = (some: ClusterState): boolean =>
+        !some.facts().failures.some((it) => isSameData(it, failure));
+      if (!isClearedIn(assumed)) continue;
+      const resource = primitiveOf(failure.instance);
+      const command = { kind: 'cleanup', resource, node, by: node, atMs } as const;
+      this.#proposals.add(`cleanup ${resource}`, command, isClearedIn, now);
+    }
+  }
+
+  #refusal(id: ResourceId, state: ClusterState, context: NodeContext): ApiResponse | undefined {
+    const { config } = state;
+    const resource = config && resourceById(config, id);
+    if (config === undefined || resource === undefined)
+      return errorResponse('not-found', `there is no resource ${id}`);
+    const mayOverlap = primitivesOf(resource).every(({ id: part }) => {
+      const instance = instanceId(cloneShapeOf(config, part) ? `${part}:0` : part);
+      return this.#interim.mayOverlap(instance, state);
+    });
+    return mayOverlap ? undefined : noLeader(context);
+  }
+}
+
+function isOwn(request: ApiRequest): request is Own {
+  return ['restart', 'cleanup', 'refresh', 'switch'].includes(request.kind);
+}
+
+function carriedOut(request: Own, state: ClusterState, context: NodeContext): ApiResponse {
+  // An update from before the time alone stands still, and would hold the restart.
+  const isHeld = request.kind === 'restart' && context.state.facts().updates !== undefined;
+  const plain = isHeld ? { ...request, together: true } : request;
+  const next = plannedCommand(plain, { ...context, state });
+  if (next.kind === 'answer') return next.response;
+  return outcomeResponse(assume(state, next.command, context), NO_ENTRY);
+}
