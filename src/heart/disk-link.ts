@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Instant, instant } from '../base/instant.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
+import { openedFor } from '../core/membership/heart-machine.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { ChannelToAgent, DiskMessage } from './channel-messages.ts';
 import type { DiskWatch } from './disk-watch.ts';
@@ -54,7 +55,7 @@ export class DiskLink implements WatchdogBond {
 
   /** Sees each effect of the heart before it is performed. */
   observe(effect: HeartEffect): void {
-    if (effect.kind === 'open-gate' && effect.gate > 0) this.#gate = effect;
+    if (openedFor(effect) !== undefined) this.#gate = effect;
     this.#watch?.observe(effect);
   }
 

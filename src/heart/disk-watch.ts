@@ -7,6 +7,7 @@ import {
   type DiskMemory,
 } from '../core/membership/disk-guard.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
+import { openedFor } from '../core/membership/heart-machine.ts';
 import { Driver } from '../driver/driver.ts';
 import type { SlotAccess, SlotAnswer } from '../model/fence-disk.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -89,8 +90,9 @@ export class DiskWatch {
   }
 
   observe(effect: HeartEffect): void {
-    if (effect.kind === 'open-gate' && effect.gate > 0) {
-      this.#driver?.feed({ kind: 'gate', incarnation: effect.gate });
+    const incarnation = openedFor(effect);
+    if (incarnation !== undefined) {
+      this.#driver?.feed({ kind: 'gate', incarnation });
     } else if (effect.kind === 'note' && effect.note.kind === 'voters-adopted') {
       this.#knownSince = this.#clock.now();
     } else if (effect.kind === 'send' && effect.packet.kind === 'ack') {

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
@@ -64,6 +64,16 @@ function tell(link: DiskLink, index: number, hasResources: boolean): void {
 test('a heart without a slot says since when it has granted no lease', async () => {
   (await nextHeart()).take({ kind: 'grant-query', node: nodeId('bravo'), detectMaxMs: 1000 });
   await expect.poll(() => sent, patience).toMatchObject([{ kind: 'no-grant', node: 'bravo' }]);
+});
+
+test('a heart watches its slot for the incarnation that has resumed a paused gate', async () => {
+  const link = await nextHeart();
+  const watched = () =>
+    JSON.parse(readFileSync(join(directory, 'heart-disk.json'), 'utf8')).memory.watched;
+  tell(link, 10, true);
+  await expect.poll(watched, patience).toMatchObject({ incarnation: 7 });
+  link.observe({ kind: 'thaw-gate', gate: 7, usedBy: 12, controlGroups: [] });
+  await expect.poll(watched, patience).toMatchObject({ incarnation: 12 });
 });
 
 describe('where no file can be created in the run directory, a heart', () => {
