@@ -10,6 +10,7 @@ import {
   type ResourceId,
 } from '../model/ids.ts';
 import { dataNotices } from '../model/local-data/data-notices.ts';
+import { placedByCheck } from '../model/placed-by-check.ts';
 import type { Plan } from '../model/plan.ts';
 import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
@@ -200,7 +201,8 @@ function fileLacksFor(steps: readonly ForecastStep[], state: ClusterState): read
   );
   return lacksAbout(fileLacks(config, state.members()), (resource) => {
     const top = config && chainTo(config.resources, resource).at(-1);
-    const together = config && top ? [top, ...placedWith(config, top)] : [];
+    const together =
+      config && top ? [top, ...placedWith(config, top), ...placedByCheck(config, resource)] : [];
     return together.flatMap(primitivesOf).some(({ id }) => begun.includes(id));
   });
 }

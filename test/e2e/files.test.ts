@@ -287,6 +287,35 @@ describe('a pair', { timeout: 240_000 }, () => {
   });
 });
 
+describe('a replaced node', { timeout: 240_000 }, () => {
+  afterAll(() => cluster?.down());
+
+  test('has the secrets, and the push of its predecessor, before it gets the address', async () => {
+    const preferring = `${config}rules:\n  - prefer: { resource: ip, node: beta, score: 10000 }\n`;
+    cluster = await TestCluster.up({ name: 'files-new', hosts: 2, config: preferring, prepare });
+    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    await roles();
+    await holdfast(alpha, ['secret', 'set', 'token'], { input: 'sesame' });
+    await beta.writeFile(sitePath, siteText('second'));
+    expect(await pushed(beta)).toMatch(/^0\n/);
+    beta.enableUnits([]);
+    await beta.powerOff();
+    await cluster.until('beta is down', ({ facts }) =>
+      facts.members.some(({ presence }) => presence === 'down'),
+    );
+    await cluster.configure(config);
+    await holdfast(alpha, ['node', 'remove', 'beta', '--yes']);
+    await cluster.configure(preferring);
+    await beta.powerOn();
+    await sh(beta, 'rm -r /etc/holdfast /var/lib/holdfast');
+    await beta.writeFile(sitePath, siteText('its own'));
+    await cluster.join(beta, alpha);
+    const atArrival = `until ip address | grep -q ' ${floatingIp}/'; do sleep 0.02; done
+      cat /etc/holdfast/secrets/token; curl -s http://127.0.0.1/version`;
+    expect(await sh(beta, atArrival)).toBe('sesamesecond');
+  });
+});
+
 describe('a cold standby', { timeout: 240_000 }, () => {
   beforeAll(async () => {
     const cold = config.replace(', warm-standby: true', '');

@@ -84,6 +84,10 @@ function knownKeys(type: z.ZodType): readonly string[] {
 }
 
 function hintFor(issue: z.core.$ZodIssue, value: unknown): string | undefined {
+  if (issue.code === 'invalid_type' && issue.expected === 'array') {
+    const item = issue.path.reduce((inner, key) => Object(inner)[key], value);
+    return typeof item === 'string' ? `write it in brackets: [${shown(item)}]` : undefined;
+  }
   if (issue.code !== 'invalid_value' || typeof value !== 'string') return undefined;
   return didYouMean(value, issue.values.map(String));
 }

@@ -14,6 +14,12 @@ function problemsOf(text: string): readonly string[] {
 }
 
 describe('the setting files', () => {
+  it('shows how a single path is written as a list', () => {
+    expect(readConfig(textWith('paths: /etc/haproxy'))).toMatchObject({
+      problems: [{ hint: 'write it in brackets: [/etc/haproxy]' }],
+    });
+  });
+
   it.each([
     ['paths: [/]', '/ contains /etc/holdfast, which belongs to holdfast'],
     ['paths: [/etc/]', '/etc contains /etc/holdfast'],

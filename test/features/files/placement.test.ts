@@ -18,6 +18,7 @@ const shapes = {
   'a group': `${head}groups:\n  site: { members: [ip, web] }\n${rules}`,
   'a warm standby': `${head}groups:\n  site: { members: [ip, web], warm-standby: true }\n${rules}`,
   'an address beside a clone': `${head}clones:\n  webs: { of: web }\n${rules}  - together: { dependent: ip, with: webs }\n`,
+  'an address that follows a check': `${head.replace('"systemd:nginx"', 'check, with: { command: "true", attribute: web }')}clones:\n  webs: { of: web }\n${rules}  - never: { resource: ip, when: web = failed }\n`,
 };
 
 /** The node of the address before and after the failure of alpha, and the warnings. */

@@ -1,4 +1,5 @@
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { placedByCheck } from '../../../model/placed-by-check.ts';
 import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
 import { lacksIn, READINESS_LEVEL } from '../../../model/readiness/lacks.ts';
 import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
@@ -27,7 +28,13 @@ export function readinessFaults(situation: Situation, ties: Ties): readonly Faul
   const ofFollowers = (kind: FaultKind, report: Report): readonly Fault[] => {
     const own = spans.get(report.resource)?.unit;
     if (own === undefined || own.clone?.promotable !== undefined) return [];
-    return followersOf(situation, ties, own, 1).map((unit) => faultOf(kind, unit, report));
+    const units = [
+      ...followersOf(situation, ties, own, 1),
+      ...placedByCheck(config, report.resource).flatMap(({ id }) => spans.get(id)?.unit ?? []),
+    ];
+    return [...new Set(units)]
+      .filter(({ clone }) => !clone)
+      .map((unit) => faultOf(kind, unit, report));
   };
   return nodes.flatMap(({ id: node, attributes }) => [
     ...(knowsLacks ? lacksIn(attributes) : []).flatMap(({ resources, text }) =>
