@@ -504,6 +504,8 @@ export class Agent {
         return this.#resources.cancel(effect.operation);
       case 'prepare':
         return this.#resources.prepare(this.#withCluster(effect.operation));
+      case 'invite-units':
+        return this.#resources.inviteUnits(effect.units);
       case 'watch':
         // It begins by itself with each start and monitor that goes well.
         if (!effect.on) this.#resources.unwatch(effect.instance);

@@ -41,7 +41,11 @@ export interface SilentPeer {
 }
 
 /** What happened on a node while it could not write to the log. Since feature level 11. */
-export type LocalHappening = { readonly node: NodeId } & (
+export type LocalHappening = {
+  readonly node: NodeId;
+  /** The alerts to which the node has sent it itself. */
+  readonly alerted?: readonly string[];
+} & (
   | { readonly kind: 'contact-lost'; readonly peers: readonly SilentPeer[] }
   | {
       readonly kind: 'lease-ended';

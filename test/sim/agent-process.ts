@@ -33,6 +33,7 @@ export interface AgentOutlets {
 }
 
 export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
+  invitedUnits: readonly string[] = [];
   readonly #machine: AgentMachine;
   readonly #clock: HostClock;
   readonly #outlets: AgentOutlets;
@@ -110,6 +111,9 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
         this.#outlets.runner.prepareUpdate(effect.attempt, (lack) =>
           this.deliver({ kind: 'update-prepared', id: effect.attempt.id, lack }),
         );
+        break;
+      case 'invite-units':
+        this.invitedUnits = effect.units;
         break;
       case 'watch':
         this.#outlets.runner.watch(effect.instance, effect.on);

@@ -14,6 +14,7 @@ import type { PendingProposals } from './log/pending-proposals.ts';
 import type { HeartDeadlines } from './members/heart-deadlines.ts';
 import type { Next } from './next-command.ts';
 import type { NodePart } from './node-part.ts';
+import type { LocalHistory } from './observe/local-history.ts';
 import type { Attributes } from './work/attributes.ts';
 import type { Reports } from './work/reports.ts';
 
@@ -55,6 +56,8 @@ export interface PartAround {
   readonly deadlines: Pick<HeartDeadlines, 'inherited' | 'set'>;
   /** The state by which this node acts while it continues without a quorum. */
   readonly assumed: () => ClusterState | undefined;
+  /** The events of this node that wait for a quorum. */
+  readonly history: Pick<LocalHistory, 'unreported' | 'markAlerted'>;
   /** Number of processors of this host. */
   readonly processors: number;
 }

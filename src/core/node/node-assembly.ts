@@ -56,6 +56,7 @@ import { Attributes } from './work/attributes.ts';
 import { Connections } from './work/connections.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
+import { ManualStarts } from './work/manual-starts.ts';
 import { Observer } from './work/observer.ts';
 import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
@@ -111,6 +112,7 @@ export class NodeAssembly {
   readonly removal: OwnRemoval;
   readonly history: LocalHistory;
   readonly expected: ExpectedStarts = new ExpectedStarts();
+  readonly manualStarts: ManualStarts = new ManualStarts(this.reports, () => this.interim.state);
   readonly loss: LossController;
   readonly fencing: FenceController;
   readonly pair: PairController;
@@ -199,6 +201,7 @@ export class NodeAssembly {
       rejoin: (incarnation, context) => this.membership.rejoin(incarnation, context),
       deadlines: this.deadlines,
       assumed: () => this.interim.state,
+      history: this.history,
       processors: start.processors ?? 1,
     };
     this.loss = new LossController(
@@ -238,6 +241,7 @@ export class NodeAssembly {
       this.readiness,
       this.preparations,
       this.expected,
+      this.manualStarts,
       new ShorterSelfStop(this.heartLink, this.gates, this.proposals),
       this.proposals,
       this.currentReads,

@@ -76,6 +76,8 @@ export type NodeEffect =
   | { readonly kind: 'check-disk' }
   | { readonly kind: 'heart'; readonly message: AgentToHeart }
   | Extract<ExecutorEffect, { readonly kind: 'operate' | 'cancel' | 'prepare' | 'watch' }>
+  /** From now on exactly these systemd units may be started without an order. */
+  | { readonly kind: 'invite-units'; readonly units: readonly string[] }
   /** The connections to follow from now on; answered by inputs `connections`. */
   | { readonly kind: 'connections'; readonly needs: ConnectionNeeds }
   /** Answered by `update-prepared`, also after a cancellation. */
@@ -163,7 +165,8 @@ export interface DiskWrite {
 }
 
 /** An event that is not in the log yet. `wallMs`: by the wall clock of this node. */
-export type StoredEvent = Omit<LocalReport, 'agoMs'> & { readonly wallMs: number };
+export type StoredEvent = Omit<LocalReport, 'agoMs'> &
+  Pick<LocalReport['what'], 'alerted'> & { readonly wallMs: number };
 
 export interface DiskState extends Pick<DiskWrite, 'switches' | 'removedBy'> {
   readonly term: number;

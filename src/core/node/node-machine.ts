@@ -187,11 +187,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }
       case 'appeared':
-        return this.#parts.reports.appeared(
-          input.resource,
-          this.#parts.membership.incarnation,
-          this.#context,
-        );
+        return this.#parts.manualStarts.appeared(input.resource, this.#context);
       case 'restored':
         return this.#parts.reports.restored(input.instance, input.detail, this.#context);
       case 'possible':

@@ -153,6 +153,7 @@ export function concerns(
 ): boolean {
   const kind = alertKindOf(what);
   if (kind === undefined || !on.includes(kind)) return false;
+  if ('alerted' in what && what.alerted?.includes(id)) return false;
   // Its own failure would be sent when it is over, to recipients that have just got the news of its end.
   if (kind === 'alert' && 'alert' in what && what.alert === id) return false;
   if (nodes !== undefined && 'node' in what && what.node !== undefined) {

@@ -1,12 +1,14 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { channelText } from './model.ts';
+import { LoneAlerts } from './node/lone-alerts.ts';
 import type { AlertReport } from './problems.ts';
 import { alerts } from './state.ts';
 
 export const featureNode: FeatureNode = {
-  report: ({ state }) =>
-    state.config?.alerts === undefined ? {} : { alerts: alertReports(state) },
+  part: (around) => new LoneAlerts(around),
+  report: ({ state }, assumed) =>
+    state.config?.alerts === undefined ? {} : { alerts: alertReports(assumed ?? state) },
 };
 
 function alertReports(state: ClusterState): readonly AlertReport[] {

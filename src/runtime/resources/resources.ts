@@ -324,6 +324,10 @@ export class Resources {
     await this.#systemd.prepare(units);
   }
 
+  inviteUnits(units: readonly string[]): void {
+    this.#systemd.invite(units);
+  }
+
   close(): void {
     for (const abort of this.#underWay.values()) abort.abort();
     this.#life.close();

@@ -116,6 +116,11 @@ export class SystemdUnits {
     await this.#protection.prepare(new Map(units.map(({ unit, gate }) => [unitName(unit), gate])));
   }
 
+  /** From now on exactly these units may be started by others, which is reported. */
+  invite(units: readonly string[]): void {
+    this.#protection.invite(units);
+  }
+
   /** Units that resource agents have started and left running for others. */
   abandon(units: readonly string[]): void {
     this.#protection.abandon(units);

@@ -51,6 +51,7 @@ export class UnitProtection {
    */
   async prepare(units: UnitGates): Promise<void> {
     this.#known = units;
+    this.invite(this.#options.ties.invited); // This ends the invitations of a former agent.
     for (let isFirst = true; this.#known === units; isFirst = false) {
       const { refused, silence } = await this.#tryPrepare(units);
       for (const [unit, words] of refused) this.#report(unit, words);
@@ -63,6 +64,14 @@ export class UnitProtection {
         journal('warning', `agent: systemd does not answer (${silence}): ${risk}`);
       }
       await pause(retryMs);
+    }
+  }
+
+  invite(units: readonly string[]): void {
+    try {
+      this.#options.ties.invite(units);
+    } catch (error) {
+      journal('warning', `agent: the permits of systemd units cannot be changed: ${error}`);
     }
   }
 

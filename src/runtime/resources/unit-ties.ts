@@ -31,6 +31,9 @@ export function needsPath(path: string): string {
 /** Begins the line that names the whole unit in the text of a part. */
 export const partMark = '# Part of ';
 
+/** The size of a permit says what it is for, because a size needs no room in a full directory. */
+const permitSizes = { ordered: 0, started: 1, invited: 2 } as const;
+
 export interface UnitTiesOptions {
   readonly gate: Pick<Gate, 'pathWhileOpen'>;
   /** Where units of this boot get their additions. */
@@ -46,6 +49,7 @@ export interface UnitTiesOptions {
  */
 export class UnitTies {
   readonly #options: UnitTiesOptions;
+  #invited: readonly string[] = [];
 
   constructor(options: UnitTiesOptions) {
     this.#options = options;
@@ -109,20 +113,40 @@ export class UnitTies {
 
   /** Notes for the next agent that the permitted start is complete. */
   noteStarted(unit: string): void {
-    // A size needs no room in a full directory.
-    if (this.isPermitted(unit)) truncateSync(this.#permit(unit), 1);
+    if (this.#size(unit) !== undefined) truncateSync(this.#permit(unit), permitSizes.started);
   }
 
   hasStarted(unit: string): boolean {
-    return statSync(this.#permit(unit), { throwIfNoEntry: false })?.size === 1;
+    return this.#size(unit) === permitSizes.started;
   }
 
+  /** Ends the permit for the cluster's own start. An invitation remains. */
   revoke(unit: string): void {
-    rmSync(this.#permit(unit), { force: true });
+    if (!this.#invited.includes(unit)) return rmSync(this.#permit(unit), { force: true });
+    this.permit(unit);
+    truncateSync(this.#permit(unit), permitSizes.invited);
   }
 
+  get invited(): readonly string[] {
+    return this.#invited;
+  }
+
+  /** Exactly these units may start although the cluster does not run them here. */
+  invite(units: readonly string[]): void {
+    this.#invited = units;
+    for (const unit of new Set([...readdirSync(this.#options.permitDirectory), ...units])) {
+      if (!this.isPermitted(unit)) this.revoke(unit);
+    }
+  }
+
+  /** Whether the cluster runs or starts the unit here. */
   isPermitted(unit: string): boolean {
-    return existsSync(this.#permit(unit));
+    const size = this.#size(unit);
+    return size === permitSizes.ordered || size === permitSizes.started;
+  }
+
+  #size(unit: string): number | undefined {
+    return statSync(this.#permit(unit), { throwIfNoEntry: false })?.size;
   }
 
   /**

@@ -125,6 +125,35 @@ describe('a unit that consists of parts', () => {
   });
 });
 
+describe('an invitation', () => {
+  const unit = 'web.service';
+  const known = new Map([[unit, undefined]]);
+
+  test('outlasts a stop by the cluster, and its end leaves the permit of a start', async () => {
+    await protection.prepare(known);
+    protection.invite([unit]);
+    protection.revoke(unit);
+    expect(mayStart(unit)).toBe(true);
+    protection.invite([]);
+    expect(mayStart(unit)).toBe(false);
+    protection.invite([unit]);
+    await start(unit);
+    protection.invite([]);
+    expect(mayStart(unit)).toBe(true);
+  });
+
+  test('of a former agent ends', async () => {
+    await protection.prepare(known);
+    const gate = { pathWhileOpen: () => undefined };
+    new UnitTies({ gate, unitDirectory: '', permitDirectory: join(directory, 'permits') }).invite([
+      unit,
+    ]);
+    expect(mayStart(unit)).toBe(true);
+    await protection.prepare(known);
+    expect(mayStart(unit)).toBe(false);
+  });
+});
+
 describe('the units of the configuration', () => {
   const all = new Map([
     ['web.service', 5],

@@ -1,5 +1,6 @@
 import { alertProtocol } from '../../../src/features/alerts/model/protocol.ts';
 import type { AlertNotification } from '../../../src/features/alerts/model.ts';
+import type { Happening } from '../../../src/model/event.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
 import type { SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';
 
@@ -27,13 +28,19 @@ export const simulatedFeature: SimulatedFeature = {
 
 /** The recipients of alerts. They remember everything that they received. */
 export class AlertSink {
-  readonly heard: { readonly alert: string; readonly event: number; readonly from: NodeId }[] = [];
+  readonly heard: {
+    readonly alert: string;
+    readonly event: number;
+    readonly what: Happening;
+    readonly from: NodeId;
+  }[] = [];
   /** Recipients are unreachable. */
   isDeaf = false;
 
   hear({ alert, events }: AlertNotification, from: NodeId): boolean {
     if (this.isDeaf) return false;
-    for (const { number } of events) this.heard.push({ alert: alert.id, event: number, from });
+    for (const { number, what } of events)
+      this.heard.push({ alert: alert.id, event: number, what, from });
     return true;
   }
 }

@@ -39,7 +39,7 @@ type EventsAnswer = Extract<ApiResponse, { readonly kind: 'events' }>;
  *
  * From the end of its lease on it keeps events: the peers that it no longer hears, the instances that the heart stops, and
  * what it does alone. They are on the disk, shown by this node meanwhile, and proposed when it has a lease again.
- * Nothing but the history depends on them.
+ * Nothing but the history and the alerts depend on them.
  */
 export class LocalHistory implements NodePart {
   readonly resets: OwnResets;
@@ -85,6 +85,15 @@ export class LocalHistory implements NodePart {
   add(what: LocalHappening, context: NodeContext, at: Instant = context.now): void {
     if (what.kind === 'alone-begun') this.#mayInheritAlone = false;
     this.#events.add(what, at, context.state.lastEvent);
+    context.changed();
+  }
+
+  get unreported(): UnreportedEvents['all'] {
+    return this.#events.all;
+  }
+
+  markAlerted(reports: readonly number[], alert: string, context: NodeContext): void {
+    this.#events.markAlerted(reports, alert);
     context.changed();
   }
 

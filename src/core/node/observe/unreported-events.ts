@@ -9,7 +9,7 @@ export const UNREPORTED_MAX = 300;
 /** The first ones show how it began, so they are kept as well as the newest. */
 const FIRST_KEPT = 100;
 
-type Waiting = Omit<LocalReport, 'agoMs'> & { readonly at: Instant };
+type Waiting = Omit<StoredEvent, 'wallMs'> & { readonly at: Instant };
 
 /** The events of this node that are not in the log, oldest first. */
 export class UnreportedEvents {
@@ -61,14 +61,24 @@ export class UnreportedEvents {
     });
   }
 
+  /** The mark stays beside `what`, by whose identity other parts know their events. */
+  markAlerted(reports: readonly number[], alert: string): void {
+    this.#waiting = this.#waiting.map((event) =>
+      reports.includes(event.report)
+        ? { ...event, alerted: [...new Set(event.alerted).add(alert)] }
+        : event,
+    );
+  }
+
   remove(isGone: (event: Waiting) => boolean): void {
     const left = this.#waiting.filter((event) => !isGone(event));
     if (left.length < this.#waiting.length) this.#waiting = left;
   }
 
   reports(now: Instant): readonly LocalReport[] {
-    return this.#waiting.map(({ at, ...event }) => ({
+    return this.#waiting.map(({ at, alerted, ...event }) => ({
       ...event,
+      ...(alerted && { what: { ...event.what, alerted } }),
       agoMs: Math.round(msBetween(at, now)),
     }));
   }

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
-import type { ClusterEvent, Happening } from '../../../model/event.ts';
+import { type ClusterEvent, type Happening, UNREPORTED } from '../../../model/event.ts';
 import { happeningText } from '../../../model/event-text.ts';
 import { utcText } from '../../../model/utc-time.ts';
 import { type WebAnswer, webRequest } from '../../../runtime/net/web-request.ts';
@@ -233,6 +233,7 @@ function mailMessage({ cluster, events }: AlertNotification, to: readonly string
   const worst = Math.min(...ranks.filter((rank) => rank >= 0));
   const first = texts[Math.max(0, ranks.indexOf(worst))] ?? '';
   const others = events.length > 1 ? ` (and ${events.length - 1} more)` : '';
+  const number = events[0]?.number ?? UNREPORTED;
   const subject = `[${cluster}] ${first.slice(0, SUBJECT_MAX)}${others}`;
   return [
     `To: ${to.join(', ')}`,
@@ -245,7 +246,7 @@ function mailMessage({ cluster, events }: AlertNotification, to: readonly string
     ...events.map(({ atMs }, i) => `${utcText(atMs)}  ${texts[i]}`),
     '',
     'Current state: holdfast status',
-    `All events: holdfast events --after ${(events[0]?.number ?? 1) - 1}`,
+    `All events: holdfast events${number === UNREPORTED ? '' : ` --after ${number - 1}`}`,
     '',
   ].join('\n');
 }

@@ -27,7 +27,11 @@ export interface AlertProgress {
   readonly alerts: readonly AlertStatus[];
 }
 
-type Facts = Omit<LeaderAround, 'now'> & { readonly statuses: readonly AlertStatus[] };
+type Around = Pick<
+  LeaderAround,
+  'now' | 'wallMs' | 'config' | 'lastEvent' | 'isWatching' | 'eventsAfter'
+>;
+type Facts = Omit<Around, 'now'> & { readonly statuses: readonly AlertStatus[] };
 type Effect = SectionEffect<AlertProgress>;
 
 /** The progress of one alert through the events. */
@@ -102,7 +106,7 @@ export class AlertNotifier implements SectionLeader<AlertStates, AlertProgress> 
     if (reason === '') Object.assign(course, { failures: 0, dueAt: undefined });
   }
 
-  advance({ statuses }: AlertStates, { now, ...around }: LeaderAround): readonly Effect[] {
+  advance({ statuses }: AlertStates, { now, ...around }: Around): readonly Effect[] {
     const facts = { ...around, statuses };
     if (this.#facts?.config !== facts.config) this.#setAlerts(facts);
     this.#facts = facts;

@@ -1,0 +1,111 @@
+import { Basis } from '../../../base/basis.ts';
+import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { fullUnitOf } from '../../../model/kinds/kinds.ts';
+import { onFailOf } from '../../../model/on-fail.ts';
+import { works } from '../../../model/status.ts';
+import { isWarm, serversOf } from '../../../model/warm-standby.ts';
+import { schedule } from '../../scheduler/schedule.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
+import { assume } from '../alone/interim-state.ts';
+import type { NodeContext } from '../context.ts';
+import type { NodePart } from '../node-part.ts';
+import type { Reports } from './reports.ts';
+
+/**
+ * An administrator may start the unit of a warm standby on this node while only its failures keep the cluster from doing so
+ * (docs/dev/adr/0041). If the unit comes up, the failures are cleared. The start that the cluster then orders finds it active.
+ */
+export class ManualStarts implements NodePart {
+  readonly #reports: Pick<Reports, 'appeared' | 'possible'>;
+  readonly #assumed: () => ClusterState | undefined;
+  readonly #basis = new Basis();
+  /** The servers that may be started, with their units. */
+  #invited: ReadonlyMap<ResourceId, string> = new Map();
+  /** Those of them that were started, and are not yet the cluster's. */
+  readonly #started = new Set<ResourceId>();
+
+  constructor(
+    reports: Pick<Reports, 'appeared' | 'possible'>,
+    assumed: () => ClusterState | undefined,
+  ) {
+    this.#reports = reports;
+    this.#assumed = assumed;
+  }
+
+  /** A resource runs on this node that something else has started. */
+  appeared(resource: ResourceId, context: NodeContext): void {
+    if (!this.#invited.has(resource)) return this.#probe(resource, context);
+    const { self: node, state } = context;
+    const assumed = this.#assumed();
+    this.#started.add(resource);
+    if (assumed !== undefined)
+      assume(assumed, { kind: 'cleanup', resource, node, by: `holdfast on ${node}` }, context);
+    // While this node is alone, the log may still have failures from before.
+    const failure = state.facts().failures.find((it) => it.node === node && isOf(it, resource));
+    if (failure !== undefined) this.#reports.possible(failure.instance, context);
+    context.changed();
+  }
+
+  advance(context: NodeContext): void {
+    const state = this.#assumed() ?? context.state;
+    if (!this.#basis.isNew(state, state.changed, state.config)) return;
+    const before = [...this.#invited.values()];
+    this.#invited = this.#startable(state, context);
+    for (const resource of this.#started) {
+      if (this.#invited.has(resource)) continue;
+      this.#started.delete(resource);
+      if (!isWorking(resource, state, context)) this.#probe(resource, context);
+    }
+    const units = [...this.#invited.values()];
+    if (units.join() !== before.join()) context.emit({ kind: 'invite-units', units });
+  }
+
+  /** The scheduler decides on the facts without these failures, so a stop, a ban or a standby still refuses the start. */
+  #startable(state: ClusterState, context: NodeContext): ReadonlyMap<ResourceId, string> {
+    const { self, wallMs } = context;
+    const { config } = state;
+    const waiting = (config?.resources ?? [])
+      .filter(isWarm)
+      .flatMap(serversOf)
+      .flatMap(({ id, agent }) => {
+        const unit = fullUnitOf(agent);
+        if (!config || unit === undefined || isWorking(id, state, context)) return [];
+        const own = state.facts().failures.filter((it) => it.node === self && isOf(it, id));
+        const isRetried = own.every((it) => (onFailOf(config, it) ?? 'restart') === 'restart');
+        return isRetried && (own.length > 0 || this.#started.has(id)) ? [[id, unit] as const] : [];
+      });
+    const input = waiting.length === 0 ? undefined : state.schedulerInput(wallMs);
+    if (input === undefined) return new Map();
+    // The plan would delay the recovery that is in progress, and is not needed before its end.
+    const isBusy = ([id]: (typeof waiting)[number]): boolean =>
+      input.status.orders.some((it) => it.node === self && isOf(it, id)) ||
+      state.instancesOn(self).some((it) => isOf(it, id) && it.role !== 'stopped');
+    if (waiting.every(isBusy)) return new Map(waiting.filter(([id]) => this.#invited.has(id)));
+    const failures = input.status.failures.filter(
+      (it) => it.node !== self || !waiting.some(([id]) => isOf(it, id)),
+    );
+    const { assignments } = schedule({ ...input, status: { ...input.status, failures } });
+    return new Map(
+      waiting.filter(([id]) => assignments.some((it) => it.node === self && isOf(it, id))),
+    );
+  }
+
+  #probe(resource: ResourceId, context: NodeContext): void {
+    const { self: node } = context;
+    this.#reports.appeared(resource, context.incarnation, context);
+    const assumed = this.#assumed();
+    if (assumed === undefined) return;
+    const incarnation = assumed.member(node)?.incarnation ?? 0;
+    for (const { instance } of assumed.instancesOn(node).filter((it) => isOf(it, resource)))
+      assume(assumed, { kind: 'found', node, incarnation, instance }, context);
+    context.changed();
+  }
+}
+
+function isOf({ instance }: { readonly instance: InstanceId }, resource: ResourceId): boolean {
+  return primitiveOf(instance) === resource;
+}
+
+function isWorking(resource: ResourceId, state: ClusterState, { self }: NodeContext): boolean {
+  return state.instancesOn(self).some((it) => isOf(it, resource) && works(it));
+}
