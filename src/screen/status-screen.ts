@@ -47,7 +47,7 @@ const BRIEF = { lines: 23, problemLines: 6, places: 3 } as const;
 export function statusScreen(report: StatusReport, screen: Screen): string {
   const status = seenStatus(report);
   const problems = problemsOf(status);
-  if (abstainingNodes(status).includes(status.self)) {
+  if (status.removedBy !== undefined || abstainingNodes(status).includes(status.self)) {
     const head = `${status.self} takes no part in its cluster, and does not know what runs there`;
     const lines = problems.flatMap((item) => problemLines(item, screen));
     return [screen.paint('bad', cut(head, screen.width)), ...lines].join('\n');

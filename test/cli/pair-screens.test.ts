@@ -108,6 +108,20 @@ describe('the survivor of a stateless pair', () => {
     expect(broken.metrics).toContain('holdfast_resource_state{resource="web",state="failed"} 1');
   });
 
+  test.each([0, 1])(
+    'shows a stop that was asked for while it is alone (node %i)',
+    async (index) => {
+      const { cluster, other, run, text } = await pair(index);
+      other.powerOff();
+      cluster.run(3000);
+      expect((await run('resource stop site')).exitCode).toBe(0);
+      cluster.run(3000);
+      const status = await text('status');
+      expect(status).toMatch(/ ip stopped here \(on request\) .* web stopped \(on request\) /);
+      expect(status).toContain('note: site is stopped');
+    },
+  );
+
   test('shows its own failure also beside a resource that must run once', async () => {
     const config = site.replace('groups:', '  db: { agent: "systemd:postgresql" }\ngroups:');
     const { here, other, text, breakWeb } = await pair(1, config);
@@ -132,6 +146,14 @@ describe('the status of a stateless pair', () => {
     await run('resource clear ip');
     breakWeb(here);
     expect(await text('status')).toMatch(/alpha could not take over: .*web/);
+  });
+
+  test('has no tables on a node that was removed while it was off', async () => {
+    const { cluster, here, other } = await pair(0);
+    const status = { ...statusOf(cluster, here), removedBy: other.id };
+    const screen = statusScreen(status, { width: 200, paint: plainPaint });
+    expect(screen).toContain('removed');
+    expect(screen).not.toMatch(/NODE|RESOURCE|take over/);
   });
 
   test('has one line for the clones of checks, and their rows with --all', async () => {
