@@ -91,8 +91,8 @@ export class MachinePair {
 
   /** The words of the command that replaces a node by the machine in its place. */
   async replaceCommand(on: Host, gone: Host): Promise<readonly string[]> {
-    await on.copyIn(sshKeyFile(this.cluster.lab.directory), '/root/.ssh/id_ed25519');
-    await on.execOrThrow(['chmod', '600', '/root/.ssh/id_ed25519']);
+    await on.copyIn(sshKeyFile(this.cluster.lab.directory), '/srv/key');
+    await on.execOrThrow(['sh', '-c', 'install -m 600 /srv/key ~root/.ssh/id_ed25519']);
     return [
       'node',
       'replace',
