@@ -21,6 +21,14 @@ export interface Takeover {
 export type AssumedReport = Required<
   Pick<
     StatusReport,
-    'facts' | 'resources' | 'leaving' | 'assignments' | 'actions' | 'bans' | 'lastNodes' | 'settled'
+    | 'facts'
+    | 'resources'
+    | 'leaving'
+    | 'assignments'
+    | 'actions'
+    | 'bans'
+    | 'lastNodes'
+    | 'updates'
+    | 'settled'
   >
 >;

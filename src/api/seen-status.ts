@@ -34,7 +34,8 @@ export function seenStatus(report: StatusReport): StatusReport {
   return { ...status, facts: { ...facts, instances, orders } };
 }
 
-function withAssumed(status: StatusReport): StatusReport {
+/** A node that continues alone carries changes out on its assumed state. */
+export function withAssumed(status: StatusReport): StatusReport {
   const assumed = status.interim?.assumed;
   return assumed === undefined ? status : { ...status, ...assumed };
 }

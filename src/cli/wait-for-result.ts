@@ -1,6 +1,6 @@
 import { awaitsPromotion, lacksPrimary } from '../api/primary-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { seenStatus } from '../api/seen-status.ts';
+import { withAssumed } from '../api/seen-status.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
@@ -49,11 +49,11 @@ export async function waitForResult(
 ): Promise<StatusReport> {
   const { before, waitMs, mustRun, isFile = false } = written;
   const effectsIn = (status: StatusReport) =>
-    new ChangeEffects(acting(before), acting(status), mustRun);
+    new ChangeEffects(withAssumed(before), withAssumed(status), mustRun);
   const { settled, endsAt } = await untilSettled(client, written, effectsIn);
   checkUpdates(
-    acting(before),
-    acting(settled),
+    withAssumed(before),
+    withAssumed(settled),
     (resource) => isFile && (written.names?.includes(resource) ?? true),
   );
   const status = await afterDelays(client, settled, effectsIn, endsAt);
@@ -71,11 +71,6 @@ export async function waitForResult(
   throw new UserError('unsatisfied', `${head}${text}${othersText(shortfalls)}`, hint);
 }
 
-/** A node that continues alone carries changes out on its assumed state. */
-function acting(status: StatusReport): StatusReport {
-  return status.interim === undefined ? status : seenStatus(status);
-}
-
 /** The time begins again with each copy of an update, because a large clone needs any time. `endsAt`: of `performance.now`. */
 async function untilSettled(
   client: ControlClient,
@@ -85,7 +80,7 @@ async function untilSettled(
   const watch = new UpdateWatch();
   const look = (now: StatusReport | undefined): StatusReport | 'progress' | undefined => {
     if (now === undefined || now.raft.appliedIndex < index) return undefined;
-    if (watch.see(now)) return 'progress';
+    if (watch.see(withAssumed(now))) return 'progress';
     return effectsIn(now).isSettled ? now : undefined;
   };
   try {

@@ -1,5 +1,6 @@
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { withAssumed } from '../api/seen-status.ts';
 import { updateProblems } from '../api/update-problems.ts';
 import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
@@ -23,7 +24,8 @@ export async function waitUntilSettled(
   index: number,
   timeoutMs: number,
 ): Promise<StatusReport> {
-  const isSettled = ({ raft, settled }: StatusReport) => raft.appliedIndex >= index && settled;
+  const isSettled = (status: StatusReport) =>
+    status.raft.appliedIndex >= index && withAssumed(status).settled;
   return waitUntil(client, timeoutMs, isSettled);
 }
 
@@ -136,7 +138,8 @@ export function ignorePassing(error: unknown): undefined {
 
 /** A timeout, with the actions that are pending. */
 export function pendingError(status: StatusReport | undefined, timeoutMs: number): UserError {
-  const pending = status === undefined ? ['the agent does not answer'] : pendingTexts(status);
+  const pending =
+    status === undefined ? ['the agent does not answer'] : pendingTexts(withAssumed(status));
   // The time may be the rest of a longer one.
   const seconds = Math.round(timeoutMs / 100) / 10;
   const message = [`not finished within ${seconds} s; pending:`, ...pending].join('\n');

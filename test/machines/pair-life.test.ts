@@ -41,6 +41,14 @@ describe.each([
     expect(await says(left, 'status')).toContain(`holdfast node replace ${first}`);
   });
 
+  test('a restart of holdfast disturbs no client', async () => {
+    await pair.undisturbed(left, async () => {
+      await left.execOrThrow(['systemctl', 'restart', 'holdfast']);
+      await expect.poll(() => says(left, 'status'), soon).toContain(`ip running ${second}`);
+      await holdfast(left, 'wait');
+    });
+  });
+
   test('it restarts, stops and starts its services', async () => {
     const before = await serverPid(left);
     await holdfast(left, 'resource', 'restart', 'web', '--wait');
@@ -74,7 +82,9 @@ describe.each([
       const began = performance.now();
       await holdfast(left, ...command);
       await pair.untilWhole();
-      expect(performance.now() - began).toBeLessThan(60_000);
+      const tookMs = Math.round(performance.now() - began);
+      console.log(`two working nodes after ${tookMs} ms`);
+      expect(tookMs).toBeLessThan(60_000);
       expect(await holdfast(left, ...command)).toContain('unchanged');
     });
   });
@@ -85,7 +95,7 @@ describe.each([
       await pair.bootWithDisk(gone, { out: 'new', in: 'old' });
       await expect.poll(() => says(gone, 'status'), soon).toContain('was removed from the cluster');
       const { problems } = JSON.parse(await says(gone, 'status', '--json'));
-      await gone.execOrThrow(['sh', '-c', problems[0].command]);
+      await gone.execOrThrow(['sh', '-c', problems[0].next]);
       await gone.powerOff();
       await pair.bootWithDisk(gone, { out: 'old', in: 'new' });
       await pair.untilWhole();

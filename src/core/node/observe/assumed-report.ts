@@ -35,6 +35,8 @@ export function assumedReport(
     item.node === self || !isSilent || !isAlone(item);
   const { failures, health, instances } = assumed.facts();
   const ofPeer = instances.filter(({ node }) => node !== self && isAssumed(node));
+  // An update of the log stands still while this node is alone.
+  const updates = facts.updates === undefined ? (plan.updates ?? []) : [];
   return {
     facts: {
       ...facts,
@@ -43,6 +45,7 @@ export function assumedReport(
       orders: facts.orders.filter(stays),
       failures: merged(failures, facts.failures),
       health,
+      updates: assumed.facts().updates,
     },
     resources: assumed.config?.resources ?? logged.resources,
     leaving: assumed.leaving,
@@ -50,12 +53,11 @@ export function assumedReport(
     actions: plan.actions.filter(isAlone),
     bans: plan.bans ?? [],
     lastNodes: [],
-    // Only a leader ends wishes and updates.
+    updates,
     settled: isSettled({
       ...plan,
       actions: plan.actions.filter(isAlone),
-      wishesDone: [],
-      updates: [],
+      updates,
     }),
   };
 }
