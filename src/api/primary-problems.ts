@@ -7,6 +7,7 @@ import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf } from '../model/resources.ts';
+import { mayHaveOutlived, unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
 import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
@@ -28,7 +29,7 @@ export function promotionProblems(status: StatusReport): readonly StatusProblem[
       }
       const lost = lostPrimary(status, clone);
       const doubt =
-        lost === undefined ? '' : `. Its copy on ${lost}, which is lost, may still be promoted`;
+        lost === undefined ? '' : `. Its copy on ${lost}, which was lost, may still be promoted`;
       const text = `${clone.id} has no primary: ${cause}${doubt}`;
       return problem('critical', 'not-promoted', clone.id, text, next);
     });
@@ -59,12 +60,18 @@ export function lacksPrimary(status: StatusReport, clone: ResourceConfig): boole
     );
   const isPrimary = (copy: InstanceStatus): boolean =>
     copy.role === 'promoted' && works(copy) && !isDemoted(copy);
-  return copies.length > 0 && !copies.some(isPrimary);
+  // The asked node knows what it runs outside the lease, also while it is no member.
+  const here =
+    status.own?.instances.filter((it) => it.outside && isPartOf(clone, it.instance)) ?? [];
+  return copies.length > 0 && ![...copies, ...here].some(isPrimary);
 }
 
 /** The node of a promoted copy that is lost, and not yet known to have stopped it. */
 export function lostPrimary({ facts }: StatusReport, clone: ResourceConfig): NodeId | undefined {
   const lost = facts.members.filter(({ presence }) => presence === 'lost').map(({ node }) => node);
+  const unseen = [...unreportedRuns(facts), ...(facts.runs ?? []).filter(mayHaveOutlived)];
+  const outside = unseen.find((it) => it.isPromoted && isPartOf(clone, it.instance));
+  if (outside !== undefined) return outside.node;
   return facts.instances.find(
     ({ instance, node, role }) =>
       role === 'promoted' && lost.includes(node) && isPartOf(clone, instance),

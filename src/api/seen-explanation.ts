@@ -3,7 +3,7 @@ import { isExclusive, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resource-settings.ts';
 import { primitivesOf, resourceById } from '../model/resources.ts';
-import { isOutside } from '../model/runs/run-record.ts';
+import { mayHaveOutlived } from '../model/runs/run-record.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
 import { mayOverlap } from '../model/takeover-needs.ts';
 import { isWarm } from '../model/warm-standby.ts';
@@ -104,7 +104,7 @@ function doubted(
   const unseen = parts.flatMap((id) => unseenPlaces(status, id));
   const nodes = [...new Set([...unseen, ...ignored.map(({ node }) => node)])];
   const unprobed = status.facts.runs?.find(
-    (run) => run.isUnprobed && isOutside(run) && parts.includes(primitiveOf(run.instance)),
+    (run) => mayHaveOutlived(run) && parts.includes(primitiveOf(run.instance)),
   );
   if (unprobed !== undefined) {
     const text = `${unprobed.instance} last ran on ${unprobed.node} outside the lease, and has not been probed since that node returned`;

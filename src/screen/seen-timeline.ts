@@ -2,6 +2,7 @@ import type { StatusReport } from '../api/requests.ts';
 import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { isExclusive, primitiveOf } from '../model/ids.ts';
 import { primitiveById } from '../model/resources.ts';
+import { mayHaveOutlived } from '../model/runs/run-record.ts';
 import { works } from '../model/status.ts';
 import type { TimelineSpan } from '../timeline/timeline.ts';
 
@@ -14,7 +15,7 @@ export function seenTimeline(
   spans: readonly TimelineSpan[],
 ): readonly TimelineSpan[] {
   const { wallMs } = status;
-  const { instances, orders } = seenStatus(status).facts;
+  const { instances, orders, runs = [] } = seenStatus(status).facts;
   const sights = sightsOf(status);
   const isOld = isOutdated(status) && sights.size > 1;
   return spans.flatMap((span): readonly TimelineSpan[] => {
@@ -33,6 +34,7 @@ export function seenTimeline(
     const isUnknown =
       first === undefined &&
       (isOld ||
+        runs.some((run) => run.instance === instance && mayHaveOutlived(run)) ||
         last.some((place) => sights.get(place) === 'unknown') ||
         (isExclusive(instance) && unseenPlaces(status, id).length > 0));
     const isSame = places.length === last.length && places.every((place) => last.includes(place));

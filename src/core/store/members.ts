@@ -319,6 +319,9 @@ export function evict(state: State, command: Of<'evict'>): Outcome {
   return applied;
 }
 
+/** From this feature level on, the loss of an evicted node has its silence too: it may have failed long before that entry. */
+const EVICTED_SILENCE_LEVEL = 20;
+
 /** R6: from here on the incarnation is no member. Its resources still belong to it until it is down. */
 export function lost(state: State, command: Of<'lost'>): Outcome {
   const member = current(state, command);
@@ -336,7 +339,9 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
     kind: 'node-lost',
     node: command.node,
     incarnation: member.incarnation,
-    ...(member.evicted === undefined ? silenceOf(command) : { evicted: member.evicted }),
+    ...((member.evicted === undefined || state.level >= EVICTED_SILENCE_LEVEL) &&
+      silenceOf(command)),
+    ...(member.evicted && { evicted: member.evicted }),
   });
   fenceLost(state, command.node, member.incarnation, command.atMs);
   return applied;

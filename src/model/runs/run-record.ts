@@ -71,3 +71,8 @@ export function unreportedRuns({
     members.some((member) => member.node === node && member.presence !== 'joined');
   return runs.filter((run) => isOutside(run) && isAway(run.node));
 }
+
+/** Its node has joined again, which does not end a run outside the lease, and no probe has shown yet whether it still runs. */
+export function mayHaveOutlived(run: RunRecord): boolean {
+  return run.isUnprobed === true && isOutside(run);
+}

@@ -151,6 +151,23 @@ describe('a node that cannot work', () => {
     expect(historyOf(cluster, leader)).toContain('an order has waited too long');
   });
 
+  it('has its silence in the history if it fails during its eviction', () => {
+    const cluster = start(1, { seed: 1066 });
+    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    lead(cluster, leader);
+    blockPort(cluster.simulation, gray);
+    kill(cluster, gray, 'db');
+    const state = leader.agent?.state ?? expect.fail();
+    cluster.simulation.waitFor(20_000, () => state.member(gray.id)?.evicted !== undefined, 1);
+    gray.powerOff();
+    cluster.run(3000);
+    const loss = state.eventsAfter(0, 1000).findLast(({ what }) => what.kind === 'node-lost');
+    expect(loss?.what).toMatchObject({
+      evicted: { waited: 'report' },
+      silentMs: expect.any(Number),
+    });
+  });
+
   const standby = { ...defaultNode, standby: true };
   const virtualMachine = { kind: 'ocf', provider: 'heartbeat', type: 'VirtualDomain' } as const;
   it.each<[string, ClusterShape, (config: ClusterConfig) => Partial<ClusterConfig>, string?]>([

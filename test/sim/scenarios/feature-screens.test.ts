@@ -13,6 +13,7 @@ import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';
 import { sampleTasks } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
 import { textsOf } from '../truth/statements.ts';
 
 const screen = { width: 200, paint: (_mood: string, text: string): string => text };
@@ -30,8 +31,8 @@ function firstRun(cluster: Cluster, host: Host): TaskStatus {
 }
 
 describe('the screens of features', () => {
-  function started(): Cluster {
-    const cluster = new Cluster({ nodes: 3, resources: [], change: withAllFeatures }).start();
+  function started(): Disarmable {
+    const cluster = new Disarmable({ nodes: 3, resources: [], change: withAllFeatures }).start();
     new Balancers(cluster.simulation).begin();
     cluster.run(10_000);
     return cluster;
@@ -137,19 +138,25 @@ describe('the screens of features', () => {
     expect([100, 2500].map(unknown)).toEqual([['alpha'], []]);
   });
 
-  it('do not say "no primary" while its lost node may still run it', () => {
-    const cluster = started();
-    const { instances } = statusOf(cluster, cluster.host(0)).facts;
-    const primary = instances.find(({ role }) => role === 'promoted') ?? expect.fail('no primary');
-    const owner = cluster.ownerOf(primary.instance);
-    const state = (): string | undefined =>
-      resourceViews(statusOf(cluster, cluster.otherThan(owner)))
-        .filter(({ name }) => name === 'pg')
-        .map(stateText)[0];
-    cluster.faults.isolate(owner.index);
-    cluster.simulation.waitFor(6000, () => state()?.includes('primary') === true, 50);
-    expect(state()).toBe('primary lost');
-  });
+  it.each([false, true])(
+    'do not say "no primary" while its lost node may still run it (disarmed: %s)',
+    (isDisarmed) => {
+      const cluster = started();
+      if (isDisarmed) cluster.disarm();
+      const { instances } = statusOf(cluster, cluster.host(0)).facts;
+      const primary =
+        instances.find(({ role }) => role === 'promoted') ?? expect.fail('no primary');
+      const owner = cluster.ownerOf(primary.instance);
+      const state = (): string | undefined =>
+        resourceViews(statusOf(cluster, cluster.otherThan(owner)))
+          .filter(({ name }) => name === 'pg')
+          .map(stateText)[0];
+      cluster.faults.isolate(owner.index);
+      cluster.simulation.waitFor(6000, () => state()?.includes('primary') === true, 50);
+      if (isDisarmed) cluster.run(5000);
+      expect(state()).toBe('primary lost');
+    },
+  );
 
   it('do not show a run of a task on a node that has joined again since its beginning', () => {
     const task = sampleTasks[0] ?? expect.fail('no task');

@@ -245,6 +245,7 @@ describe('a disarmed time', () => {
     expect(member(BRAVO)?.behind).toBeDefined();
     expect(nodeViews(status())[BRAVO]).toMatchObject({ runsUnknown: true });
     expect(await type('why db')).toContain('has not been probed since');
+    expect(await type('timeline db')).toContain('unknown');
     expect(resourceViews(status())).toMatchObject([{ name: 'db', state: 'unknown' }]);
   });
 
@@ -407,4 +408,15 @@ tickets: { shop: { failover: ${failover}, profile: fast } }\n`;
       });
     }
   });
+});
+
+it('a node shows its failed copy while the probe after a new join hangs', async () => {
+  await begin(`${resources(web('v1'))}${webs}`);
+  const heal = cut(BRAVO);
+  cluster.host(BRAVO).quality = { ...goodAgents, broken: () => ({ exitCode: 1, reason: 'ill' }) };
+  cluster.run(11_000);
+  cluster.host(BRAVO).quality = { ...goodAgents, hang: 1 };
+  heal();
+  cluster.run(3000);
+  expect(cluster.status(BRAVO)?.own?.instances).toMatchObject([{ failed: { reason: 'ill' } }]);
 });

@@ -77,7 +77,7 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   const isUnreported = (item: InstanceStatus): boolean => {
     const known = state.instance(item.instance, self);
     if (known === undefined || known.role === 'stopped')
-      return works(item) && answered.length === 0;
+      return item.role !== 'stopped' && answered.length === 0;
     return (
       works(known) && item.role !== known.role && (runs.all.get(item.instance)?.isSwept ?? true)
     );
