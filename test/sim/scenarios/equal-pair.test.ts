@@ -19,6 +19,9 @@ describe.each([
     function halved() {
       const pair = new Pair({ isWarm });
       const [gone, left] = [pair[role], pair.otherThan(pair[role])];
+      pair.order(left, { kind: 'move', resource: 'front', to: gone.id });
+      pair.run(3000);
+      expect(pair.ownerOf('vip')).toBe(gone);
       gone.powerOff();
       pair.run(5000);
       if (after === 'a boot') pair.reboot(left);

@@ -4,20 +4,33 @@ import { writeConfig } from '../../../src/model/config-file/write-config.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import { withSwitch } from '../../../src/model/resource-switch.ts';
 import type { Host } from '../host.ts';
+import { Observer } from '../observer.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
+import type { Activation } from '../world.ts';
 import { Cluster, type ClusterShape } from './cluster.ts';
+
+class AddressChanges extends Observer {
+  all: Activation[] = [];
+
+  override onActivation(change: Activation): void {
+    if (change.instance === 'vip') this.all.push(change);
+  }
+}
 
 /** Two nodes of which one votes, with a group `front` that may overlap and a resource `db` that may not. */
 export class Pair extends Cluster {
   readonly voter: Host;
   readonly learner: Host;
+  readonly #changes: AddressChanges;
 
   constructor({ isWarm = true, ...shape }: ClusterShape & { readonly isWarm?: boolean } = {}) {
     const resources = [
       frontGroup({ overlap: 'allowed' }, isWarm),
       primitive('db', { kind: 'process' }),
     ];
-    super({ nodes: 2, resources, ...shape });
+    const changes = new AddressChanges();
+    super({ nodes: 2, resources, observers: [changes], ...shape });
+    this.#changes = changes;
     this.start();
     this.voter = this.leader();
     this.learner = this.otherThan(this.voter);
@@ -34,11 +47,10 @@ export class Pair extends Cluster {
   keepsServing(host: Host, action: () => void, forMs = 20_000): void {
     const before = this.front(host);
     expect(before).toHaveLength(2);
+    this.#changes.all = [];
     action();
-    for (let ms = 0; ms < forMs; ms += 50) {
-      this.run(50);
-      expect(this.ownersOf('vip')).toEqual([host.index]);
-    }
+    this.run(forMs);
+    expect(this.#changes.all).toEqual([]);
     expect(this.front(host).filter((thing) => before.includes(thing))).toHaveLength(2);
   }
 

@@ -123,6 +123,9 @@ export class InterimPlan {
     const { state, firstOrder } = this;
     const { self } = context;
     const isLate = msBetween(returnedAt, context.now) >= RETURN_MS;
+    // In a recovery, even the newest orders for the other node are about a machine that is off.
+    const isAnyHeard = context.view?.peers.some(({ heard }) => heard) === true;
+    const since = isAnyHeard ? firstOrder : Number.POSITIVE_INFINITY;
     const { instances, orders } = state.facts();
     const isOpen = (instance: InstanceId): boolean =>
       orders.some((order) => order.node === self && order.instance === instance);
@@ -133,7 +136,7 @@ export class InterimPlan {
     for (const { instance, node, assignment, role, blocked } of instances) {
       if (node !== self || !this.#mayOverlap(instance, state)) continue;
       if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
-      const owner = ownerAfter(instance, firstOrder, context);
+      const owner = ownerAfter(instance, since, context);
       const isOutdated = this.isOutdated(instance, context);
       if (owner === self && !isOutdated) continue;
       isDecided = false;

@@ -93,7 +93,11 @@ export function ownerAfter(
     if (node === self) return incarnation !== 0;
     const seen = view?.peers.find((peer) => peer.node === node);
     const member = state.member(node);
-    return member?.presence === 'joined' && seen?.incarnation === member.incarnation;
+    return (
+      member?.presence === 'joined' &&
+      seen?.heard === true &&
+      seen.incarnation === member.incarnation
+    );
   };
   const counts = (node: NodeId, order: number): boolean => order >= firstOrder || isSame(node);
   const { instances, orders } = state.facts();
