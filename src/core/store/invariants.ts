@@ -85,7 +85,7 @@ function assertOrders({ members, orders, nextOrder }: State): void {
  * P1, among the nodes that may still run something. A live migration has a source and a target, and a resource that may
  * overlap can have a new owner beside a lost node.
  */
-function assertSingleOwners({ config, level, members, instances, orders }: State): void {
+function assertSingleOwners({ config, level, members, instances, orders, revisions }: State): void {
   const owners = new Map<string, string>();
   const claim = (instance: string, node: string): void => {
     const owner = owners.get(instance) ?? node;
@@ -93,8 +93,10 @@ function assertSingleOwners({ config, level, members, instances, orders }: State
     owners.set(instance, node);
   };
   const mayRun = (node: NodeId, instance: InstanceId): boolean => {
-    const presence = members.get(node)?.presence;
+    const { presence, sinceMs = 0 } = members.get(node) ?? {};
     if (presence !== 'lost' || config === undefined) return presence === 'joined';
+    // The takeover may have been ordered under a configuration that allowed the overlap.
+    if ((revisions.at(-1)?.atMs ?? 0) > sinceMs) return false;
     return !mayOverlap(settingsOf(config, primitiveOf(instance)), level);
   };
   for (const {

@@ -57,6 +57,21 @@ describe('the record of a run', () => {
     expect(world.running().map((it) => it[0])).toEqual(['a', 'd']);
   });
 
+  it('of a copy does not let the single resource skip its first probe on a node that is behind', () => {
+    const world = running({});
+    const incarnation = world.state.member(beta)?.incarnation ?? 0;
+    world.apply({ kind: 'behind', node: beta, incarnation, cause: 'disk' });
+    configure(world, { one: 'a' }, 'clones: { all: { of: one } }');
+    world.settle();
+    expect(world.running()).toHaveLength(2);
+    configure(world, { one: 'a' });
+    world.settle();
+    expect(world.running()).toEqual([]);
+    world.apply({ kind: 'behind', node: beta, incarnation, cause: undefined });
+    world.settle();
+    expect(world.running()).toHaveLength(1);
+  });
+
   it('is made for all that runs when the feature level rises', () => {
     const world = running({ one: 'a' }, '', 16);
     disarm(world);

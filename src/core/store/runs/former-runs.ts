@@ -18,6 +18,7 @@ import { hasFormerDefinition } from './run-notes.ts';
 
 /** A change that adds more resources with one agent is not taken for a rename with new parameters. */
 const ALIKE_MAX = 16;
+const UNCLONED_LEVEL = 20;
 
 export function followChange(state: State, before: ClusterConfig, config: ClusterConfig): void {
   const { runs } = state;
@@ -40,6 +41,18 @@ export function followChange(state: State, before: ClusterConfig, config: Cluste
       // The cluster stops nothing that it has only watched. Under a new name, the probes find it again.
       runs.end(run);
       state.instances.delete(keyOf(run));
+    }
+  }
+  if (state.level >= UNCLONED_LEVEL) noteUncloned(state, before, config);
+}
+
+/** A resource that stops being cloned is new on a member that is behind and has never probed it. */
+function noteUncloned(state: State, before: ClusterConfig, config: ClusterConfig): void {
+  for (const { node } of state.members.list.filter(({ behind }) => behind !== undefined)) {
+    const probed = new Set(state.instances.on(node).map(({ instance }) => primitiveOf(instance)));
+    for (const { id, agent } of allPrimitives(config)) {
+      if (probed.has(id) || kindOf(agent).seesOnlyOwn) continue;
+      if (cloneShapeOf(before, id) && !cloneShapeOf(config, id)) state.runs.newcomers.add(id);
     }
   }
 }

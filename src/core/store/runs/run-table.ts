@@ -1,6 +1,6 @@
 import { sortedEntries, sortedTexts } from '../../../base/order.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
-import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { concernedBy } from '../../../model/runs/rivals.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
 import { keyOf } from '../instance-key.ts';
@@ -81,7 +81,9 @@ export class RunTable {
     for (const id of concernedBy(run)) {
       this.#byResource.set(id, (this.#byResource.get(id) ?? new Map()).set(key, run));
     }
-    this.newcomers.delete(primitiveOf(run.instance));
+    // The start of a copy has waited for no other node, so it says nothing about the single resource that follows it.
+    if (run.former === undefined || isExclusive(run.instance))
+      this.newcomers.delete(primitiveOf(run.instance));
   }
 
   /** A foreign run leaves nothing to clean up. */
