@@ -5,7 +5,6 @@ import type { AlertNotification, AlertStatus } from '../../../../src/features/al
 import { AlertNotifier } from '../../../../src/features/alerts/state/alert-notifier.ts';
 import type { ClusterEvent, Happening } from '../../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../../src/model/ids.ts';
-import { FEATURE_LEVEL } from '../../../../src/model/version.ts';
 import { configOf } from '../../../cli/support/status-fixture.ts';
 
 const alpha = nodeId('alpha');
@@ -61,11 +60,6 @@ class World {
         now: instant(this.now),
         config: this.config,
         lastEvent: this.events.at(-1)?.number ?? 0,
-        changed: 0,
-        level: FEATURE_LEVEL,
-        place: () => [],
-        members: () => [],
-        voters: () => [],
         eventsAfter: (after) => this.events.filter(({ number }) => number > after),
         wallMs: this.wallMs,
       },
