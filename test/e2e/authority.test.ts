@@ -63,7 +63,8 @@ describe('the CA of a pair', { timeout: 300_000 }, () => {
     const client = await lab.observe({ address: floatingIp });
     await client.waitForAnswer();
 
-    for (const host of [alpha, beta]) rmSync(host.diskPath('/etc/holdfast/authority.key'));
+    // Both in one moment, or one node would repair the other.
+    for (const { pid } of [alpha, beta]) rmSync(`/proc/${pid}/root/etc/holdfast/authority.key`);
     await follow(beta, {
       code: 'ca-key',
       proposes: 'holdfast cluster replace-ca',
@@ -80,6 +81,10 @@ describe('the CA of a pair', { timeout: 300_000 }, () => {
 
     await installWeb(gamma);
     await cluster.join(gamma, alpha);
+    // By default only voters run the service.
+    await cluster.configure(
+      `${webConfig('default')}coordination: { nodes: [alpha, beta, gamma] }\n`,
+    );
     await startCoordination(gamma, [await agentUnit()]);
     // A heartbeat needs a key that only a stream between the two gives.
     const untilHeard = () =>
