@@ -12,7 +12,7 @@ export const refusalWords: Readonly<Record<StreamRefusal, string>> = {
   'no-identity': 'its certificate has no node name',
   'other-cluster': 'it belongs to another cluster',
   'not-a-member': 'it is not, or no longer, a member of the cluster',
-  removed: 'it is no longer a member of the cluster',
+  removed: 'it is not, or no longer, a member of the cluster',
   'certificate-replaced': 'it has joined again since then, with another certificate',
   'own-identity':
     'it uses the name of the node that it connects to: a copied machine, or a wrong address',

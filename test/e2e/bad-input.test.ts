@@ -249,12 +249,12 @@ describe('a node that is not what it says', () => {
       ({ trouble }) => trouble.some((text) => text.includes('refuse')),
       { host: gamma },
     );
-    expect(replaced.trouble.join()).toContain('it has joined again since');
+    expect(replaced.trouble.join()).toContain('it is not, or no longer, a member');
     const audit = (): Promise<string> => command(alpha, 'audit', '--lines', '500');
     expect(await audit()).toMatch(/gamma at \S+ \(newcomer\): join with token \w+$/m);
     await expect
       .poll(audit, { timeout: 20_000 })
-      .toMatch(/gamma at \S+ \(newcomer\): .+ refused: it has joined again since/);
+      .toMatch(/gamma at \S+ \(newcomer\): .+ refused: it is not, or no longer, a member/);
     await gamma.stopUnit('holdfast');
     await shell(
       gamma,

@@ -95,6 +95,9 @@ describe.each([
       await pair.bootWithDisk(gone, { out: 'new', in: 'old' });
       await expect.poll(() => says(gone, 'status'), soon).toContain('was removed from the cluster');
       const { problems } = JSON.parse(await says(gone, 'status', '--json'));
+      expect(problems[0].next).toBe(
+        'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*',
+      );
       await gone.execOrThrow(['sh', '-c', problems[0].next]);
       await gone.powerOff();
       await pair.bootWithDisk(gone, { out: 'old', in: 'new' });

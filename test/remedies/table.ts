@@ -28,6 +28,11 @@ export const testedElsewhere: readonly {
   readonly code?: string;
   readonly proposes: string;
 }[] = [
+  {
+    file: 'test/machines/pair-life.test.ts',
+    proposes:
+      'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*',
+  },
   { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {
     file: 'test/machines/patch.test.ts',

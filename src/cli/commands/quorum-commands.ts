@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import { exitCodes } from '../../api/exit-codes.ts';
@@ -47,7 +49,8 @@ class QuorumRecover extends ClusterCommand {
     const [lost, damaged] = [namesIn(flags.lost), namesIn(flags.damaged)];
     const common = { directories: nodeDirectories(process.env), lost, damaged, by: invoker() };
     // A damaged log can only be read and replaced while no agent has it.
-    const status = damaged.length > 0 ? undefined : await this.client.status().catch(ignorePassing);
+    const asksAgent = damaged.length === 0 && existsSync(join(common.directories.etc, 'node.json'));
+    const status = asksAgent ? await this.client.status().catch(ignorePassing) : undefined;
     const isRunning = status !== undefined && abstainingNodes(status).length === 0;
     const recover = (dryRun: boolean): Promise<RecoverReport> =>
       isRunning
