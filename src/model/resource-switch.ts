@@ -25,7 +25,8 @@ export function withSwitch(
   const meta = resourceById(config, resource)?.meta;
   if (meta === undefined) return config;
   const { targetRole, ...rest } = meta;
-  if (stopped ? targetRole === 'stopped' : !isStoppedIn(config)) return config;
+  const isStarted = targetRole === 'started' || !isStoppedIn(config);
+  if (stopped ? targetRole === 'stopped' : isStarted) return config;
   const withOwn = (own: MetaConfig): ClusterConfig => ({
     ...Object.assign(
       {},

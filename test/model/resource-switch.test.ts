@@ -33,3 +33,16 @@ it.each(texts)(
     }
   },
 );
+
+it('a second start changes nothing, also if a variant keeps the resource stopped', () => {
+  const config =
+    configOf('cluster: shop\nresources: { web: { agent: "systemd:nginx" } }') ??
+    expect.fail('invalid');
+  const variants = [
+    { when: { kind: 'all', of: [] }, meta: { targetRole: 'stopped' }, parameters: {} },
+  ] as never;
+  const resources = config.resources.map((resource) => ({ ...resource, variants }));
+  const start = { resource: resourceId('web'), stopped: false, by: '' };
+  const once = withSwitch({ ...config, resources }, start);
+  expect(withSwitch(once, start)).toBe(once);
+});
