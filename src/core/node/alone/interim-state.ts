@@ -19,11 +19,17 @@ export function onlyVoterOf({ raft, self, state }: NodeContext): NodeId | undefi
   return voters.length === 1 && voter !== self && state.members().length === 2 ? voter : undefined;
 }
 
-/** The other node of a pair, if this node is the only voter. */
-export function loneVotersPartner({ raft, self, state }: NodeContext): NodeId | undefined {
-  if (state.memberCount !== 2 || state.config?.options.twoNode === true) return undefined;
+/** The other node, if this one is the only voter of two. */
+export function lonePeer({ raft, self }: NodeContext): NodeId | undefined {
   const { voters, learners } = raft.configurationStatus().configuration;
-  return voters.length === 1 && voters[0] === self ? learners[0] : undefined;
+  const isLone = voters.length === 1 && voters[0] === self;
+  return isLone && learners.length === 1 ? learners[0] : undefined;
+}
+
+/** The same outside the two-node mode, where that node may continue alone. */
+export function loneVotersPartner(context: NodeContext): NodeId | undefined {
+  const { memberCount, config } = context.state;
+  return memberCount === 2 && config?.options.twoNode !== true ? lonePeer(context) : undefined;
 }
 
 /** The heart has heard from a voter that the incarnation of this member is over. The applied log may not show that yet. */

@@ -11,6 +11,7 @@ import { twoNodeLack } from '../../../model/two-node.ts';
 import { PairRace, type RaceEffect } from '../../fencing/pair-race.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../../membership/pair.ts';
+import { lonePeer } from '../alone/interim-state.ts';
 import { abstains, isHeard, type NodeContext } from '../context.ts';
 import { errorResponse } from '../next-command.ts';
 import type { NodePart } from '../node-part.ts';
@@ -334,13 +335,6 @@ function factsOf(context: NodeContext): PairFacts {
     isHeard: peer !== undefined && isHeard(context, peer),
     isClaiming: raft.isClaiming,
   };
-}
-
-/** The other node, if this one is the only voter of two. */
-function lonePeer({ raft, self }: NodeContext): NodeId | undefined {
-  const { voters, learners } = raft.configurationStatus().configuration;
-  const isLone = voters.length === 1 && voters[0] === self;
-  return isLone && learners.length === 1 ? learners[0] : undefined;
 }
 
 /**
