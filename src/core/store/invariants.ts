@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
+import { primitiveById } from '../../model/resources.ts';
 import { mayOverlap } from '../../model/takeover-needs.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { keepsRuns } from './runs/run-notes.ts';
@@ -85,7 +86,7 @@ function assertOrders({ members, orders, nextOrder }: State): void {
  * P1, among the nodes that may still run something. A live migration has a source and a target, and a resource that may
  * overlap can have a new owner beside a lost node.
  */
-function assertSingleOwners({ config, level, members, instances, orders, revisions }: State): void {
+function assertSingleOwners({ config, level, members, instances, orders }: State): void {
   const owners = new Map<string, string>();
   const claim = (instance: string, node: string): void => {
     const owner = owners.get(instance) ?? node;
@@ -93,10 +94,10 @@ function assertSingleOwners({ config, level, members, instances, orders, revisio
     owners.set(instance, node);
   };
   const mayRun = (node: NodeId, instance: InstanceId): boolean => {
-    const { presence, sinceMs = 0 } = members.get(node) ?? {};
+    const presence = members.get(node)?.presence;
     if (presence !== 'lost' || config === undefined) return presence === 'joined';
-    // The takeover may have been ordered under a configuration that allowed the overlap.
-    if ((revisions.at(-1)?.atMs ?? 0) > sinceMs) return false;
+    // A deleted resource no longer says whether its takeover was allowed to overlap.
+    if (primitiveById(config, primitiveOf(instance)) === undefined) return false;
     return !mayOverlap(settingsOf(config, primitiveOf(instance)), level);
   };
   for (const {

@@ -50,7 +50,8 @@ export class LogChecker extends Observer {
   /** P2: everything that was confirmed to a client is in the log, at the reported index. */
   checkAcknowledged(acknowledged: readonly Acknowledged[]): void {
     for (const { by, index } of acknowledged) {
-      if (index === 0) continue; // A node has carried it out alone, and has promised no entry.
+      // One node of a pair has carried it out alone, and has promised no entry.
+      if (index === 0 && this.#names.length === 2) continue;
       const entry = this.#committed[index];
       if (entry?.kind === 'command' && asksFor(entry.command, by)) continue;
       const text = `the write of ${by} was acknowledged at index ${index}, which holds ${entry === undefined ? 'nothing' : canonicalJson(entry)}`;
