@@ -152,6 +152,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/wrong-clocks.test.ts',
   'test/lab/lab.test.ts',
   'test/lab/observer.test.ts',
+  'test/lab/runtime/announcements.test.ts',
   'test/lab/runtime/former-primary.test.ts',
   'test/lab/runtime/link-changes.test.ts',
   'test/lab/verbs.test.ts',

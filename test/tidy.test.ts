@@ -48,6 +48,7 @@ const startsProcesses: readonly string[] = [
   'src/runtime/gate/ip-batch.ts',
   'src/runtime/nft-session.ts',
   'src/runtime/resources/exit-watch.ts',
+  'src/runtime/resources/frame-helper.ts',
   'src/runtime/resources/holder-questions.ts',
   'src/runtime/resources/kernel-events.ts',
   'src/runtime/resources/reach-watch.ts',

@@ -21,7 +21,7 @@ AutoReqProv: no
 Requires: libc.so.6(GLIBC_2.28)(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
 Requires: (iproute or iproute2), systemd >= 247, gawk, util-linux
 Requires(post): systemd, findutils
-Recommends: iputils, nftables
+Recommends: iputils, nftables, /usr/bin/perl
 Suggests: resource-agents, haproxy
 
 %description

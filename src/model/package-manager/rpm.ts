@@ -51,6 +51,7 @@ const dnfName = namer({
   'fence-agents': 'fence-agents-all',
   'monitoring-plugins': 'nagios-plugins-all',
   'nfs-kernel-server': 'nfs-utils',
+  'perl-base': 'perl-interpreter',
 });
 
 function dnfInstall(words: readonly string[], isMinimal: boolean): string {

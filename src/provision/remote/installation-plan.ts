@@ -37,7 +37,7 @@ export function planInstallation(
   const comesWithHoldfast = holdfast !== undefined && holdfast.kind !== 'tarball';
   const isWanted = (thing: string): boolean =>
     choice === 'none'
-      ? comesWithHoldfast && isOfResourceAgents(thing)
+      ? comesWithHoldfast && isForAgents(thing)
       : packagesOf(thing, facts.distribution, choice === 'all').length > 0;
   const brought = manager === undefined ? [] : facts.missing.filter(isWanted);
   const packages = (things: readonly string[]): readonly string[] => [
@@ -49,8 +49,8 @@ export function planInstallation(
     manager: manager ?? apt,
     repository: source?.kind === 'repository' && !isKnown(source) ? source : undefined,
     holdfast,
-    agents: packages(brought.filter(isOfResourceAgents)),
-    services: packages(brought.filter((thing) => !isOfResourceAgents(thing))),
+    agents: packages(brought.filter(isForAgents)),
+    services: packages(brought.filter((thing) => !isForAgents(thing))),
     // Other distributions do not start what they install.
     unitsToDisable: manager === apt ? brought.flatMap(unitOf) : [],
     brought,
@@ -73,7 +73,8 @@ export function sourceName({ version }: PackageSource): string {
   return version === undefined ? 'holdfast' : `holdfast ${version}`;
 }
 
-function isOfResourceAgents(thing: string): boolean {
+/** Whether a thing is needed by an agent itself, and not by the service that it runs. */
+function isForAgents(thing: string): boolean {
   return thing.startsWith('ocf:heartbeat:') || thing === neighbourProgram;
 }
 
@@ -89,7 +90,8 @@ export function packagesOf(
   { id, version }: HostFacts['distribution'],
   mayGuess: boolean,
 ): readonly string[] {
-  if (isOfResourceAgents(thing)) {
+  if (thing === neighbourProgram) return ['perl-base'];
+  if (thing.startsWith('ocf:heartbeat:')) {
     // Ubuntu has split it, and has no package of the former name since 24.04.
     const isSplit = id === 'ubuntu' && Number.parseInt(version, 10) >= 24;
     return isSplit ? ['resource-agents-base', 'resource-agents-extra'] : ['resource-agents'];

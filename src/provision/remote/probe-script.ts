@@ -6,7 +6,7 @@ import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { needsOf } from '../../model/readiness/needs.ts';
 import { packageOf } from '../../model/readiness/packages.ts';
 import { quoted } from '../../model/shell-words.ts';
-import { neighbourPrograms } from '../../runtime/resources/announcements.ts';
+import { perlProgram } from '../../runtime/resources/frame-helper.ts';
 
 export interface ProbeQuestion {
   /** Names of the other nodes. */
@@ -24,8 +24,8 @@ export interface ProbeQuestion {
 /** The prefix in front of a program among the missing things of a host. */
 export const programPrefix = 'program:';
 
-/** Announces IPv6 addresses; it is part of the package with the resource agents. */
-export const neighbourProgram: string = `${programPrefix}send_ua`;
+/** Announces IPv6 addresses. */
+export const neighbourProgram: string = `${programPrefix}perl`;
 
 /** What to look for on a host that is to run these resources of a configuration. */
 export function neededBy(
@@ -61,9 +61,7 @@ export function probeScript(question: ProbeQuestion): string {
   const needs = [
     ...agents.flatMap(agentCheck),
     ...(question.hasIpv6 === true
-      ? [
-          `${neighbourPrograms.map((path) => `[ -x ${path} ]`).join(' || ')} || say missing ${neighbourProgram}`,
-        ]
+      ? [`[ -x ${perlProgram} ] || say missing ${neighbourProgram}`]
       : []),
     ...programs.map(
       (name) =>

@@ -141,8 +141,9 @@ export class AddressAgent {
   prepare(operation: Operation): void {
     this.#readParameters(operation).then(
       (read) => {
-        if ('held' in read)
-          this.#holders.prepare(read.held.filter(isOnLink).map(onParent), operation);
+        if (!('held' in read)) return;
+        this.#holders.prepare(read.held.filter(isOnLink).map(onParent), operation);
+        this.#announcements.prepare(read.held);
       },
       () => {}, // The start itself reports what is wrong.
     );
@@ -150,7 +151,10 @@ export class AddressAgent {
 
   /** Reports from now on whether this host has the connections that floating addresses need. */
   followConnections(needs: ConnectionNeeds): void {
-    if (needs.addresses.length > 0) this.#watch.start();
+    if (needs.addresses.length > 0) {
+      this.#watch.start();
+      this.#announcements.start();
+    }
     this.#connections.follow(needs);
   }
 
@@ -249,6 +253,7 @@ export class AddressAgent {
     const { instance } = operation;
     this.#waiting.delete(instance);
     this.#watch.start();
+    this.#announcements.prepare(held);
     const devices = await this.#devices.look();
     const own = this.#ownOfHost(
       held.map(({ address }) => address),

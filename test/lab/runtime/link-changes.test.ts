@@ -94,6 +94,8 @@ describe('floating IPs while others change their link', () => {
   test("they come back alone where the host's own addresses do not return", async () => {
     await left('addr', 'flush', 'dev', 'net0', 'scope', 'global');
     await untilWell(older);
+    // Restorations that follow each other closely have one report.
+    await expect.poll(() => host.mended.length, patience).toBeGreaterThan(0);
     // Now the device has no other address, and the next restoration waits for none.
     await left('addr', 'flush', 'dev', 'net0', 'scope', 'global');
     await expect.poll(() => host.mended.length, { timeout: 3_000 }).toBeGreaterThan(1);

@@ -31,16 +31,13 @@ function steps(
 }
 
 describe('an installation', () => {
-  test.each(['ocf:heartbeat:Filesystem', neighbourProgram])(
-    'brings the resource agents only where the configuration needs %s',
-    (thing) => {
-      expect(steps({}, someDeb)).toEqual(['install holdfast 1']);
-      expect(steps({ missing: [thing] }, someDeb)).toEqual([
-        'install holdfast 1',
-        'install resource-agents',
-      ]);
-    },
-  );
+  test.each([
+    ['resource-agents', 'ocf:heartbeat:Filesystem'],
+    ['perl-base', neighbourProgram],
+  ])('brings %s only where the configuration needs %s', (name, thing) => {
+    expect(steps({}, someDeb)).toEqual(['install holdfast 1']);
+    expect(steps({ missing: [thing] }, someDeb)).toEqual(['install holdfast 1', `install ${name}`]);
+  });
 
   test('guesses a package from the name of a unit only on request', () => {
     const facts = { installed: '1', missing: ['systemd:nginx', 'systemd:shop.service'] };

@@ -31,7 +31,7 @@ const habets = `case "$*" in
 esac
 exit 1`;
 
-describe('gratuitous ARP', () => {
+describe('gratuitous ARP on a host without Perl', () => {
   let directory = '';
   let launcher: Launcher;
   let announcements: Announcements;
@@ -57,7 +57,7 @@ describe('gratuitous ARP', () => {
     const onChange = (_: HeldAddress, trouble: string | undefined): void => {
       troubles.push(trouble);
     };
-    announcements = new Announcements({ launcher, onChange });
+    announcements = new Announcements({ launcher, onChange, perl: '/nowhere/perl' });
   });
   afterEach(async () => {
     announcements.close();
