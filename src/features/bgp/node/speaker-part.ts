@@ -1,6 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { earliest, type Instant } from '../../../base/instant.ts';
+import type { Veto } from '../../../core/executor/executor-io.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { PartAround } from '../../../core/node/feature-node.ts';
 import type { NodePart } from '../../../core/node/node-part.ts';
@@ -9,8 +10,10 @@ import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { bgpProtocol, type Speaker, type SpeakerPlan } from '../model/speaker.ts';
 import { type Family, families, familyOf, sessionAttribute, speakerAttribute } from '../model.ts';
 import { unloggedIn } from './anycast.ts';
+import { drainsOn } from './drain.ts';
+import { DrainWaits } from './drain-waits.ts';
 import { FirstAnswers } from './first-answers.ts';
-import { speakerPlan } from './speaker-plan.ts';
+import { type OwnChecks, speakerPlan } from './speaker-plan.ts';
 
 type Around = Pick<PartAround, 'assumed' | 'attributes' | 'currentReads' | 'proposals'>;
 
@@ -19,6 +22,7 @@ export class SpeakerPart implements NodePart {
   readonly #around: Around;
   readonly #basis = new Basis();
   readonly #answers = new FirstAnswers();
+  readonly #waits = new DrainWaits();
   readonly #connections = new Map<Family, SteadyConnection>();
   /** After a start the applied state is old for a while, and BIRD still runs with a newer one. */
   #start: 'unused' | 'catching-up' | 'current' = 'unused';
@@ -31,12 +35,20 @@ export class SpeakerPart implements NodePart {
   }
 
   deadline(): Instant | undefined {
-    if (this.#connections.size === 0) return undefined;
-    return earliest(...[...this.#connections.values()].map((it) => it.deadline()));
+    if (this.#plan === undefined) return undefined;
+    const connections = [...this.#connections.values()].map((it) => it.deadline());
+    return earliest(this.#waits.deadline(), ...connections);
   }
 
   wake({ now }: NodeContext): void {
     for (const connection of this.#connections.values()) connection.advance(now);
+    this.#waits.wake(now);
+  }
+
+  vetoes(context: NodeContext): readonly (readonly [order: number, Veto])[] {
+    if (this.#start !== 'current') return [];
+    this.#follow(context); // The executor sees a new order before `advance` of this part.
+    return this.#waits.stops.map((order) => [order, { kind: 'wait' }]);
   }
 
   answered(input: PortAnswer, context: NodeContext): void {
@@ -63,10 +75,13 @@ export class SpeakerPart implements NodePart {
     const unlogged = unloggedIn(this.#around.proposals.waiting(context.now));
     const news = JSON.stringify([...unlogged]);
     if (!this.#basis.isNew(state, state.changed, state.configVersion, state.disarmed, news)) return;
-    const plan = speakerPlan(state, context.self, {
+    const drains = drainsOn(state, context.self);
+    this.#waits.follow(drains, this.#plan, context.now);
+    const checks: OwnChecks = {
       hasAnswered: (check, assignment) => this.#answers.has(check, assignment, context),
       unlogged,
-    });
+    };
+    const plan = speakerPlan(state, context.self, checks, drains);
     this.#answers.sweep(context);
     if (canonicalJson({ plan }) === canonicalJson({ plan: this.#plan })) return;
     this.#plan = plan;

@@ -8,9 +8,10 @@ import { prefixesOf } from '../model/prefixes.ts';
 import type { PlannedRoute, SpeakerPlan } from '../model/speaker.ts';
 import { familyOf, peersOf } from '../model.ts';
 import { checksOf, copyOn, faultOf, serversOf, type Unlogged } from './anycast.ts';
+import type { Drain } from './drain.ts';
 
 /** What a node knows about its servers beyond the log. */
-interface OwnChecks {
+export interface OwnChecks {
   readonly hasAnswered: (check: HealthCheck, assignment: number | undefined) => boolean;
   readonly unlogged: Unlogged;
 }
@@ -20,6 +21,7 @@ export function speakerPlan(
   state: ClusterState,
   node: NodeId,
   checks: OwnChecks,
+  drains: ReadonlyMap<ResourceId, Drain>,
 ): SpeakerPlan | undefined {
   const { config } = state;
   const member = state.member(node);
@@ -31,7 +33,9 @@ export function speakerPlan(
       const prefixes = prefixesOf(state.present(instanceId(primitive.id), node) ?? primitive);
       if (prefixes.length === 0) return [];
       const uses = serversOf(config, top).map((id) => useFor(state, config, node, id, checks));
-      const use = uses.find((it) => it?.use === 'withhold') ?? uses.find(Boolean);
+      const drain = drains.get(primitive.id);
+      const drained = drain && ({ use: 'withhold', why: drain.why } as const);
+      const use = uses.find((it) => it?.use === 'withhold') ?? drained ?? uses.find(Boolean);
       return [{ resource: primitive.id, prefixes, use: 'announce', ...use }];
     }),
   );

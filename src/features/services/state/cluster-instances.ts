@@ -15,7 +15,7 @@ import type {
   Order,
   Unfit,
 } from '../../../model/status.ts';
-import { isOutOfService } from '../../../model/updates/update-status.ts';
+import { drainedCopies } from '../../../model/updates/drained-copies.ts';
 import type { ServiceInstance, ServiceStatus } from '../model/catalog.ts';
 import type { ServedParts } from './served-parts.ts';
 import type { Finding } from './services-state.ts';
@@ -117,17 +117,16 @@ export function clusterInstances(
     const isToBePromoted = served.role === 'promoted' && !isPromoted;
     const finding = findingOf(copy, members.get(copy.node), isToBePromoted, facts);
     const isUsable = finding.status !== 'critical';
-    const isUpdated = copy.parts.some(({ instance }) => isOutOfService(facts, instance));
-    return [{ copy, isPromoted, finding, isUsable, isUpdated }];
+    const instances = copy.parts.map(({ instance }) => instance);
+    return [{ copy, isPromoted, finding, isUsable, instances }];
   });
-  // An update takes a copy off the list only while clients have another one.
-  const hasOther = found.some(({ isUsable, isUpdated }) => isUsable && !isUpdated);
+  const drained = drainedCopies(facts, found);
   return found.flatMap((item): readonly ServiceInstance[] => {
-    const { isPromoted, isUsable, isUpdated } = item;
+    const { isPromoted, isUsable } = item;
     const { node, number, parts } = item.copy;
     const member = members.get(node);
     const { status, output } =
-      isUsable && isUpdated && hasOther ? critical('it is being updated') : item.finding;
+      isUsable && drained.has(item) ? critical('it is being updated') : item.finding;
     const role = isPromoted ? 'promoted' : 'unpromoted';
     const check = { id: 'holdfast', name: 'state in the cluster', status, output };
     return [
