@@ -28,6 +28,7 @@ import { HolderCheck } from './holder-check.ts';
 import { HostDevices } from './host-devices.ts';
 import type { Launcher } from './launcher.ts';
 import { type OutsideAddresses, outsideAddresses } from './outside-addresses.ts';
+import { PreparedLooks } from './prepared-looks.ts';
 import { ocf, result } from './result.ts';
 
 /**
@@ -70,6 +71,7 @@ export class AddressAgent {
   readonly #options: AddressAgentOptions;
   readonly #ip: IpBatch;
   readonly #devices: HostDevices;
+  readonly #looks: PreparedLooks;
   readonly #holders: HolderCheck;
   readonly #watch: AddressWatch;
   readonly #announcements: Announcements;
@@ -88,6 +90,7 @@ export class AddressAgent {
     const ip = [...prefixCommand, 'ip'];
     this.#ip = new IpBatch(ip);
     this.#devices = new HostDevices(this.#ip);
+    this.#looks = new PreparedLooks(this.#devices);
     this.#holders = new HolderCheck(this.#ip);
     this.#announcements = new Announcements({
       launcher,
@@ -123,10 +126,14 @@ export class AddressAgent {
       onRestored: options.onRestored,
       onDoubt: doubt,
       onNetwork: () => {
+        this.#looks.forget();
         this.#connections.look();
         void this.#tryWaiting();
       },
-      onCarrier: () => this.#connections.look(),
+      onCarrier: () => {
+        this.#looks.forget();
+        this.#connections.look();
+      },
     });
   }
 
@@ -139,8 +146,9 @@ export class AddressAgent {
 
   /** The start of these addresses follows soon: the network is asked now whether another host has them. */
   prepare(operation: Operation): void {
-    this.#readParameters(operation).then(
-      (read) => {
+    this.#looks.prepare(operation.instance).then(
+      (devices) => {
+        const read = this.#readParameters(operation, devices);
         if (!('held' in read)) return;
         this.#holders.prepare(read.held.filter(isOnLink).map(onParent), operation);
         this.#announcements.prepare(read.held);
@@ -208,8 +216,9 @@ export class AddressAgent {
       case 'monitor':
         return await this.#monitor(operation);
       case 'start': {
-        const read = await this.#readParameters(operation);
-        if ('held' in read) return await this.#start(operation, read, signal);
+        const devices = await this.#lookForStart(operation);
+        const read = this.#readParameters(operation, devices);
+        if ('held' in read) return await this.#start(operation, read, devices, signal);
         if (read.mayPass) {
           this.#waiting.set(operation.instance, operation);
           this.#watch.start();
@@ -217,7 +226,7 @@ export class AddressAgent {
         return refused(read);
       }
       case 'validate-all': {
-        const read = await this.#readParameters(operation);
+        const read = this.#readParameters(operation, await this.#devices.look());
         if ('reason' in read) return refused(read);
         const places = read.held.map((item) => `${item.address}/${item.prefix} on ${item.device}`);
         return [ocf.ok, places.join(', ')];
@@ -227,18 +236,26 @@ export class AddressAgent {
     }
   }
 
-  async #readParameters({
-    instance,
-    parameters,
-  }: Operation): Promise<AddressParameters | AddressTrouble> {
-    const devices = await this.#devices.look();
+  /** An earlier look neither refuses a start, nor spares an address the question whether another host has it. */
+  #lookForStart(operation: Operation): Promise<readonly Device[]> {
+    return this.#looks.take(operation.instance, (devices) => {
+      const read = this.#readParameters(operation, devices);
+      return 'held' in read && !read.held.some(({ address }) => isThere(address, devices));
+    });
+  }
+
+  #readParameters(
+    { instance, parameters }: Operation,
+    devices: readonly Device[],
+  ): AddressParameters | AddressTrouble {
     return readAddressParameters(instance, parameters, devices, this.#watch.held);
   }
 
   /** Another address or carrier came: reports what can start here now. */
   async #tryWaiting(): Promise<void> {
     for (const [instance, operation] of [...this.#waiting]) {
-      const read = await this.#readParameters(operation).catch(() => undefined);
+      const devices = await this.#devices.look().catch(() => undefined);
+      const read = devices && this.#readParameters(operation, devices);
       if (read === undefined || 'reason' in read || !this.#waiting.delete(instance)) continue;
       const [first] = read.held;
       this.#options.onPossible?.(instance, `${first?.device} can now hold ${first?.address}`);
@@ -248,13 +265,13 @@ export class AddressAgent {
   async #start(
     operation: Operation,
     { held, announceMs }: AddressParameters,
+    devices: readonly Device[],
     signal: AbortSignal | undefined,
   ): Promise<Answer> {
     const { instance } = operation;
     this.#waiting.delete(instance);
     this.#watch.start();
     this.#announcements.prepare(held);
-    const devices = await this.#devices.look();
     const own = this.#ownOfHost(
       held.map(({ address }) => address),
       devices,

@@ -113,14 +113,14 @@ export class HolderCheck {
       const isKnown = asked.every(({ address }) => holders.has(address));
       const elapsedMs = performance.now() - begun;
       if (isKnown || elapsedMs >= patienceMs) {
-        await this.#run(forget);
+        this.#ip.post(forget);
         return holders;
       }
       if (round === 1 && elapsedMs >= patienceMs / 2) {
         round = 2;
         await this.#run([...forget, ...ask]);
       }
-      await pause(askPollMs);
+      await pause(Math.max(1, Math.min(askPollMs, begun + patienceMs - performance.now())));
     }
   }
 

@@ -84,7 +84,15 @@ describe('floating IPs between two hosts', () => {
     parameters: Record<string, string>,
     meta: Record<string, string> = {},
   ): Promise<OperationResult> {
-    return agent.perform({
+    return agent.perform(operationOf(action, parameters, meta));
+  }
+
+  function operationOf(
+    action: Operation['action'],
+    parameters: Record<string, string>,
+    meta: Record<string, string> = {},
+  ): Operation {
+    return {
       id: 1,
       instance: vip,
       agent: { kind: 'address' },
@@ -94,8 +102,25 @@ describe('floating IPs between two hosts', () => {
       timeoutMs: 10_000,
       incarnation: 5,
       exclusive: true,
-    });
+    };
   }
+
+  test('a prepared start sets a free address, and refuses one that has become static meanwhile', async () => {
+    const parameters = { ip: '10.99.0.50' };
+    agent.prepare(operationOf('start', parameters));
+    expect(await perform('start', parameters)).toMatchObject({ exitCode: 0 });
+    await perform('stop', parameters);
+    agent.prepare(operationOf('start', parameters));
+    await agent.devices();
+    const own = ['10.99.0.50/24', 'dev', 'net0'];
+    networks.ip(networks.left, 'addr', 'add', ...own);
+    renews = false;
+    const answer = await perform('start', parameters);
+    const shown = networks.ip(networks.left, '-o', 'addr', 'show', 'to', parameters.ip);
+    networks.ip(networks.left, 'addr', 'del', ...own);
+    expect(answer).toMatchObject({ exitCode: 1, reason: expect.stringContaining('static') });
+    expect(shown).toContain('valid_lft forever');
+  });
 
   test('an address that nobody has is set within a moment, answers, and is taken away', async () => {
     for (const ip of ['10.99.0.50', 'fd99::50']) {
