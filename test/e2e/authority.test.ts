@@ -63,8 +63,9 @@ describe('the CA of a pair', { timeout: 300_000 }, () => {
     const client = await lab.observe({ address: floatingIp });
     await client.waitForAnswer();
 
+    const keyFile = '/etc/holdfast/authority.key';
     // Both in one moment, or one node would repair the other.
-    for (const { pid } of [alpha, beta]) rmSync(`/proc/${pid}/root/etc/holdfast/authority.key`);
+    for (const { pid } of [alpha, beta]) rmSync(`/proc/${pid}/root${keyFile}`);
     await follow(beta, {
       code: 'ca-key',
       proposes: 'holdfast cluster replace-ca',
