@@ -63,6 +63,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/copies.test.ts',
   'test/e2e/updates/updates.test.ts',
   'test/e2e/waiting-clients.test.ts',
+  'test/e2e/handover/faults.test.ts',
+  'test/e2e/handover/networks.test.ts',
   'test/e2e/hanging-mounts.test.ts',
   'test/e2e/watched-ports.test.ts',
   'test/e2e/providers.test.ts',

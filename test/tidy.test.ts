@@ -34,6 +34,7 @@ const startsProcesses: readonly string[] = [
   'src/features/containers/host/forwarding.ts',
   'src/features/containers/host/udp-clients.ts',
   'src/features/coordination/cli/guarded-command.ts',
+  'src/features/handover/host/mac-filter.ts',
   'src/features/patch/cli/this-host.ts',
   'src/heart/agent-process.ts',
   'src/heart/guard/guard.ts',

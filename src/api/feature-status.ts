@@ -1,6 +1,8 @@
 import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
+import type { NodeId } from '../model/ids.ts';
+import type { Reason } from '../model/reason.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { Remedy } from '../model/survival.ts';
 import type { StatusReport } from './requests.ts';
@@ -14,6 +16,14 @@ import type { ProblemCode, StatusProblem } from './status-problem.ts';
 export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked {
   /** The feature's problems in a report, which may come from an older agent. */
   problems(status: StatusReport): readonly StatusProblem[];
+  /** Its work in progress, as lines for a command with `--wait`. */
+  progress?(status: StatusReport): readonly string[];
+  /** What else a user should know about these steps of a dry run, which has this configuration. */
+  previewed?(
+    status: StatusReport,
+    config: ClusterConfig,
+    steps: readonly Step[],
+  ): readonly string[];
   /** What could be better, and is no problem. Only `doctor` shows it. */
   advice?(status: StatusReport): readonly Remedy[];
   /** The meaning of each of its codes, for `holdfast help CODE`. */
@@ -29,6 +39,13 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
     | { inStatus(status: StatusReport): readonly string[] }
     | { inConfig(config: ClusterConfig): readonly string[] }
   );
+}
+
+export interface Step {
+  readonly action: string;
+  readonly instance: string | undefined;
+  readonly node: NodeId;
+  readonly reason: Reason;
 }
 
 export const featureStatuses: readonly FeatureStatus[] = inRankOrder<FeatureStatus>(registry);

@@ -1,3 +1,4 @@
+import { featureStatuses } from '../api/feature-status.ts';
 import { waitRemedy } from '../api/update-problems.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { Unstamped } from '../forecast/dry-run.ts';
@@ -47,7 +48,7 @@ async function effectsOf(
   saved: SavedState,
   question: Partial<Question>,
 ): Promise<Done> {
-  const { previewOf } = await import('../forecast/preview-command.ts');
+  const { previewOf, savedConfig } = await import('../forecast/preview-command.ts');
   const { preparationsFor } = await import('../forecast/update-waits.ts');
   const reports = preparationsFor(saved, question).map(async ({ node, needs, reportsWith }) =>
     reportsWith(needs.length === 0 ? [] : await askLacks(client, node, needs)),
@@ -58,9 +59,14 @@ async function effectsOf(
     ({ resource, wait }) =>
       `the update of ${resource} would not finish: ${waitText(wait)}; ${waitRemedy(resource, wait)}`,
   );
+  const config = question.config ?? savedConfig(saved);
+  const status = steps.some(({ action }) => action === 'stop') ? await client.status() : undefined;
+  const notes = featureStatuses.flatMap(
+    (feature) => (status && config && feature.previewed?.(status, config, steps)) ?? [],
+  );
   return {
     changed: true,
-    steps: steps.filter(({ action }) => action !== 'probe').map(stepText),
+    steps: [...steps.filter(({ action }) => action !== 'probe').map(stepText), ...notes],
     notRunning: unfulfilled
       .map(({ instance, action, reason }) => {
         const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;

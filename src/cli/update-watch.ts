@@ -1,3 +1,4 @@
+import { featureStatuses } from '../api/feature-status.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { needsHelp, type ShownUpdate, updateProblem, updatesIn } from '../api/update-problems.ts';
 import { progressText } from '../model/updates/update-text.ts';
@@ -6,11 +7,13 @@ import { UserError } from './user-error.ts';
 
 const QUIET_MS = 2000;
 
-/** Follows the updates of a change with `--wait`. On a terminal their progress is one line that changes. */
+/** Follows the updates and drains of a change with `--wait`. On a terminal their progress is one line that changes. */
 export class UpdateWatch {
   readonly #output: NodeJS.WriteStream;
   #line = '';
   #mark = '';
+  /** Work of features that may go on after the wait, so its line stays. */
+  #lasting: readonly string[] = [];
 
   constructor(output: NodeJS.WriteStream = process.stderr) {
     this.#output = output;
@@ -19,11 +22,13 @@ export class UpdateWatch {
   /** Shows the progress. Returns whether a copy was finished or an update has stopped since the last call. */
   see(status: StatusReport): boolean {
     const active = updatesIn(status).filter(({ progress }) => progress.isActive);
-    this.#show(
-      active
+    this.#lasting = featureStatuses.flatMap((feature) => feature.progress?.(status) ?? []);
+    this.#show([
+      ...active
         .filter((it) => isWorthALine(it, status.wallMs))
         .map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
-    );
+      ...this.#lasting,
+    ]);
     const before = this.#mark;
     this.#mark = active
       .map(({ update: { passed, skipped, halt } }) => `${passed.length} ${skipped.length} ${!halt}`)
@@ -32,7 +37,8 @@ export class UpdateWatch {
   }
 
   end(): void {
-    this.#show([]);
+    this.#show(this.#lasting);
+    if (this.#output.isTTY && this.#line !== '') this.#output.write('\n');
   }
 
   #show(parts: readonly string[]): void {

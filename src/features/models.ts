@@ -6,6 +6,7 @@ export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as farms } from './farms/model.ts';
 export { featureModel as files } from './files/model.ts';
 export { featureModel as gateways } from './gateways/model.ts';
+export { featureModel as handover } from './handover/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as providers } from './providers/model.ts';

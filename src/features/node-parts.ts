@@ -11,6 +11,7 @@ export { featureNode as farms } from './farms/node.ts';
 export { featureNode as files } from './files/node.ts';
 export { featureNode as fit } from './fit/node.ts';
 export { featureNode as gateways } from './gateways/node.ts';
+export { featureNode as handover } from './handover/node.ts';
 export { featureNode as health } from './health/node.ts';
 export { featureNode as legacy } from './legacy/node.ts';
 export { featureNode as mirrors } from './mirrors/node.ts';

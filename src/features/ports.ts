@@ -10,6 +10,7 @@ export { featurePort as farms } from './farms/port.ts';
 export { featurePort as files } from './files/port.ts';
 export { featurePort as fit } from './fit/port.ts';
 export { featurePort as gateways } from './gateways/port.ts';
+export { featurePort as handover } from './handover/port.ts';
 export { featurePort as health } from './health/port.ts';
 export { featurePort as libvirt } from './libvirt/port.ts';
 export { featurePort as mirrors } from './mirrors/port.ts';

@@ -8,6 +8,7 @@ export { featureStatus as exposed } from './exposed/problems.ts';
 export { featureStatus as farms } from './farms/problems.ts';
 export { featureStatus as files } from './files/problems.ts';
 export { featureStatus as gateways } from './gateways/problems.ts';
+export { featureStatus as handover } from './handover/problems.ts';
 export { featureStatus as health } from './health/problems.ts';
 export { featureStatus as legacy } from './legacy/problems.ts';
 export { featureStatus as mirrors } from './mirrors/problems.ts';

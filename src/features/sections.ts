@@ -6,6 +6,7 @@ export { coordination } from './coordination/state.ts';
 export { exposed } from './exposed/state.ts';
 export { farms } from './farms/state.ts';
 export { files } from './files/state.ts';
+export { handovers } from './handover/state.ts';
 export { legacy } from './legacy/state.ts';
 export { mirrors } from './mirrors/state.ts';
 export { patch } from './patch/state.ts';

@@ -23,6 +23,8 @@ export interface FeatureModel extends Ranked {
   settingOfRule?(id: string, resource: string): string | undefined;
   /** The addresses with ports on which its resources listen. */
   ports?(config: ClusterConfig): readonly (readonly [ResourceId, readonly string[]])[];
+  /** The `drain` of one of its floating addresses, in ms. */
+  drainMs?(config: ClusterConfig, resource: ResourceId): number | undefined;
   /** Programs that one of its resources runs, beside that of its command. */
   programs?(config: ClusterConfig, resource: ResourceId): readonly string[];
   /** The secrets that a support bundle must not contain. */

@@ -13,6 +13,7 @@ import { askAll } from '../../src/forecast/question.ts';
 import { StepLog } from '../../src/forecast/steps.ts';
 import type { ClusterEvent } from '../../src/model/event.ts';
 import { nodeId, type ResourceId } from '../../src/model/ids.ts';
+import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
 import { FakeAgent } from '../cli/support/fake-agent.ts';
 import { healthyHost, way } from '../cli/support/host-fixture.ts';
@@ -119,6 +120,8 @@ async function screenOf(
   agent.status = (situations[situation] ?? situations.calm)?.() ?? agent.status;
   agent.events = [...history(situation)];
   isAway = situation === 'away';
+  if (command.endsWith('--dry-run'))
+    agent.status = { ...agent.status, facts: { ...agent.status.facts, level: FEATURE_LEVEL } };
   if (command.startsWith('timeline')) {
     // The history ends with the site on charlie, and the status has to agree.
     const { facts } = agent.status;

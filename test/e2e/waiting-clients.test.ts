@@ -15,7 +15,7 @@ import {
 } from './waiting-clients.ts';
 
 const patience = { timeout: 30_000, interval: 100 };
-const warm = ', warm-standby: true';
+const warm = ', warm-standby: true, drain: 0s';
 let cluster: TestCluster;
 
 function useCluster(

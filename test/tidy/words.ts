@@ -25,7 +25,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   // A key of Zabbix.
   { file: /zabbix-template\.yml$/, text: /master_item/ },
   // ip(8): how a port is put into a bridge.
-  { file: /^test\/lab\//, text: /link set \S+ master / },
+  { file: /^test\/(?:lab|e2e\/handover)\//, text: /link set \S+ master / },
   // Linux: the ports of a bond.
   { file: /^test\/kernels\//, text: / master bond0|bonding\/active_slave/ },
   // mount_namespaces(7): a kind of propagation.

@@ -157,6 +157,7 @@ export const featureModel: FeatureModel = {
         farm.name === resource ? { ...farm, stopped: stopped || undefined } : farm,
       ),
     },
+  drainMs: ({ farms }, resource) => farmOf(farms, resource)?.farm.drainMs,
   ownerOf({ farms }, resource) {
     const found = farmOf(farms, resource);
     if (found === undefined || found.part === 'farm') return undefined;

@@ -9,6 +9,7 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { type HealthCheck, healthChecks, questionKey } from '../../model/health/health-checks.ts';
 import { HEALTH_LEVEL, type HealthCommand } from '../../model/health/health-status.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import { handovers } from '../handover/state.ts';
 import { healthProtocol } from './model/protocol.ts';
 import { CheckWork, type Wanted } from './node/check-work.ts';
 import { healthReport } from './node/health-report.ts';
@@ -73,7 +74,8 @@ class HealthWork implements NodePart {
     const incarnation = assumed?.member(context.self)?.incarnation ?? context.incarnation;
     if (context.view !== this.#view && this.#works.size > 0)
       this.#silent = context.view?.peers.flatMap(({ node, heard }) => (heard ? [] : node)).join();
-    const basis = [state, state.changed, incarnation, isInterrupted(context), this.#silent];
+    const contacts = [isInterrupted(context), this.#silent, state.sections.of(handovers).size];
+    const basis = [state, state.changed, incarnation, ...contacts];
     if (basis.some((item, at) => item !== this.#followed[at])) {
       // Numbers of orders and entries mean something else in another state.
       if (state !== this.#followed[0]) this.#follow([], state, context);

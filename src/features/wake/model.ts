@@ -1,4 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
+import { allPrimitives } from '../../model/resources.ts';
 
 /** From this feature level on, the holders of floating addresses report their connections. */
 export const WAKE_LEVEL = 14;
@@ -27,4 +29,10 @@ export function endsOf(connection: Connection): {
 
 export function wakesClients(config: ClusterConfig | undefined, level: number): boolean {
   return level >= WAKE_LEVEL && config !== undefined && config.options.wakeClients !== false;
+}
+
+/** Whether NAT may forward connections to a container. */
+export function publishesPorts(config: ClusterConfig | undefined): boolean {
+  const primitives = config === undefined ? [] : allPrimitives(config);
+  return primitives.some(({ agent, parameters }) => kindOf(agent).publishesPorts?.(parameters));
 }

@@ -1,3 +1,4 @@
+import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
 import { readAddressList } from '../../model/address-list.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -8,9 +9,10 @@ import { allPrimitives } from '../../model/resources.ts';
 import { journal } from '../../runtime/journal.ts';
 import { readAddress } from '../../runtime/resources/address-parameters.ts';
 import { ocf } from '../../runtime/resources/result.ts';
+import { drainingNodes } from '../handover/state.ts';
 import { OwnConnections } from './host/own-connections.ts';
 import { wakeClients } from './host/wake-clients.ts';
-import { type Connection, type Connections, wakesClients } from './model.ts';
+import { type Connection, type Connections, publishesPorts, wakesClients } from './model.ts';
 import { ConnectionShare, type WakeMessage } from './port/connection-share.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new WakePort(around) };
@@ -28,10 +30,13 @@ class WakePort implements Port {
   readonly #own: OwnConnections;
   readonly #held = new Map<InstanceId, readonly string[]>();
   #config: ClusterConfig | undefined;
+  #view: HeartView | undefined;
   #hasPublishedPorts = false;
   #listed: Promise<void> = Promise.resolve();
   /** The addresses that start in one moment are woken together. */
   #orphans: Map<string, ReadonlySet<Connection>> | undefined;
+  /** The connections that a former holder still serves after a planned move. They are woken after its drain. */
+  #draining = new Map<string, ReadonlySet<Connection>>();
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -51,6 +56,7 @@ class WakePort implements Port {
     this.#followConfig();
     this.#followAddresses();
     this.#share.look();
+    if (this.#draining.size > 0) this.#wakeSoon(new Map());
   }
 
   finished(operation: Operation, { status, exitCode, outside }: OperationResult): void {
@@ -73,6 +79,10 @@ class WakePort implements Port {
     if (message.feature === 'wake') this.#share.receive(from, message as WakeMessage);
   }
 
+  viewed(view: HeartView): void {
+    this.#view = view;
+  }
+
   connected(peer: NodeId): void {
     this.#share.connected(peer);
   }
@@ -82,15 +92,16 @@ class WakePort implements Port {
     this.#followAddresses();
   }
 
+  /** The survivor of a pair may have no log that says so. */
+  readonly #isHeard = (node: NodeId): boolean =>
+    this.#view?.peers.find((peer) => peer.node === node)?.heard !== false;
+
   #followConfig(): void {
     const { config, level } = this.#around.state();
     if (config === this.#config || config === undefined) return;
     this.#config = config;
-    const primitives = allPrimitives(config);
-    this.#hasPublishedPorts = primitives.some(({ agent, parameters }) =>
-      kindOf(agent).publishesPorts?.(parameters),
-    );
-    const floating = primitives.filter(({ agent }) => kindOf(agent).setsAddresses);
+    this.#hasPublishedPorts = publishesPorts(config);
+    const floating = allPrimitives(config).filter(({ agent }) => kindOf(agent).setsAddresses);
     const configured = new Set(floating.flatMap(({ parameters }) => addressesIn(parameters)));
     this.#share.keepOnly((address) => wakesClients(config, level) && configured.has(address));
   }
@@ -122,15 +133,22 @@ class WakePort implements Port {
 
   #wakeSoon(connections: Connections): void {
     if (this.#orphans === undefined) setImmediate(() => this.#wake());
-    this.#orphans ??= new Map();
+    if (this.#orphans === undefined) [this.#orphans, this.#draining] = [this.#draining, new Map()];
     for (const [address, some] of connections) {
       this.#orphans.set(address, new Set([...(this.#orphans.get(address) ?? []), ...some]));
     }
   }
 
   #wake(): void {
-    const orphans: Connections = this.#orphans ?? new Map();
+    const orphans = this.#orphans ?? new Map<string, ReadonlySet<Connection>>();
     this.#orphans = undefined;
+    for (const [address, connections] of orphans) {
+      const [instance] = [...this.#held].find(([, held]) => held.includes(address)) ?? [];
+      const isPassed = drainingNodes(this.#around.state(), instance).some(this.#isHeard);
+      if (isPassed) this.#draining.set(address, connections);
+      if (isPassed || instance === undefined) orphans.delete(address);
+    }
+    if (orphans.size === 0) return;
     const count = [...orphans.values()].reduce((sum, { size }) => sum + size, 0);
     const [first] = orphans.keys();
     const where = orphans.size === 1 ? first : `${first} and ${orphans.size - 1} more`;

@@ -41,6 +41,14 @@ export const resourceSettings = {
     means:
       'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](gateways.md#a-delay-before-a-failback))',
   },
+  drainMs: {
+    key: 'drain',
+    duration: ['0s', '1h'],
+    otherwise: '`30s`; `2s` for a service that runs only once',
+    since: 20,
+    means:
+      'for a floating address or its group: time that open connections get in a [planned move](planned-moves.md). `0s`: none',
+  },
   keepConnections: {
     key: 'keep-connections',
     type: 'flag',

@@ -163,7 +163,8 @@ export const farmSettings = {
     key: 'drain',
     duration: ['0ms', '1d'],
     default: '30s',
-    means: 'time that open connections have when a back end leaves the farm',
+    means:
+      'time that open connections have when a back end leaves the farm, and in a [planned move](planned-moves.md) of its addresses',
   },
   fallback: {
     type: 'list',

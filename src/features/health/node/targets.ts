@@ -5,6 +5,7 @@ import { type Vantage, workingCopies } from '../../../model/health/health-status
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { promotedMaxOf } from '../../../model/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
+import { drainingNodes } from '../../handover/state.ts';
 
 /** Number of other nodes that ask a service. */
 const OBSERVERS = 3;
@@ -65,8 +66,10 @@ export function placementOf(check: HealthCheck, state: ClusterState): Placement 
       resources?.some((id) => id === floating?.resource),
     );
   const isObserved = holder !== undefined && check.isRemote && hasCarrier(holder.server.node);
-  const observers = isObserved ? observersOf(state, holder.server.node).filter(hasCarrier) : [];
-  return { servers, holder, observers };
+  const near = isObserved ? observersOf(state, holder.server.node).filter(hasCarrier) : [];
+  // A node that drains would ask its own server.
+  const draining = drainingNodes(state, floating?.resource);
+  return { servers, holder, observers: near.filter((node) => !draining.includes(node)) };
 }
 
 /** The members that can run resources. A witness may be in another network, and may not know the configuration. */

@@ -4,9 +4,15 @@ import { runProgram } from '../../../runtime/run-program.ts';
 import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
 
 /** The states in which the other end may still wait for data. */
-const states = ['established', 'close-wait', 'fin-wait-1'].flatMap((state) => ['state', state]);
+const waitingStates = ['established', 'close-wait', 'fin-wait-1'];
 /** The kernel compares each socket with each address of a filter, so more addresses are selected here. */
 const FILTERED_MAX = 16;
+
+export interface Selection {
+  readonly moreStates?: readonly string[];
+  /** Gets the line of a socket, with the details of `ss --info`. */
+  readonly isMeant?: (line: string) => boolean;
+}
 
 /**
  * The connections of these addresses; undefined: ss(8) does not work. It costs half as much as /proc/net/tcp and tcp6, and
@@ -16,14 +22,22 @@ const FILTERED_MAX = 16;
 export async function listConnections(
   addresses: readonly string[],
   withForwarded: boolean,
+  { moreStates = [], isMeant }: Selection = {},
 ): Promise<Connections | undefined> {
-  const sources = addresses.map((address) => `src [${address}]`);
-  const filter = addresses.length > FILTERED_MAX ? [] : [`( ${sources.join(' or ')} )`];
+  const states = [...waitingStates, ...moreStates].flatMap((state) => ['state', state]);
+  const filter = addresses.length > FILTERED_MAX ? [] : [sourceFilter(addresses)];
   const [sockets, tracked] = await Promise.all([
-    runProgram(['ss', '-Htn', ...states, ...filter]),
+    runProgram(['ss', isMeant ? '-HtniO' : '-Htn', ...states, ...filter]),
     withForwarded ? trackedConnections() : '',
   ]);
-  return sockets.exitCode === 0 ? readConnections(addresses, sockets.stdout, tracked) : undefined;
+  if (sockets.exitCode !== 0) return undefined;
+  const lines = isMeant ? sockets.stdout.split('\n').filter(isMeant).join('\n') : sockets.stdout;
+  return readConnections(addresses, lines, tracked);
+}
+
+/** The filter of ss(8) for the sockets of these local addresses. */
+export function sourceFilter(addresses: readonly string[]): string {
+  return `( ${addresses.map((address) => `src [${address}]`).join(' or ')} )`;
 }
 
 /** Ubuntu's kernels do not have the file. */

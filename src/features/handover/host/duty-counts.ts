@@ -1,0 +1,59 @@
+import { endsOf } from '../../wake/model.ts';
+import type { Duty, HostAnswer } from '../model/protocol.ts';
+import { busyConnections, openConnections } from './open-connections.ts';
+
+export interface Counted {
+  readonly duty: Duty & { readonly kind: 'keep' | 'close' };
+  readonly addresses: readonly string[];
+}
+
+/** New clients wait during `close`, so it is counted more often. */
+const everyMs = { keep: 200, close: 50 } as const;
+/** Counting takes at most this part of the time, however many connections there are. */
+const SHARE = 0.2;
+
+/** Counts the connections of the departures of this host, again and again. */
+export class DutyCounts {
+  readonly #withForwarded: () => boolean;
+  readonly #answer: (answer: HostAnswer) => void;
+  #counted: readonly Counted[] = [];
+  #timer: NodeJS.Timeout | undefined;
+  #isCounting = false;
+
+  constructor(withForwarded: () => boolean, answer: (answer: HostAnswer) => void) {
+    this.#withForwarded = withForwarded;
+    this.#answer = answer;
+  }
+
+  /** Counts these from now on, beginning immediately. */
+  follow(counted: readonly Counted[]): void {
+    this.#counted = counted;
+    clearTimeout(this.#timer);
+    if (!this.#isCounting) void this.#count();
+  }
+
+  async #count(): Promise<void> {
+    const counted = this.#counted;
+    if (counted.length === 0) return;
+    const beganMs = performance.now();
+    this.#isCounting = true;
+    const byKind = Map.groupBy(counted, ({ duty }) => duty.kind);
+    await Promise.all([...byKind].map(([kind, some]) => this.#countKind(kind, some)));
+    this.#isCounting = false;
+    const leastMs = byKind.has('close') ? everyMs.close : everyMs.keep;
+    const pauseMs = Math.max(leastMs, (performance.now() - beganMs) / SHARE);
+    this.#timer = setTimeout(() => void this.#count(), counted === this.#counted ? pauseMs : 0);
+    this.#timer.unref();
+  }
+
+  async #countKind(kind: 'keep' | 'close', counted: readonly Counted[]): Promise<void> {
+    const list = kind === 'keep' ? openConnections : busyConnections;
+    const all = counted.flatMap(({ addresses }) => addresses);
+    const found = await list(all, this.#withForwarded());
+    for (const { duty, addresses } of found === undefined ? [] : counted) {
+      const own = addresses.flatMap((address) => [...(found?.get(address) ?? [])]);
+      const left = own.filter((it) => !duty.ignored.includes(endsOf(it).peer)).length;
+      this.#answer({ kind: 'counted', id: duty.id, round: duty.round, left });
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import { runProgram } from '../../../runtime/run-program.ts';
+import { listConnections, sourceFilter } from '../../wake/host/connection-list.ts';
+import type { Connections } from '../../wake/model.ts';
+
+/** Beside the usual ones: a connection in these states still needs segments from its client. */
+const moreStates = ['syn-recv', 'last-ack', 'closing'];
+/** A client that has got an answer this long ago, and has said nothing since, has no request in progress. */
+const QUIET_MS = 250;
+
+/** Undefined: ss(8) does not work. `withForwarded`: as for `listConnections`. */
+export function openConnections(
+  addresses: readonly string[],
+  withForwarded: boolean,
+): Promise<Connections | undefined> {
+  return listConnections(addresses, withForwarded, { moreStates });
+}
+
+/** Those with a request in progress. Of a connection to a container the host cannot know that, so all of those count. */
+export function busyConnections(
+  addresses: readonly string[],
+  withForwarded: boolean,
+): Promise<Connections | undefined> {
+  return listConnections(addresses, withForwarded, { moreStates, isMeant: isBusy });
+}
+
+/** `line`: of `ss --info --oneline`, which leaves out times of 0. */
+export function isBusy(line: string): boolean {
+  const [, unread, unsent] = line.split(/ +/, 3);
+  const agoMs = (name: string): number =>
+    Number(new RegExp(` ${name}:(\\d+)`).exec(line)?.[1] ?? 0);
+  const [sentMs, receivedMs] = [agoMs('lastsnd'), agoMs('lastrcv')];
+  return unread !== '0' || unsent !== '0' || receivedMs < sentMs || sentMs < QUIET_MS;
+}
+
+/** Needs a kernel with INET_DIAG_DESTROY. Otherwise the new owner resets the clients, and the server's own timeouts end the rest. */
+export async function resetConnections(addresses: readonly string[]): Promise<void> {
+  await runProgram(['ss', '-HtnK', sourceFilter(addresses)]);
+}

@@ -1,0 +1,50 @@
+import type { ResourceId } from '../../../model/ids.ts';
+import type { Texts } from '../../../model/kinds/parameters.ts';
+import { PortProtocol } from '../../../model/port-protocol.ts';
+
+/** What the kernel of a node must do for one address. No duty refuses a client: its SYN stays without an answer, and is repeated. */
+export type Duty = {
+  /** The order that has caused it. */
+  readonly id: number;
+  readonly resource: ResourceId;
+  readonly parameters: Texts;
+} & (
+  | ({
+      /** `keep`: accepts packets for the address without having it. `close`: drops new connections. */
+      readonly kind: 'keep' | 'close';
+    } & Counting)
+  | {
+      /** Passes each connection on that has not begun on this node. */
+      readonly kind: 'pass';
+      /** The MAC addresses of the nodes that still drain, newest first. The first gets the packets, and none of them gets one back. */
+      readonly formers: readonly string[];
+      /** This node has connections from an earlier time with the address. */
+      readonly hasOwn: boolean;
+    }
+  /** The server has not started yet. */
+  | { readonly kind: 'await' }
+);
+
+interface Counting {
+  /** Clients whose connections do not count. */
+  readonly ignored: readonly string[];
+  /** Each new value asks for a count immediately. */
+  readonly round: number;
+}
+
+/** It replaces the former plan. */
+export interface HostPlan {
+  readonly duties: readonly Duty[];
+  /** Duties that have just ended, and whose remaining connections are reset. */
+  readonly resets: readonly number[];
+}
+
+export type HostAnswer =
+  | { readonly kind: 'ready'; readonly id: number; readonly mac: string }
+  /** The host has nothing of that duty any more. */
+  | { readonly kind: 'failed'; readonly id: number }
+  /** For `keep` the open connections, for `close` those with a request in progress. */
+  | { readonly kind: 'counted'; readonly id: number; readonly round: number; readonly left: number }
+  | { readonly kind: 'checked'; readonly trouble: string | undefined };
+
+export const handoverProtocol: PortProtocol<HostPlan, HostAnswer> = new PortProtocol('handover');

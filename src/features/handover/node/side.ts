@@ -1,0 +1,61 @@
+import { addMs, earliest, type Instant } from '../../../base/instant.ts';
+import type { NodeContext } from '../../../core/node/context.ts';
+import type { Texts } from '../../../model/kinds/parameters.ts';
+import type { HandedAddress } from '../model/handed-addresses.ts';
+import type { Duty } from '../model/protocol.ts';
+import type { Whereabouts } from './whereabouts.ts';
+
+/** The time for the host and the log to get ready. After it the move goes on without a handover. */
+export const READY_MS = 2000;
+/** A move that has had no order for this long is over. */
+const IDLE_MS = 2000;
+
+/** The part of this node in one move of one address. */
+export abstract class Side {
+  /** The order with which it has begun. */
+  readonly id: number;
+  readonly address: HandedAddress;
+  /** The MAC address of this node, once the host has the duty. */
+  mac: string | undefined;
+  /** The orders of this node that must not begin yet. */
+  waiting: readonly number[] = [];
+  isOver = false;
+  deadline: Instant | undefined;
+  protected readonly since: Instant;
+  readonly #parameters: Texts;
+  #idleSince: Instant | undefined;
+
+  constructor(id: number, address: HandedAddress, parameters: Texts, now: Instant) {
+    this.id = id;
+    this.address = address;
+    this.#parameters = parameters;
+    this.since = now;
+  }
+
+  /** Undefined: the host has nothing to do at present. */
+  abstract get duty(): Duty | undefined;
+
+  /** Sets `waiting`, `isOver` and `deadline`. */
+  follow(seen: Whereabouts, context: NodeContext): void {
+    this.deadline = undefined;
+    this.waiting = [];
+    this.isOver ||= !this.goesOn(seen, context);
+  }
+
+  protected abstract goesOn(seen: Whereabouts, context: NodeContext): boolean;
+
+  protected get about(): Pick<Duty, 'id' | 'resource' | 'parameters'> {
+    return { id: this.id, resource: this.address.resource, parameters: this.#parameters };
+  }
+
+  /** Whether that time has passed. If not, `deadline` includes it. */
+  protected hasPassed(at: Instant, now: Instant): boolean {
+    if (now < at) this.deadline = earliest(this.deadline, at);
+    return now >= at;
+  }
+
+  protected isAbandoned(isIdle: boolean, now: Instant): boolean {
+    this.#idleSince = isIdle ? (this.#idleSince ?? now) : undefined;
+    return this.#idleSince !== undefined && this.hasPassed(addMs(this.#idleSince, IDLE_MS), now);
+  }
+}

@@ -1,0 +1,86 @@
+import { isSameData } from '../../base/same-data.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { applied, unchanged } from '../../model/outcome.ts';
+import type { MemberStatus } from '../../model/status.ts';
+import type { Section } from '../../sections/section.ts';
+import { handedAddresses } from './model/handed-addresses.ts';
+import { HANDOVER_LEVEL, type Handover } from './model.ts';
+
+type Name = Pick<Handover, 'resource' | 'node' | 'order'>;
+
+export type HandoverCommand =
+  | { readonly kind: 'begin'; readonly handover: Handover }
+  /** It never brings a handover back that the new owner has ended. */
+  | ({ readonly kind: 'count' } & Name & Pick<Handover, 'left' | 'hasArrived'>)
+  /** `cut`: number of the connections that were open at the limit. */
+  | ({ readonly kind: 'end'; readonly cut?: number | undefined } & Name);
+
+/** By `handoverKey`. */
+export type Handovers = Map<string, Handover>;
+
+/** The planned moves of addresses that are under way. The scheduler does not read them. */
+export const handovers: Section<Handovers, HandoverCommand, Handover> = {
+  name: 'handovers',
+  level: HANDOVER_LEVEL,
+  requests: {},
+  timeKeys: ['untilMs'],
+
+  empty: () => new Map(),
+  apply(state, command, { config, isMember, record }) {
+    const { resource, node, order } = command.kind === 'begin' ? command.handover : command;
+    const key = handoverKey({ resource, node });
+    const known = state.get(key);
+    if (command.kind === 'begin') {
+      const isNew = known === undefined || known.order < order;
+      if (!isNew || !isMember(node) || !handedAddresses(config).has(resource)) return unchanged;
+      state.set(key, command.handover);
+    } else if (known?.order !== order) {
+      return unchanged;
+    } else if (command.kind === 'count') {
+      const next = { ...known, left: command.left, hasArrived: command.hasArrived };
+      if (isSameData(known, next)) return unchanged;
+      state.set(key, next);
+    } else {
+      state.delete(key);
+      if (command.cut) record({ kind: 'drain-cut', resource, node, connections: command.cut });
+    }
+    return applied;
+  },
+  save: (state) => [...state.values()],
+  load(state, items): void {
+    for (const item of items) state.set(handoverKey(item), item);
+  },
+  configured(state, { config }): void {
+    for (const [key, { resource }] of state)
+      if (!handedAddresses(config).has(resource)) state.delete(key);
+  },
+  removed(state, node): void {
+    for (const [key, item] of state) if (item.node === node) state.delete(key);
+  },
+};
+
+export function handoverKey({ resource, node }: Omit<Name, 'order'>): string {
+  return `${resource} ${node}`;
+}
+
+interface Facts {
+  readonly sections: { of(section: typeof handovers): Handovers };
+  member(node: NodeId): MemberStatus | undefined;
+}
+
+/** The handovers of nodes that are still members, newest first. One of a lost node stays in the state until the owner ends it. */
+export function liveHandovers(state: Facts): readonly Handover[] {
+  return [...state.sections.of(handovers).values()]
+    .filter(({ node, incarnation }) => {
+      const member = state.member(node);
+      return member?.presence === 'joined' && member.incarnation === incarnation;
+    })
+    .toSorted((a, b) => b.order - a.order);
+}
+
+/** The nodes that still serve connections of an address which they no longer have. */
+export function drainingNodes(state: Facts, resource: string | undefined): readonly NodeId[] {
+  return liveHandovers(state)
+    .filter((it) => it.resource === resource && it.mode === 'pass')
+    .map(({ node }) => node);
+}

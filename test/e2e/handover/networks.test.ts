@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import { floatingIp, holdfast } from '../cluster.ts';
+import { WaitingClients } from '../waiting-clients.ts';
+import { HandoverCluster, siteConfig } from './handover-cluster.ts';
+import { mixedLoad } from './move-clients.ts';
+
+/** Connections that are open until the end of a test. */
+const lasting = { ...mixedLoad, download: 0, lifeMs: 600_000, idle: 20 };
+
+describe('a warm standby behind a stateful firewall', () => {
+  const firewall = `table inet guard { chain input { type filter hook input priority 0; policy drop;
+    iif lo accept; ct state invalid drop; ct state established,related accept;
+    meta l4proto { icmp, ipv6-icmp } accept; udp dport 7400 accept; tcp dport { 80, 7400 } tcp flags syn accept
+  }; }`;
+  const site = new HandoverCluster(
+    3,
+    siteConfig('warm-standby: true, drain: 2min'),
+    async (host) => {
+      await host.execOrThrow(['nft', '-f', '-'], { input: firewall });
+    },
+  );
+
+  it('keeps every connection through moves there, back, and around all nodes', async () => {
+    const [first, second, third] = await site.hosts();
+    const reports = await site.unharmed(lasting, async () => {
+      for (const host of [second, first, second, third, first, third]) await site.move(host);
+      expect(await holdfast(third, ['status'])).toMatch(
+        new RegExp(`note: ${first.name} finishes \\d+ connections of ip, for at most`),
+      );
+    });
+    for (const { hosts } of reports) expect(hosts).toHaveLength(3);
+    await site.untilClean();
+  });
+
+  it('stops the server of a node on standby after its connections', async () => {
+    const [first] = await site.hosts();
+    await site.unharmed(mixedLoad, async () => {
+      const { stderr } = await first.exec(['holdfast', 'node', 'standby', first.name, '--wait']);
+      expect(stderr).toMatch(/finishes \d+ connections of ip/);
+      expect((await first.exec(['pgrep', '-f', 'move-server'])).stdout).toBe('');
+    });
+    await holdfast(first, ['node', 'unstandby', first.name, '--wait']);
+  });
+
+  it('restarts all servers one after the other', async () => {
+    const [first] = await site.hosts();
+    await site.unharmed(mixedLoad, () => holdfast(first, ['resource', 'restart', 'web', '--wait']));
+  });
+
+  it('survives a reload of the firewalls in a drain', async () => {
+    const [first, second] = await site.hosts();
+    await site.unharmed(lasting, async () => {
+      await site.move(second);
+      for (const host of [first, second])
+        await host.execOrThrow(['nft', '-f', '-'], { input: `flush ruleset\n${firewall}` });
+      const asked = await site.cluster.lab.execOutside([
+        'arping',
+        '-bc2',
+        '-I',
+        'net0',
+        floatingIp,
+      ]);
+      expect(new Set(asked.stdout.match(/\[[\dA-F:]+\]/g)).size).toBe(1);
+    });
+  });
+
+  it('resets the rest at the limit, and says so', async () => {
+    await site.cluster.configure(siteConfig('warm-standby: true, drain: 2s'));
+    const [first, second] = await site.hosts();
+    const clients = await WaitingClients.open(site.cluster.lab, floatingIp, 3);
+    await site.move(second);
+    expect((await clients.woken()).reset).toBe(3);
+    await site.untilClean();
+    expect(await holdfast(second, ['events'])).toContain(
+      `ip: 3 connections to ${first.name} did not end in time`,
+    );
+  });
+});
+
+describe('a pair with a virtual MAC', () => {
+  const site = new HandoverCluster(2, siteConfig(undefined, 'mac: virtual'));
+
+  it('keeps every connection through a move and the move back', async () => {
+    const [first, second] = await site.hosts();
+    await site.unharmed(lasting, async () => {
+      for (const host of [second, first, second]) await site.move(host);
+    });
+    await site.untilClean();
+  });
+});
+
+describe('a pair with bridges', () => {
+  const site = new HandoverCluster(2, siteConfig(), async (host) => {
+    const script = `set -e; own=$(ip -br address show net0 scope global | cut -d' ' -f2- | sed s/UP//)
+      ip link add br0 up type bridge; ip address flush dev net0; ip link set net0 master br0
+      for it in $own; do ip address add $it dev br0 $(case $it in *:*) echo nodad; esac); done`;
+    await host.execOrThrow(['sh', '-c', script]);
+  });
+
+  it('keeps every connection when a node shuts down', async () => {
+    const [first] = await site.hosts();
+    await site.unharmed(mixedLoad, () => holdfast(first, ['leave', '--wait']));
+    await site.untilClean();
+  });
+});
