@@ -1,14 +1,18 @@
 import type { Topic } from '../../api/declared/declaration.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
+import { liveHandovers } from '../handover/state.ts';
 import type { FarmKeeper, FarmKeeperOptions } from './balancer/farm-keeper.ts';
+import { farmOf } from './model.ts';
 import { farmReports, tablePeers } from './node.ts';
 
 export const featurePort: FeaturePort = { open: farmPort };
 
-function farmPort({ self, clusterId, state, ask }: PortAround): Port {
-  return new FarmPort({
+function farmPort(around: PortAround): Port {
+  const { self, clusterId, state, ask } = around;
+  return new FarmPort(around, {
     self,
     clusterId,
     config: () => state().config,
@@ -27,11 +31,13 @@ function farmPort({ self, clusterId, state, ask }: PortAround): Port {
 
 /** Loads what a load balancer needs, on nodes that have one. */
 class FarmPort implements Port {
+  readonly #around: PortAround;
   readonly #options: FarmKeeperOptions;
   #loading: Promise<FarmKeeper> | undefined;
   #keeper: FarmKeeper | undefined;
 
-  constructor(options: FarmKeeperOptions) {
+  constructor(around: PortAround, options: FarmKeeperOptions) {
+    this.#around = around;
     this.#options = options;
   }
 
@@ -46,8 +52,12 @@ class FarmPort implements Port {
     this.#keeper?.look();
   }
 
-  /** A balancer starts after its file is there. */
+  /** A balancer starts after its file is there, and stops softly at the end of a drain. */
   prepare({ action, agent, instance }: Operation): Promise<void> | undefined {
+    if (action === 'stop' && this.#hasClients(instance)) {
+      const processes = (): readonly number[] => this.#around.resources.processesOf(instance);
+      return import('./balancer/soft-stop.ts').then(({ softStop }) => softStop(processes));
+    }
     if (action !== 'start' || agent.kind !== 'process' || !this.#isNeeded()) return undefined;
     return this.#load()
       .then((keeper) => keeper.prepare(instance))
@@ -58,6 +68,16 @@ class FarmPort implements Port {
 
   close(): void {
     this.#keeper?.stop();
+  }
+
+  #hasClients(instance: InstanceId): boolean {
+    const { self, state } = this.#around;
+    const farmNameOf = (id: string): string | undefined =>
+      farmOf(state().config?.farms, id)?.farm.name;
+    const farm = farmNameOf(primitiveOf(instance));
+    const own =
+      farm === undefined ? [] : liveHandovers(state()).filter(({ node }) => node === self);
+    return own.some(({ resource, left }) => left && farmNameOf(resource) === farm);
   }
 
   #isNeeded(): boolean {
