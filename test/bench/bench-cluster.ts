@@ -44,11 +44,12 @@ export async function machineCluster(
   name: string,
   hosts: number,
   config: string,
+  more: readonly string[] = [],
 ): Promise<TestCluster> {
   packages ??= new TestPackages();
   made ??= packages.current();
   const { deb } = await made;
-  const { lab } = await MachineCluster.up(name, deb, { hosts }, config);
+  const { lab } = await MachineCluster.up(name, deb, { hosts, packages: more }, config);
   for (const host of lab.hosts) poweredOn.add(host);
   return TestCluster.on(lab);
 }
