@@ -75,7 +75,9 @@ export class NodeAssembly {
   readonly log: AppliedLog;
   readonly proposals: PendingProposals = new PendingProposals();
   readonly reports: Reports = new Reports(this.proposals);
-  readonly attributes: Attributes = new Attributes(this.proposals);
+  readonly attributes: Attributes = new Attributes(this.proposals, (request, context) =>
+    this.interim.attributeSet(request, context),
+  );
   readonly connections: Connections = new Connections(this.attributes);
   readonly load: OwnLoad = new OwnLoad(this.attributes);
   readonly readiness: OwnReadiness;

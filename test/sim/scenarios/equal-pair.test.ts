@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { lacksAttribute } from '../../../src/model/readiness/lacks.ts';
 import { settingsOf } from '../../../src/model/resource-settings.ts';
 import { frontGroup } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
@@ -145,6 +146,25 @@ describe('the node of a pair that has no vote', () => {
     pair.run(8000);
     expect(pair.front(pair.learner)).toEqual([]);
     pair.untilWhole(10_000);
+  });
+
+  it('notices alone that its host has got what it lacked', () => {
+    const pair = new Pair({ isWarm: false });
+    const report = (lacks) =>
+      pair.learner.agent?.deliver({ kind: 'readiness', lacks, listening: [] });
+    const lacking = () =>
+      statusOf(pair, pair.learner).interim?.assumed?.facts.members.find(
+        (it) => it.node === pair.learner.id,
+      )?.attributes?.[lacksAttribute];
+    report([{ resources: [resourceId('web')], text: 'nginx is missing', fix: 'install it' }]);
+    pair.run(1000);
+    pair.voter.powerOff();
+    pair.run(3000);
+    expect(lacking()).toContain('nginx is missing');
+    report([]);
+    pair.run(3000);
+    expect(lacking()).toBeUndefined();
+    expect(pair.front(pair.learner)).toHaveLength(2);
   });
 
   it('refuses commands for what must run once, and names the way out', () => {

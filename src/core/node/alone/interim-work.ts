@@ -232,6 +232,7 @@ export class InterimWork implements NodePart {
     const { node, scope, name, value, by } = request;
     if (this.#interim === undefined || scope !== 'incarnation' || node !== context.self) return;
     const { state, incarnation } = this.#interim;
+    if (state.member(node)?.attributes?.[name] === value) return;
     assume(state, { kind: 'attribute', node, incarnation, name, value, by }, context);
   }
 

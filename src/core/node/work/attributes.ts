@@ -17,6 +17,8 @@ interface Taken {
   readonly incarnation: number;
 }
 
+type OnOwn = (request: SetAttribute, context: NodeContext) => void;
+
 /** Longest value that an agent may set: a faulty program must not fill the log. */
 const VALUE_MAX_CHARS = 4096;
 
@@ -28,9 +30,11 @@ const VALUE_MAX_CHARS = 4096;
 export class Attributes {
   readonly #proposals: PendingProposals;
   readonly #taken = new Map<string, Taken>();
+  readonly #onOwn: OnOwn | undefined;
 
-  constructor(proposals: PendingProposals) {
+  constructor(proposals: PendingProposals, onOwn?: OnOwn) {
     this.#proposals = proposals;
+    this.#onOwn = onOwn;
   }
 
   set(request: SetAttribute, context: NodeContext): ApiResponse {
@@ -62,6 +66,7 @@ export class Attributes {
     const isKnown = taken?.incarnation === incarnation;
     const known = isKnown ? taken.request.value : valueIn(state, request);
     if (known !== value) this.#take(request, incarnation, context);
+    this.#onOwn?.(request, context);
   }
 
   /** @returns whether the value is new */

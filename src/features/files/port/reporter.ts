@@ -32,7 +32,10 @@ export class Reporter {
   state(resource: ResourceId, value: string | undefined): void {
     const { self: node, state, ask } = this.#around;
     const name = filesAttribute(resource);
-    if (state().member(node)?.attributes?.[name] === value || !this.#isNew(name, value)) return;
+    // Without a leader the log lacks the last value, which counts on this node all the same.
+    const isChanged = (this.#sent.get(name)?.text ?? textOf(value)) !== textOf(value);
+    const isKnown = !isChanged && state().member(node)?.attributes?.[name] === value;
+    if (isKnown || !this.#isNew(name, value)) return;
     void ask({
       kind: 'set-attribute',
       scope: 'incarnation',
@@ -62,9 +65,13 @@ export class Reporter {
   }
 
   #isNew(key: string, value: unknown): boolean {
-    const [last, text, atMs] = [this.#sent.get(key), JSON.stringify([value]), performance.now()];
+    const [last, text, atMs] = [this.#sent.get(key), textOf(value), performance.now()];
     if (last?.text === text && atMs - last.atMs < REPEAT_MS) return false;
     this.#sent.set(key, { text, atMs });
     return true;
   }
+}
+
+function textOf(value: unknown): string {
+  return JSON.stringify([value]);
 }
