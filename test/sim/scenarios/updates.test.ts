@@ -406,6 +406,51 @@ describe('preparation of an update', { timeout: 120_000 }, () => {
     expect([steps(), updates()]).toEqual([restarts('bravo'), []]);
   });
 
+  describe('when the voter of a pair dies in an update, the other node', () => {
+    const pair = (version: string): string =>
+      warm(version)
+        .replace(web(version), tested(`${web(version)}\n`).trimEnd())
+        .replace('warm-standby', 'overlap: allowed, warm-standby');
+    const restart = (together: boolean) =>
+      served.cluster.askAndWait(
+        1,
+        { kind: 'restart', resource: 'web', by: 'test', together },
+        3000,
+      );
+    const server = () => served.cluster.simulation.world.kernel(1).things.get('web:1');
+    const loseVoter = (): void => {
+      until(() => updates()[0]?.turns.length === 1);
+      served.cluster.host(0).powerOff();
+      served.cluster.run(5000);
+    };
+
+    it('tests the files before a restart', async () => {
+      await begin(pair('v1'), { nodes: 2 });
+      await type('resource restart web');
+      loseVoter();
+      expect(served.cluster.status(1)?.interim?.assumed?.facts).toMatchObject({
+        updates: undefined,
+      });
+      const before = server() ?? expect.fail('no server');
+      served.cluster.host(1).badFiles.add('web');
+      expect(restart(false)).toMatchObject({ kind: 'done' });
+      served.cluster.run(5000);
+      expect(server()).toBe(before);
+      served.cluster.host(1).badFiles.clear();
+      until(() => server() !== undefined && server() !== before);
+    });
+
+    it('restarts with a definition on trial only with --together', async () => {
+      await begin(pair('v1'), { nodes: 2 });
+      await apply(pair('v2'));
+      loseVoter();
+      const before = server() ?? expect.fail('no server');
+      expect(restart(false)).toMatchObject({ hint: expect.stringContaining('--together') });
+      expect(restart(true)).toMatchObject({ kind: 'done' });
+      until(() => server() !== undefined && server() !== before);
+    });
+  });
+
   it.each([
     ['a single resource', `${single('v1')}\n`, ['alpha']],
     ['a clone', clone('v1'), ['alpha', 'bravo', 'charlie']],

@@ -7,7 +7,7 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
 import type { NodeContext } from '../context.ts';
-import { assume, assumeSwitch, ownerAfter, stateWithout } from './interim-state.ts';
+import { assume, assumeSwitch, ownerAfter, standsStill, stateWithout } from './interim-state.ts';
 
 /** How long after its return the cluster may take to decide about the resources that run here. */
 export const RETURN_MS = 10_000;
@@ -104,9 +104,9 @@ export class InterimPlan {
       assume(state, { kind: 'order', decision: state.index + 1, orders }, context);
     }
     this.#plannedAt = state.changed;
-    // Only the restarts that were asked for here: the log would not know of progress in one of its own updates.
-    const steps = context.state.facts().updates === undefined ? (plan.updateCommands ?? []) : [];
-    for (const step of steps) assume(state, step, context);
+    for (const steps of plan.updateCommands ?? []) {
+      if (!standsStill(context.state.facts(), steps.resource)) assume(state, steps, context);
+    }
     if (state.changed !== this.#plannedAt) context.changed();
     const againMs = (plan.recheckAtMs ?? Number.POSITIVE_INFINITY) - context.wallMs;
     this.#planAgain = Number.isFinite(againMs)

@@ -1,7 +1,8 @@
 import type { Command } from '../../../model/command.ts';
-import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId, type ResourceId } from '../../../model/ids.ts';
 import { type Outcome, unchanged } from '../../../model/outcome.ts';
 import { type ResourceSwitch, switchText, withSwitch } from '../../../model/resource-switch.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext, Unstamped } from '../context.ts';
 
@@ -37,7 +38,21 @@ export function isLost({ view, incarnation }: NodeContext): boolean {
   return incarnation !== 0 && view?.over === incarnation;
 }
 
-/** A copy of the applied state in which the peer is off. If this node is no member, it has joined again there. */
+/**
+ * Whether the log has an update of the resource to a new definition. It stands still while this node is alone, because the
+ * log would not know of its progress.
+ */
+export function standsStill(
+  { updates = [] }: Pick<ClusterStatus, 'updates'>,
+  resource: ResourceId,
+): boolean {
+  return updates.some((update) => update.isNew && update.resource === resource);
+}
+
+/**
+ * A copy of the applied state in which the peer is off, and no restart of copies is under way. If this node is no member, it has
+ * joined again there.
+ */
 export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
   const { self, incarnation } = context;
   const state = ClusterState.restore(context.state.snapshot());
@@ -46,6 +61,10 @@ export function stateWithout(peer: NodeId, context: NodeContext): ClusterState {
     const { incarnation } = lost;
     assume(state, { kind: 'lost', node: peer, incarnation }, context);
     assume(state, { kind: 'down', node: peer, incarnation, proof: 'lease' }, context);
+  }
+  for (const { resource, index: follows, isNew } of state.facts().updates ?? []) {
+    if (!isNew)
+      assume(state, { kind: 'update', resource, follows, steps: [{ kind: 'end' }] }, context);
   }
   const own = state.member(self);
   if (own?.behind !== undefined) {

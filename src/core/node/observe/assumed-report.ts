@@ -6,6 +6,7 @@ import { mayRunAlone } from '../../../model/runs-alone.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { isSettled } from '../../transition/next-orders.ts';
+import { standsStill } from '../alone/interim-state.ts';
 
 interface OfInstance {
   readonly instance: InstanceId;
@@ -35,8 +36,7 @@ export function assumedReport(
     item.node === self || !isSilent || !isAlone(item);
   const { failures, health, instances } = assumed.facts();
   const ofPeer = instances.filter(({ node }) => node !== self && isAssumed(node));
-  // An update of the log stands still while this node is alone.
-  const updates = facts.updates === undefined ? (plan.updates ?? []) : [];
+  const updates = (plan.updates ?? []).filter(({ resource }) => !standsStill(facts, resource));
   return {
     facts: {
       ...facts,

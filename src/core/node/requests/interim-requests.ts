@@ -3,9 +3,9 @@ import { isSameData } from '../../../base/same-data.ts';
 import { cloneShapeOf } from '../../../model/clone-shape.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { primitivesOf, resourceById } from '../../../model/resources.ts';
+import { primitivesOf, resourceById, resourceContains } from '../../../model/resources.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
-import { assume, assumeSwitch } from '../alone/interim-state.ts';
+import { assume, assumeSwitch, standsStill } from '../alone/interim-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { OwnSwitches } from '../alone/own-switches.ts';
 import type { NodeContext } from '../context.ts';
@@ -96,10 +96,26 @@ function isOwn(request: ApiRequest): request is Own {
 }
 
 function carriedOut(request: Own, state: ClusterState, context: NodeContext): ApiResponse {
-  // An update from before the time alone stands still, and would hold the restart.
-  const isHeld = request.kind === 'restart' && context.state.facts().updates !== undefined;
-  const plain = isHeld ? { ...request, together: true } : request;
-  const next = plannedCommand(plain, { ...context, state });
+  if (
+    request.kind === 'restart' &&
+    !request.together &&
+    isInUpdate(request.resource, state, context)
+  )
+    return errorResponse(
+      'unsafe',
+      `${request.resource} is in an update that continues when the other node is back`,
+      `to restart it now, with the new definition and without a test: holdfast resource restart ${request.resource} --together`,
+    );
+  const next = plannedCommand(request, { ...context, state });
   if (next.kind === 'answer') return next.response;
   return outcomeResponse(assume(state, next.command, context), NO_ENTRY);
+}
+
+function isInUpdate(id: ResourceId, assumed: ClusterState, { state }: NodeContext): boolean {
+  const { config } = assumed;
+  return (assumed.facts().updates ?? []).some(
+    ({ resource, primitives }) =>
+      standsStill(state.facts(), resource) &&
+      primitives.some((part) => config && resourceContains(config, id, part)),
+  );
 }
