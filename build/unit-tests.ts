@@ -46,6 +46,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/core/membership/workers.test.ts',
   'test/core/raft/chaos.test.ts',
   'test/core/raft/repair.test.ts',
+  'test/core/scheduler/local-restart.test.ts',
   'test/core/scheduler/properties.test.ts',
   'test/core/scheduler/stability.test.ts',
   'test/daemon/control-roles.test.ts',

@@ -316,6 +316,8 @@ type CoreCommand =
       readonly uncheckedMs?: number;
       /** As in `OrderAnswer`. */
       readonly agoMs?: number;
+      /** The node has completed a stop this long after the failure, and may be starting the instance again. Since feature level 20. */
+      readonly stoppedAfterMs?: number;
     }
   /** What happened on a node while it could not write to the log. For the history only; since feature level 11. */
   | { readonly kind: 'local-events'; readonly reports: readonly LocalReport[] }

@@ -312,7 +312,9 @@ export interface Order {
    * finds more, so that nothing is written before the log knows of it. Since feature level 15.
    */
   readonly knownPaths?: readonly string[] | undefined;
-  /** The decision it belongs to, for timelines. */
+  /** For the start of a local restart, which the node may have begun already: the assignment that has failed. Since feature level 20. */
+  readonly restartOf?: number;
+  /** The decision it belongs to, for timelines; 0 in a local restart. */
   readonly decision: number;
   readonly reason: Reason;
   readonly atMs: number;

@@ -129,6 +129,13 @@ export type ExecutorInput =
       readonly instance: InstanceId;
       readonly detail: string;
       readonly certain: boolean;
+    }
+  /** A step of a local restart, after the `failure` under this assignment. It is ignored if it cannot begin immediately. */
+  | {
+      readonly kind: 'restart';
+      readonly instance: InstanceId;
+      readonly assignment: number;
+      readonly action: 'stop' | 'start';
     };
 
 export type ExecutorEffect =
@@ -144,7 +151,15 @@ export type ExecutorEffect =
       readonly on: boolean;
     }
   /** The result of an order. It is emitted once; the caller must get it into the log. */
-  | { readonly kind: 'answer'; readonly order: Order; readonly result: OperationResult }
+  | {
+      readonly kind: 'answer';
+      readonly order: Order;
+      readonly result: OperationResult;
+      /** Set if the operation had ended before its order arrived. */
+      readonly endedAt?: Instant;
+    }
+  /** The stop of a local restart has ended. */
+  | { readonly kind: 'cleaned-up'; readonly instance: InstanceId; readonly isStopped: boolean }
   /** After the gate was shut: a copy is no longer promoted, so the heart need not kill it. */
   | { readonly kind: 'demoted'; readonly instance: InstanceId; readonly assignment: number }
   /** Copies on these nodes were notified of orders, or did not answer in time (`late`): nothing waits for them now. */

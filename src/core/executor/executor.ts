@@ -1,6 +1,7 @@
 /**
  * The executor carries out on one node what the replicated log asks of it: orders (start, stop, promote …), recurring
- * monitors, and notifications of clones. It decides nothing: the leader does, and each result leads to a new plan.
+ * monitors, and notifications of clones. It decides nothing: the leader does, and each result leads to a new plan. Only
+ * the stop and the start of a local restart begin before their orders (`local-restart.ts`).
  *
  * Its main input is `duties`, computed from the applied log and the state of the gate. New duties replace the former
  * ones completely. An order passes through these states on its node:
@@ -113,6 +114,11 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     return [...this.#queues.values()].flatMap(({ stop }) => stop ?? []);
   }
 
+  /** Whether a start is under way of which the log may not know. */
+  get hasUnorderedStart(): boolean {
+    return [...this.#queues.values()].some((queue) => queue.hasUnorderedStart);
+  }
+
   /** The next duties come from another state, whose orders may have the ids of former ones. */
   abandonOrders(): void {
     for (const queue of this.#queues.values()) queue.abandonOrders();
@@ -149,6 +155,9 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
         effects.push(
           ...(this.#queues.get(input.instance)?.ended(input.detail, input.certain, now) ?? []),
         );
+        break;
+      case 'restart':
+        this.#queues.get(input.instance)?.restart(input.assignment, input.action);
         break;
       default:
         return unreachable(input);
@@ -193,6 +202,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     for (const [instance, queue] of this.#queues) {
       const pending = pendings.has(instance);
       queue.followPause(duties.gatePaused === true, now);
+      if (!hasGate(duties)) queue.forgetRestart();
       const place = { owned: owned.get(instance), absent: absent.get(instance) };
       effects.push(...queue.assign(place, orders.get(instance), pending, now));
       const mayHaveRun = owned.has(instance) || begun.has(instance);
@@ -215,6 +225,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     for (const [instance, queue] of [...this.#queues]) {
       const begun = queue.advance({
         incarnation,
+        gateOpen,
         gateShut,
         now,
         mayBegin: (order, isExclusive) =>

@@ -6,9 +6,10 @@
  *   2. a demotion without an order, because the lease of the node has ended
  *   3. a notification about other copies of the clone
  *   4. an order, after its delay
- *   5. a monitor that is due, or one because the instance may have ended unnoticed
+ *   5. a step of a local restart (`local-restart.ts`)
+ *   6. a monitor that is due, or one because the instance may have ended unnoticed
  *
- * So an order that may not begin yet holds back the monitors. Items 2 and 4 cancel a running monitor; nothing else is
+ * So an order that may not begin yet holds back the monitors. Items 2, 4 and 5 cancel a running monitor; nothing else is
  * cancelled. An operation without a result `ANSWER_GRACE_MS` after its timeout counts as timed out.
  *
  * After the result of an order the queue waits until the log has no order for the instance (`#awaitsLog`). Until then
@@ -20,7 +21,8 @@
  *
  * Invariants:
  *  - An order that was begun or answered here does not begin again (`knows`).
- *  - Under one assignment at most one failure is reported, and no monitor begins after it.
+ *  - After a failure is reported, no monitor begins under that assignment, and no other failure is reported, unless the log
+ *    takes the failure back.
  */
 
 import { assert } from '../../base/assert.ts';
@@ -32,11 +34,13 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import { beginnings, type Order } from '../../model/status.ts';
 import type { ExecutorEffect, OrderedWork, OwnedInstance, Work } from './executor-io.ts';
 import { afterStop, lacksTools, type StopStep } from './forced-stop.ts';
+import { LocalRestart } from './local-restart.ts';
 import type { Notice } from './notices.ts';
 import {
   monitorOperation,
   notifyOperation,
   orderedOperation,
+  restartOperation,
   selfDemotion,
   stopStepOperation,
 } from './operations.ts';
@@ -84,6 +88,8 @@ interface Running {
   /** Set for a demotion without an order. */
   readonly demotion?: Demotion;
   readonly notice?: Notice;
+  /** Set for a step of a local restart, until an order takes it over. */
+  readonly restart?: LocalRestart;
   readonly answerBy: Instant;
   cancelled: boolean;
   /** It has stood still in a pause. */
@@ -99,6 +105,7 @@ interface Demotion {
 /** What a queue needs to know to begin an operation. */
 export interface Turn {
   readonly incarnation: number;
+  readonly gateOpen: boolean;
   readonly gateShut: boolean;
   readonly now: Instant;
   /** Whether an order may begin now; `isExclusive`: it begins something that may run only once in the cluster. */
@@ -137,6 +144,8 @@ export class InstanceQueue {
   /** The demotion without an order under the present assignment, since the gate was shut. */
   #demotion: Demotion | undefined;
   #isGatePaused = false;
+  /** The restart that the log has neither confirmed nor turned down. */
+  #restart: LocalRestart | undefined;
 
   constructor(instance: InstanceId) {
     this.#instance = instance;
@@ -152,7 +161,7 @@ export class InstanceQueue {
   }
 
   get #isPaused(): boolean {
-    const work = (this.#owned ?? this.#running?.task ?? this.#next)?.work;
+    const work = (this.#owned ?? this.#running?.task ?? this.#running?.restart ?? this.#next)?.work;
     return this.#isGatePaused && work?.isOnlyPaused === true;
   }
 
@@ -200,10 +209,28 @@ export class InstanceQueue {
     return order?.action === 'stop' ? order : undefined;
   }
 
+  get hasUnorderedStart(): boolean {
+    return this.#running?.restart !== undefined && this.#running.operation.action === 'start';
+  }
+
+  /** Asks for a step of the local restart after the failure that was reported under this assignment. */
+  restart(assignment: number, action: 'stop' | 'start'): void {
+    const owned = this.#owned;
+    if (owned?.assignment !== assignment || this.#reported !== assignment) return;
+    if (action === 'stop') this.#restart ??= new LocalRestart(assignment, owned.work);
+    else this.#restart?.askStart();
+  }
+
+  /** A step that has begun is finished. Its result does not count, so a later order repeats it. */
+  forgetRestart(): void {
+    this.#restart = undefined;
+  }
+
   /** Forgets all ids of orders. What has begun is finished, but its result is not reported. */
   abandonOrders(): void {
     this.#answered = 0;
     this.#reported = undefined;
+    this.#restart = undefined;
     this.#next &&= { ...this.#next, isAbandoned: true };
     if (this.#running === undefined) return;
     const { task, checked: _, ...running } = this.#running;
@@ -239,12 +266,13 @@ export class InstanceQueue {
     isPending: boolean,
     now: Instant,
   ): ExecutorEffect[] {
-    const effects: ExecutorEffect[] = [];
+    const effects = this.#followRestart(owned, waiting);
+    if (owned === undefined || owned.failed) this.#reported = undefined;
     if (!isPending) this.#awaitsLog = false;
     this.#schedule({ owned, absent }, now);
     this.#owned = owned;
     this.#absent = absent;
-    if (!isPending) {
+    if (!isPending && this.#restart === undefined) {
       if (owned === undefined) this.#checks.trust();
       else if (this.#endedMeanwhile) this.doubt(now);
       this.#endedMeanwhile = false;
@@ -258,6 +286,44 @@ export class InstanceQueue {
       effects.push({ kind: 'watch', instance: this.#instance, primitive, on: watch });
     }
     return effects;
+  }
+
+  /** Ends the local restart when the log has an order for the instance, or its failure. The order that confirms it takes over the start. */
+  #followRestart(
+    owned: OwnedInstance | undefined,
+    waiting: OrderedWork | undefined,
+  ): ExecutorEffect[] {
+    const restart = this.#restart;
+    if (restart === undefined) return [];
+    if (owned?.assignment === restart.assignment && !owned.failed && !waiting) return [];
+    this.#restart = undefined;
+    if (waiting?.order.restartOf !== restart.assignment || !restart.hasBegunStart) return [];
+    this.#watched = 'by-start';
+    const task: Task = { order: waiting.order, work: restart.work, step: 'stop', first: undefined };
+    if (restart.started === undefined) {
+      this.#takeOver(task);
+      return [];
+    }
+    const { result, endedAt } = restart.started;
+    return this.#finishTask(task, result).map((answer) => ({ ...answer, endedAt }));
+  }
+
+  /** The running step of a local restart becomes the operation of an order. */
+  #takeOver(task: Task): void {
+    assert(this.#running?.restart !== undefined, 'executor: a step of a restart runs');
+    const { restart: _, ...running } = this.#running;
+    this.#running = { ...running, task };
+  }
+
+  /** The stop of a restart was too slow, and the leader has ordered one: it need not run twice. */
+  #takeOverStop({ mayBegin }: Turn): void {
+    const { order, work, veto } = this.#waiting ?? {};
+    const { restart, operation } = this.#running ?? {};
+    if (restart === undefined || operation?.action !== 'stop' || order?.action !== 'stop') return;
+    const isSame = work !== undefined && order.incarnation === operation.incarnation;
+    if (!isSame || veto !== undefined || !mayBegin(order, false)) return;
+    this.#waiting = undefined;
+    this.#takeOver({ order, work, step: 'stop', first: undefined });
   }
 
   #expect(next: OrderedWork | undefined, now: Instant): void {
@@ -300,6 +366,7 @@ export class InstanceQueue {
     // H7: its gate may be open again. A stop is completed in any case.
     const { order } = this.#next ?? {};
     if (order?.action !== 'stop' && order?.incarnation !== incarnation) this.#next = undefined;
+    this.#takeOverStop(turn);
     if (this.#running !== undefined) {
       if (now < this.#running.answerBy) return this.#makeWay();
       effects.push(...this.#giveUp(this.#running, now));
@@ -308,6 +375,7 @@ export class InstanceQueue {
     else if (this.#isToDemote) effects.push(...this.#demoteAlone(incarnation, now, nextId));
     else if (this.#notices.length > 0) effects.push(...this.#notify(incarnation, now, nextId));
     else if (this.#waiting !== undefined) effects.push(...this.#beginOrder(turn));
+    else if (this.#restart !== undefined) effects.push(...this.#goOnRestart(this.#restart, turn));
     else effects.push(...this.#beginCheck(turn));
     return effects;
   }
@@ -332,8 +400,9 @@ export class InstanceQueue {
     const running = this.#running;
     assert(running !== undefined, 'executor: something runs');
     const isCheck = running.task === undefined;
-    const isAsked = this.#waiting !== undefined || this.#isToDemote;
-    const isBound = running.operation.action === 'notify' || running.demotion !== undefined;
+    const isAsked = this.#waiting !== undefined || this.#isToDemote || this.#restart !== undefined;
+    const isBound =
+      running.operation.action === 'notify' || (running.demotion ?? running.restart) !== undefined;
     if (!isCheck || isBound || running.cancelled || !isAsked) return [];
     running.cancelled = true;
     return [{ kind: 'cancel', operation: running.operation.id }];
@@ -418,6 +487,18 @@ export class InstanceQueue {
     return this.#run(operation, { task }, now);
   }
 
+  #goOnRestart(restart: LocalRestart, turn: Turn): ExecutorEffect[] {
+    const { incarnation, gateOpen, hasRoom, now, nextId } = turn;
+    const action = restart.takeDue();
+    if (action === undefined) return [];
+    const place = { instance: this.#instance, incarnation };
+    const operation = restartOperation(nextId(), place, restart.work, action);
+    // R11, also for a copy that needs no lease: a node that is cut off starts nothing.
+    if (action === 'start' && (!gateOpen || !hasRoom(operation))) return [];
+    restart.begun(action);
+    return [this.#run(operation, { restart }, now)];
+  }
+
   #beginCheck({ incarnation, hasRoom, now, nextId }: Turn): ExecutorEffect[] {
     const owned = this.#owned;
     const work = owned?.work ?? this.#absent;
@@ -453,7 +534,7 @@ export class InstanceQueue {
 
   #run(
     operation: Operation,
-    cause: Pick<Running, 'task' | 'checked' | 'isForAbsent' | 'demotion' | 'notice'>,
+    cause: Pick<Running, 'task' | 'checked' | 'isForAbsent' | 'demotion' | 'notice' | 'restart'>,
     now: Instant,
   ): ExecutorEffect {
     assert(this.#running === undefined, 'executor: a second operation of one instance');
@@ -475,6 +556,8 @@ export class InstanceQueue {
     const running = this.#running;
     assert(running !== undefined, 'executor: only a running operation is answered');
     this.#running = undefined;
+    if (running.restart !== undefined)
+      return this.#finishStep(running.restart, running, result, now);
     const hasSucceeded = result.status === 'done' && result.exitCode === 0;
     if (running.wasPaused && !(running.task && hasSucceeded)) {
       // An abandoned start must not begin again.
@@ -502,6 +585,23 @@ export class InstanceQueue {
     const found = { monitor: checked.monitor, ...(workedAt === undefined ? {} : { workedAt }) };
     const failures = this.#report(checked.assignment, 'monitor', result.exitCode, reason);
     return failures.map((failure) => ({ ...failure, ...found }));
+  }
+
+  #finishStep(
+    restart: LocalRestart,
+    { operation }: Running,
+    result: OperationResult,
+    now: Instant,
+  ): ExecutorEffect[] {
+    if (restart !== this.#restart) return [];
+    if (operation.action === 'stop') {
+      return [
+        { kind: 'cleaned-up', instance: this.#instance, isStopped: restart.stopEnded(result) },
+      ];
+    }
+    this.#checks.worked(now);
+    restart.startEnded(result, now);
+    return [];
   }
 
   /** Reports when a monitor finds the instance degraded, and when none of its monitors does any more. */
@@ -534,7 +634,7 @@ export class InstanceQueue {
   /** The runtime reports that the instance has ended; `certain`: no monitor is needed to confirm it. */
   ended(detail: string, certain: boolean, now: Instant): ExecutorEffect[] {
     this.#checks.hinted(now);
-    const isUnderWay = this.#running?.task !== undefined || this.#next !== undefined;
+    const isUnderWay = (this.#running?.task ?? this.#next ?? this.#restart) !== undefined;
     if (isUnderWay || this.#awaitsLog || this.#waiting !== undefined) {
       this.#endedMeanwhile = true;
       this.#delayedUntil = undefined; // No client is left.

@@ -78,6 +78,18 @@ export function handOverOperation(
   return operation(id, place, work, action, { timeoutMs: PROBE_TIMEOUT_MS, meta: {} });
 }
 
+/** The stop or the start of a local restart, which has no order yet. */
+export function restartOperation(
+  id: number,
+  place: Pick<Order, 'instance' | 'incarnation'>,
+  work: Work,
+  action: 'stop' | 'start',
+): Operation {
+  const { startTimeoutMs, stopTimeoutMs } = work.primitive.operations;
+  const timeoutMs = action === 'start' ? startTimeoutMs : stopTimeoutMs;
+  return operation(id, place, work, action, { timeoutMs, meta: {} });
+}
+
 /** A start that may follow soon, for agents that can prepare it. */
 export function expectedStart(instance: InstanceId, work: Work): Operation {
   const timeoutMs = work.primitive.operations.startTimeoutMs;

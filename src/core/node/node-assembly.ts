@@ -167,6 +167,7 @@ export class NodeAssembly {
       this.progress.disk,
       start,
       this.removal,
+      () => this.work.hasUnorderedStart,
     );
     this.heartLink = new HeartLink(disk.floor, disk.detectMaxMs);
     this.deadlines = new HeartDeadlines(this.heartLink);

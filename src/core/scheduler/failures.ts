@@ -1,8 +1,7 @@
+import { type FailureLimit, failureLimits, standingFailures } from '../../model/failure-limits.ts';
 import { allowsNode, dataTies } from '../../model/local-data/data-ties.ts';
 import { onFailOf } from '../../model/on-fail.ts';
 import type { Reason } from '../../model/reason.ts';
-import type { Failure } from '../../model/status.ts';
-import { type FailureLimit, failureLimits } from './failure-limits.ts';
 import { INFINITE } from './policy/scores.ts';
 import type { Situation } from './situation.ts';
 import type { Part } from './units.ts';
@@ -28,22 +27,6 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
     { ...facts, failures },
     wallMs,
     (failure) => onFailOf(config, failure) === 'move',
-  );
-}
-
-/**
- * The failures since the newest join of their node. A node that joins again has ended everything, and mostly been booted:
- * what was missing then may be there. Only failed stops and `on-fail: fence` still count, because they lead to the next reboot.
- */
-function standingFailures({ failures, members }: Situation['facts']): readonly Failure[] {
-  const joinedMs = new Map(
-    members.flatMap(({ node, presence, sinceMs }) =>
-      presence === 'joined' ? [[node, sinceMs]] : [],
-    ),
-  );
-  return failures.filter(
-    ({ node, action, atMs, fences }) =>
-      action === 'stop' || fences === true || atMs >= (joinedMs.get(node) ?? 0),
   );
 }
 

@@ -47,16 +47,7 @@ import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
-import {
-  degraded,
-  failure,
-  finished,
-  found,
-  order,
-  restored,
-  result,
-  unprobedCopies,
-} from './instances.ts';
+import { degraded, finished, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import type { MemberMarks } from './member-table.ts';
 import {
@@ -76,6 +67,8 @@ import { notified } from './notified.ts';
 import { objectionAtEntry } from './objections.ts';
 import { adopted, awaitingAdoption, seen } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
+import { mayRestartLocally } from './restarts/may-restart.ts';
+import { failureWithRestart } from './restarts/restart-entry.ts';
 import type { KeptRevision } from './revisions.ts';
 import { keepsRuns, runsOf } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
@@ -316,6 +309,11 @@ export class ClusterState {
   /** The present definition of the resource, with the parameters that apply on that node. */
   present(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
     return definitionOn(this.#state, instance, node);
+  }
+
+  /** Whether the node of an instance that dies at this wall-clock time restarts it without waiting for orders. */
+  mayRestartLocally(instance: InstanceId, node: NodeId, wallMs: number): boolean {
+    return mayRestartLocally(this.#state, { instance, node }, wallMs);
   }
 
   preparationsOn(node: NodeId): readonly PreparationJob[] {
@@ -567,7 +565,7 @@ export class ClusterState {
       case 'told':
         return notified(state, command);
       case 'failure':
-        return failure(state, command);
+        return failureWithRestart(state, command);
       case 'found':
         return found(state, command);
       case 'degraded':

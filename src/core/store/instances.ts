@@ -53,8 +53,11 @@ import { noteUpdateFailure } from './updates/update-turns.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
-/** Hands out orders. An order that would give an instance a second owner is also refused here (P1). */
-export function order(state: State, command: Of<'order'>): Outcome {
+/**
+ * Hands out orders. An order that would give an instance a second owner is also refused here (P1).
+ * @param agoMs for the history: their node has begun them this long before the entry
+ */
+export function order(state: State, command: Of<'order'>, agoMs?: number): Outcome {
   let changed = false;
   const pending = new PendingOrders(state.orders.values());
   /** The number that each order of the list got. */
@@ -90,7 +93,8 @@ export function order(state: State, command: Of<'order'>): Outcome {
     if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
     noteOrder(state, given);
     noteNewStart(state, given);
-    record(state, command.atMs, {
+    const times = { atMs: command.atMs, agoMs };
+    recordEarlier(state, times, {
       kind: 'ordered',
       decision: command.decision,
       order: id,

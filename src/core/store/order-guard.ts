@@ -57,6 +57,17 @@ export function whyNotOrdered(
   return why === undefined ? undefined : `${what}: ${why}`;
 }
 
+/** Why the start of an instance would be refused after its stop on the same node. */
+export function whyNotStartedAgain(state: State, wanted: NewOrder): string | undefined {
+  const status = state.instances.get(keyOf(wanted));
+  const pending = new PendingOrders(state.orders.values());
+  return (
+    whyNotOrdered(state, { ...wanted, action: 'stop' }, pending) ??
+    whyNotWhileDisarmed(state, wanted) ??
+    whyNotStarted({ state, pending }, wanted, status && { ...status, role: 'stopped' })
+  );
+}
+
 interface Guarded {
   readonly state: State;
   readonly pending: PendingOrders;

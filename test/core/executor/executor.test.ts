@@ -143,6 +143,72 @@ function sleep(): readonly ExecutorEffect[] {
   return executor.step({ kind: 'wake' }, now);
 }
 
+describe('a local restart', () => {
+  const confirmation: Order = { ...order(9, 'start'), restartOf: 5 };
+  const step = (action: 'stop' | 'start'): readonly ExecutorEffect[] =>
+    executor.step({ kind: 'restart', instance: web, assignment: 5, action }, now);
+  const die = (): readonly ExecutorEffect[] =>
+    executor.step({ kind: 'ended', instance: web, detail: 'killed', certain: true }, now);
+
+  function untilStopped(): void {
+    done(begun(give({ owned: [[web, 5]] })), result(0));
+    expect(die()).toMatchObject([{ kind: 'failure' }]);
+    expect(done(begun(step('stop')), result(0))).toEqual([
+      { kind: 'cleaned-up', instance: web, isStopped: true },
+    ]);
+  }
+
+  it('begins only after a failure', () => {
+    done(begun(give({ owned: [[web, 5]] })), result(0));
+    expect([...step('stop'), ...step('start')]).toEqual([]);
+  });
+
+  it('answers the order that confirms it with the start that is under way, and keeps the watch', () => {
+    untilStopped();
+    const start = begun(step('start'));
+    expect(executor.hasUnorderedStart).toBe(true);
+    expect(give({ orders: [confirmation] })).toEqual([]);
+    expect(executor.hasUnorderedStart).toBe(false);
+    expect(done(start, result(0))).toMatchObject([{ kind: 'answer', order: confirmation }]);
+  });
+
+  it('keeps the result of the start for that order, and checks an end in between', () => {
+    untilStopped();
+    expect([...done(begun(step('start')), result(0)), ...die()]).toEqual([]);
+    expect(give({ orders: [confirmation] })).toMatchObject([{ kind: 'answer', endedAt: now }]);
+    expect(begun(give({ owned: [[web, 9]] })).action).toBe('monitor');
+  });
+
+  it('is undone by a stop order, after its start has ended', () => {
+    untilStopped();
+    const start = begun(step('start'));
+    const stop = { owned: [[web, 5]], failed: true, orders: [order(9, 'stop')] } as const;
+    expect(give(stop).map(({ kind }) => kind)).toEqual(['watch']);
+    expect(done(start, result(0))).toMatchObject([{ operation: { action: 'stop' } }]);
+  });
+
+  it('starts nothing before the heart has the stop plan', () => {
+    untilStopped();
+    const waiting = { ...duties({ owned: [[web, 5]], gateOpen: false }), awaitsGuard: true };
+    executor.step({ kind: 'duties', duties: waiting }, now);
+    expect([...step('start'), ...give({ owned: [[web, 5]] })]).toEqual([]);
+    expect(begun(give({ orders: [confirmation] })).action).toBe('start');
+  });
+
+  it('starts again with the order if the gate was shut in between', () => {
+    untilStopped();
+    done(begun(step('start')), result(0));
+    give({ owned: [[web, 5]], gateOpen: false, gateShut: true });
+    expect(begun(give({ orders: [confirmation] })).action).toBe('start');
+  });
+
+  it('takes a start that the gate refuses for no failure', () => {
+    untilStopped();
+    done(begun(step('start')), result(1, 'refused'));
+    expect(begun(give({ orders: [confirmation] })).action).toBe('start');
+  });
+});
+
 describe('abandoned orders', () => {
   it('count as a stop under way until the last step of one that is forced', () => {
     const stop = begun(give({ orders: [order(5, 'stop')] }));

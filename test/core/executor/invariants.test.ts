@@ -23,6 +23,7 @@ const order: Order = {
 let id = 0;
 const turn: Turn = {
   incarnation: 7,
+  gateOpen: true,
   gateShut: false,
   now,
   mayBegin: () => true,

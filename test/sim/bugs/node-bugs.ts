@@ -1,6 +1,7 @@
 import { CurrentReads } from '../../../src/core/node/log/current-reads.ts';
 import type { NodeEffect, NodeInput } from '../../../src/core/node/node-io.ts';
 import { Requests } from '../../../src/core/node/requests/requests.ts';
+import { Reports } from '../../../src/core/node/work/reports.ts';
 import type { RaftMessage } from '../../../src/core/raft/messages.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type InstanceId, nodeId } from '../../../src/model/ids.ts';
@@ -81,6 +82,20 @@ export const nodeBugs: readonly Bug[] = [
     nodes: 3,
     kinds: ['flipped bit after a power cut'],
     methods: () => [replaceMethod(LogFiles, 'replacement', (_replacement, [readable]) => readable)],
+  },
+  {
+    name: 'restart-without-report',
+    rule: 'ADR 146',
+    what: 'a node that restarts a dead service by itself keeps the failure from the log',
+    seedsMax: 60,
+    firstSeed: 17,
+    nodes: 3,
+    kinds: ['resource dies'],
+    methods: () => [
+      replaceMethod(Reports, 'failure', (failure, args) => {
+        if (args[3]?.isRestarted !== true) failure(...args);
+      }),
+    ],
   },
   {
     name: 'apply-twice',

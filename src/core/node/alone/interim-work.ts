@@ -464,7 +464,8 @@ export class InterimWork implements NodePart {
       case 'demoted':
       case 'notified':
       case 'found':
-        return; // Only copies of clones are demoted or notified, and nothing is looked for here.
+      case 'cleaned-up':
+        return; // Only copies of clones are demoted or notified, nothing is looked for here, and each restart has its orders.
     }
     if (interim === undefined) return;
     const assumed = { ...context, state: interim.state, now: context.now, wallMs: context.wallMs };

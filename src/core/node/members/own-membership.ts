@@ -77,6 +77,7 @@ export class OwnMembership {
   #sawHalt: boolean;
   /** The last incarnation that the heart has stopped on this boot; 0: none. */
   #putDownLast = 0;
+  readonly #hasUnorderedStart: () => boolean;
   /** H7: the heart was asked to keep its frozen processes, and has not reported their end. */
   #sparesPause = false;
   /** No incarnation has ended on this boot. */
@@ -95,7 +96,9 @@ export class OwnMembership {
     diskCheck: Pick<DiskCheck, 'hasAnswered'>,
     host: Pick<NodeStart, 'watchdogMs' | 'watchdogResetMs' | 'sawHalt'> = {},
     removal: Pick<OwnRemoval, 'isRemoved'> = { isRemoved: false },
+    hasUnorderedStart: () => boolean = () => false,
   ) {
+    this.#hasUnorderedStart = hasUnorderedStart;
     this.#removal = removal;
     this.#formerJoins = formerJoins;
     this.#diskCheck = diskCheck;
@@ -337,7 +340,9 @@ export class OwnMembership {
     const { kind } = this.#phase;
     if (member.incarnation !== this.incarnation || isOver(member, context)) {
       this.#backOff(context.now);
-      this.#putDown('join', this.incarnation, context, mayResume(member, context));
+      // R11: a start of which the log does not know may be late, and must find its gate shut.
+      const sparesPause = mayResume(member, context) && !this.#hasUnorderedStart();
+      this.#putDown('join', this.incarnation, context, sparesPause);
     } else if (isBeingFenced(context.state.fencing, member.node, member.incarnation)) {
       context.emit({ kind: 'note', note: { kind: 'being-fenced' } });
       this.#putDown('join', this.incarnation, context);

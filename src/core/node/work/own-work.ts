@@ -14,6 +14,7 @@ import type { NodePart } from '../node-part.ts';
 import { dutiesOf } from './duties.ts';
 import type { FailureTimes } from './failure-times.ts';
 import { FencingFailures, type Finding } from './fencing-failures.ts';
+import { LocalRestarts } from './local-restarts.ts';
 import type { Reports } from './reports.ts';
 import { ReturningCopies } from './returning-copies.ts';
 
@@ -28,6 +29,7 @@ export class OwnWork implements NodePart {
   readonly #interim: InterimWork;
   readonly #failures: FailureTimes;
   readonly #fencing = new FencingFailures();
+  readonly #restarts: LocalRestarts;
   readonly #returning = new ReturningCopies();
   /** The inputs from which the executor's present duties were computed. */
   #reportedFrom: readonly unknown[] = [];
@@ -51,6 +53,11 @@ export class OwnWork implements NodePart {
     this.#reports = reports;
     this.#interim = interim;
     this.#failures = failures;
+    this.#restarts = new LocalRestarts({
+      reports,
+      isOrdinary: ({ incarnation }) => gates.isOpen(incarnation) && interim.state === undefined,
+      execute: (input, context) => this.take(input, context),
+    });
   }
 
   /** From now on these parts are asked before an order begins, and notified when it is carried out. */
@@ -63,17 +70,22 @@ export class OwnWork implements NodePart {
     return this.#executor.stops;
   }
 
+  get hasUnorderedStart(): boolean {
+    return this.#executor.hasUnorderedStart;
+  }
+
   assertInvariants(): void {
     this.#executor.assertInvariants();
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#executor.deadline(), this.#fencing.deadline());
+    return earliest(this.#executor.deadline(), this.#fencing.deadline(), this.#restarts.deadline());
   }
 
   wake(context: NodeContext): void {
     for (const { finding, fences } of this.#fencing.due(context.now))
       this.#report(finding, fences, context);
+    this.#restarts.advance(context);
     this.take({ kind: 'wake' }, context);
   }
 
@@ -81,6 +93,7 @@ export class OwnWork implements NodePart {
   advance(context: NodeContext): void {
     const { state, self, incarnation } = context;
     this.#returning.follow(context);
+    this.#restarts.advance(context);
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
@@ -149,6 +162,8 @@ export class OwnWork implements NodePart {
       case 'answer':
         for (const part of this.#parts) part.carriedOut?.(effect.order, effect.result, context);
         return this.#found(effect, context);
+      case 'cleaned-up':
+        return this.#restarts.cleanedUp(effect.instance, effect.isStopped, context);
       case 'demoted':
         this.#heartLink.demoted(effect.instance, effect.assignment);
         return context.changed();
@@ -168,7 +183,9 @@ export class OwnWork implements NodePart {
   }
 
   #found(finding: Finding, context: NodeContext): void {
-    if (!this.#fencing.holds(finding, context)) this.#report(finding, false, context);
+    if (this.#fencing.holds(finding, context)) return;
+    if (finding.kind === 'failure' && this.#restarts.holds(finding, context)) return;
+    this.#report(finding, false, context);
   }
 
   #report(finding: Finding, fences: boolean, context: NodeContext): void {

@@ -1,4 +1,4 @@
-import { msBetween } from '../../../base/instant.ts';
+import { type Instant, msBetween } from '../../../base/instant.ts';
 import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { type FitNews, isSameFitness } from '../../../model/fitness.ts';
@@ -18,6 +18,13 @@ import { needsLease, workOf } from './instance-work.ts';
 
 type Fences = { readonly fences?: true };
 
+/** The report of a failure has waited for the stop of a local restart. */
+interface Held {
+  readonly since: Instant;
+  /** The stop has succeeded, and the start follows. */
+  readonly isRestarted: boolean;
+}
+
 /** Programs of a lower feature level would end at a `found` command. */
 export const FOUND_LEVEL = 4;
 
@@ -31,7 +38,7 @@ export class Reports {
 
   /** An order was carried out. `isOwn`: this node is responsible for the instance without an order of the log. */
   answer(
-    { order, result, fences }: ExecutorEffect & { readonly kind: 'answer' } & Fences,
+    { order, result, fences, endedAt }: ExecutorEffect & { readonly kind: 'answer' } & Fences,
     context: NodeContext,
     isOwn = false,
   ): void {
@@ -53,6 +60,7 @@ export class Reports {
         ...(fences === undefined ? {} : { fences }),
         durationMs: Math.round(result.durationMs),
         ...(result.isOverloaded && { isOverloaded: true }),
+        ...(endedAt !== undefined && { agoMs: Math.round(msBetween(endedAt, context.now)) }),
         atMs: context.wallMs,
       },
       (state) => {
@@ -88,6 +96,7 @@ export class Reports {
     failure: ExecutorEffect & { readonly kind: 'failure' } & Fences,
     incarnation: number,
     context: NodeContext,
+    held?: Held,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
     const { instance, assignment, action, exitCode, byLease, workedAt, fences } = failure;
@@ -98,10 +107,13 @@ export class Reports {
     const what = { instance, assignment, action, exitCode, reason, ...checkOf(failure, context) };
     const cause = { ...(byLease && { byLease }), ...(fences && { fences }) };
     const isTimed = workedAt !== undefined && context.state.level >= HISTORY_LEVEL;
-    const gap = isTimed ? { uncheckedMs: Math.round(msBetween(workedAt, now)) } : {};
+    const foundAt = held?.since ?? now;
+    const gap = isTimed ? { uncheckedMs: Math.round(msBetween(workedAt, foundAt)) } : {};
+    const agoMs = Math.round(msBetween(foundAt, now));
+    const times = held && { agoMs, ...(held.isRestarted && { stoppedAfterMs: agoMs }) };
     this.#proposals.add(
       `failure ${instance} ${assignment}`,
-      { kind: 'failure', node, incarnation, ...what, ...cause, ...gap, atMs },
+      { kind: 'failure', node, incarnation, ...what, ...cause, ...gap, ...times, atMs },
       (state) => {
         const status = state.instance(instance, node);
         return status?.assignment !== assignment || status.failed !== undefined;

@@ -1,8 +1,8 @@
-import { compareText } from '../../base/order.ts';
-import { FOREVER_MS } from '../../model/config.ts';
-import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import type { Reason } from '../../model/reason.ts';
-import type { ClusterStatus, Failure, InstanceStatus } from '../../model/status.ts';
+import { compareText } from '../base/order.ts';
+import { FOREVER_MS } from './config.ts';
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import type { Reason } from './reason.ts';
+import type { ClusterStatus, Failure, InstanceStatus } from './status.ts';
 
 export interface FailureLimit {
   readonly primitive: ResourceId;
@@ -67,6 +67,25 @@ export function failureLimits(
     );
     return shorten(unit, own).filter((limit) => limit.untilMs > wallMs);
   });
+}
+
+/**
+ * The failures since the newest join of their node. A node that joins again has ended everything, and mostly been booted:
+ * what was missing then may be there. Only failed stops and `on-fail: fence` still count, because they lead to the next reboot.
+ */
+export function standingFailures({
+  failures,
+  members,
+}: Pick<ClusterStatus, 'failures' | 'members'>): readonly Failure[] {
+  const joinedMs = new Map(
+    members.flatMap(({ node, presence, sinceMs }) =>
+      presence === 'joined' ? [[node, sinceMs]] : [],
+    ),
+  );
+  return failures.filter(
+    ({ node, action, atMs, fences }) =>
+      action === 'stop' || fences === true || atMs >= (joinedMs.get(node) ?? 0),
+  );
 }
 
 interface Judged extends FailureLimit {
