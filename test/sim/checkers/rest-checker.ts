@@ -142,9 +142,11 @@ export class RestChecker extends Observer {
           Math.abs(gate) !==
             gateNameOf(state?.member(id), state?.member(id)?.incarnation ?? 0, gate < 0),
       );
+      // A node that was removed gets no later configuration.
+      const held = state?.member(id) && { heart: memory, watches: agent?.runner.watched };
       return [
         ...former.map(([gate]) => `the former gate ${gate} is open on ${id}`),
-        ...this.#mentions({ heart: memory, watches: agent?.runner.watched }, 'host'),
+        ...this.#mentions(held, 'host'),
       ];
     });
     return [...this.#mentions(JSON.parse(state?.snapshot() ?? '{}'), 'state'), ...onHosts];

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { lacksAttribute } from '../../../src/model/readiness/lacks.ts';
 import { settingsOf } from '../../../src/model/resource-settings.ts';
+import { works } from '../../../src/model/status.ts';
 import { frontGroup } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { Pair, recover } from '../support/pair.ts';
@@ -110,6 +111,7 @@ describe('a node of a pair that was removed and returns', () => {
       left.powerOff();
       pair.reboot(gone);
       expect(pair.simulation.world.running(gone.index)).toEqual([]);
+      expect(statusOf(pair, gone).own?.instances.filter(works)).toEqual([]);
     },
   );
 });
