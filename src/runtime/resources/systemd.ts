@@ -14,6 +14,7 @@ import { isDown, type JobResult, SystemdBus, type UnitState } from './systemd-bu
 import { NoAnswer, type Patience, patienceOf } from './systemd-connection.ts';
 import { UnitGroups } from './unit-groups.ts';
 import { UnitProtection } from './unit-protection.ts';
+import { RecentUnits } from './unit-recent.ts';
 import { UnitTies } from './unit-ties.ts';
 
 export interface SystemdOptions {
@@ -71,6 +72,7 @@ export class SystemdUnits {
   readonly #starting = new Set<string>();
   /** Object paths of units whose change is being looked at, each with whether it has changed again since. */
   readonly #changing = new Map<string, boolean>();
+  readonly #recent = new RecentUnits();
 
   constructor(options: SystemdOptions) {
     this.#options = options;
@@ -181,12 +183,13 @@ export class SystemdUnits {
     }
     const patience = patienceOf(operation.timeoutMs, signal);
     try {
-      const path = await this.#bus.loadUnit(unit, patience);
+      const recent = this.#recent.take(unit);
+      const path = recent?.path ?? (await this.#bus.loadUnit(unit, patience));
       switch (operation.action) {
         case 'start':
-          return await this.#start(operation, unit, path, patience);
+          return await this.#start(operation, unit, path, patience, recent?.stopped);
         case 'stop':
-          return await this.#stop(operation, unit, path, patience);
+          return await this.#stop(operation, unit, path, patience, recent !== undefined);
         case 'kill': {
           const state = await this.#bus.unitState(path, patience);
           const left = await this.#endAll([state, ...(await this.#bus.partsOf(state, patience))]);
@@ -240,8 +243,9 @@ export class SystemdUnits {
     unit: string,
     path: string,
     patience: Patience,
+    stopped: UnitState | undefined,
   ): Promise<Answer> {
-    const before = await this.#bus.unitState(path, patience);
+    const before = stopped ?? (await this.#bus.unitState(path, patience));
     const unusable = this.#unusable(unit, before);
     if (unusable !== undefined) return unusable;
     const parts = await this.#bus.partsOf(before, patience);
@@ -289,10 +293,11 @@ export class SystemdUnits {
     unit: string,
     path: string,
     patience: Patience,
+    hasDied: boolean,
   ): Promise<Answer> {
     this.#stopping.add(path);
     try {
-      return await this.#stopUnit(operation, unit, path, patience);
+      return await this.#stopUnit(operation, unit, path, patience, hasDied);
     } finally {
       this.#stopping.delete(path);
     }
@@ -303,6 +308,7 @@ export class SystemdUnits {
     unit: string,
     path: string,
     patience: Patience,
+    hasDied: boolean,
   ): Promise<Answer> {
     this.#followed.delete(path);
     this.#protection.revoke(unit);
@@ -318,9 +324,11 @@ export class SystemdUnits {
     const parts = await this.#bus.partsOf(before, last);
     const problem = await this.#endAll([before, ...parts]);
     if (problem !== undefined) return [ocf.error, problem];
-    if (state.activeState === 'failed') await this.#bus.resetFailed(unit, last);
+    // systemd takes calls in their order, so a start need not wait for this answer.
+    if (state.activeState === 'failed') this.#bus.resetFailed(unit, last).catch(() => {});
     const down = isDown(state);
     if (down) await this.#protection.stopped(unit, parts, last);
+    if (down && hasDied) this.#recent.note(unit, { path, stopped: state });
     return down ? [ocf.ok, `${unit} is stopped`] : [ocf.error, failureOf(unit, end, state)];
   }
 
@@ -464,6 +472,9 @@ export class SystemdUnits {
       ? await causeOfDeath(`_SYSTEMD_INVOCATION_ID=${state.invocation}`)
       : undefined;
     if (this.#followed.has(path)) return; // It was started again meanwhile.
+    // Its stop asks for the state again.
+    if (this.#changing.has(path)) this.#changing.set(path, false);
+    this.#recent.note(unit, { path });
     this.#options.onExited(followed.instance, failureOf(followed.unit, 'ended', state, words));
   }
 
