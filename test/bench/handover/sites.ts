@@ -8,7 +8,7 @@ import { KeepalivedPair } from '../keepalived-pair.ts';
 
 export type SiteKind = 'pair' | 'farm' | 'exclusive';
 
-const labName = (): string => `handover${process.pid % 1_000_000}`;
+const labName = (): string => `move${process.pid % 1_000_000}`;
 const certificate = '/etc/ssl/site.pem';
 
 export function urlOf(kind: SiteKind): string {
