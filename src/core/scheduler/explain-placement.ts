@@ -15,9 +15,12 @@ export function explainPlacement(snapshot: Snapshot, resource: ResourceId): read
   return placementsOf(snapshot)(resource);
 }
 
-/** The same for any number of resources: the snapshot is evaluated only for the first of them. */
-export function placementsOf(snapshot: Snapshot): (resource: ResourceId) => readonly Placement[] {
-  let looked: Considered | undefined;
+/** The same for any number of resources: the snapshot is evaluated only for the first of them, unless it is `seen` already. */
+export function placementsOf(
+  snapshot: Snapshot,
+  seen?: Considered,
+): (resource: ResourceId) => readonly Placement[] {
+  let looked = seen;
   return (resource) => {
     const config = resourceById(snapshot.config, resource);
     if (config === undefined) return [];

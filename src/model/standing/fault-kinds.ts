@@ -57,7 +57,7 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
   'cannot-start': {
     prevents: 'start',
     drivesAway: false,
-    text: 'the node lacks a unit, program, image or port for it, or its `files.test` fails',
+    text: 'the node lacks a unit, program, image or port for it, its `files.test` fails, or its last start before a `soft-standby` has failed',
   },
   update: { prevents: 'service', drivesAway: true, text: 'its copy has its turn in an update' },
   unsteady: {

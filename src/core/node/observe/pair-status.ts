@@ -10,6 +10,8 @@ import { causesText, type LastNode } from '../../../model/standing/harm.ts';
 import { type MemberStatus, works } from '../../../model/status.ts';
 import { mayOverlap } from '../../../model/takeover-needs.ts';
 import { placementsOf } from '../../scheduler/explain-placement.ts';
+import { Guard } from '../../scheduler/faults/guard.ts';
+import { consider } from '../../scheduler/live/consider.ts';
 import type { NodeContext } from '../context.ts';
 import { type Planned, snapshotNow } from '../leader/planning.ts';
 import { isWitness } from '../witness-role.ts';
@@ -48,22 +50,28 @@ function takeoversOf(
   const running = status.instances
     .filter((item) => item.node === from && isExclusive(item.instance) && works(item))
     .map(({ instance }) => primitiveOf(instance));
+  const addresses = allPrimitives(config).filter(
+    (primitive) => running.includes(primitive.id) && isFloatingAddress(primitive),
+  );
+  if (addresses.length === 0) return [];
   const members = status.members.map(
     (it): MemberStatus => (it.node === from ? { ...it, presence: 'down', proof: 'confirmed' } : it),
   );
-  const placements = placementsOf({ ...snapshot, status: { ...status, members } });
-  return allPrimitives(config)
-    .filter((primitive) => running.includes(primitive.id) && isFloatingAddress(primitive))
-    .map(({ id: resource }): Takeover => {
-      const verdict = placements(resource)
-        .flatMap((placement) => explainNodes(placement, config.resources))
-        .find(({ node }) => node === to);
-      // The scheduler also chooses a node with a fault, if no other one is left.
-      const chain = chainTo(config.resources, resource).map(({ id }) => id);
-      const last = lastNodes.find((it) => chain.includes(it.resource));
-      if (last !== undefined) return { resource, from, to, obstacle: causesText(last.causes) };
-      if (verdict?.chosen) return { resource, from, to };
-      const obstacle = verdict?.possible === false ? verdict.text : `${resource} would not start`;
-      return { resource, from, to, obstacle };
-    });
+  const without = { ...snapshot, status: { ...status, members } };
+  const seen = consider(without);
+  const [placements, guard] = [placementsOf(without, seen), new Guard(seen)];
+  return addresses.map(({ id: resource }): Takeover => {
+    const verdict = placements(resource)
+      .flatMap((placement) => explainNodes(placement, config.resources))
+      .find(({ node }) => node === to);
+    // The scheduler also chooses a node with a fault, if no other one is left.
+    const chain = chainTo(config.resources, resource).map(({ id }) => id);
+    const last = lastNodes.find((it) => chain.includes(it.resource));
+    if (last !== undefined) return { resource, from, to, obstacle: causesText(last.causes) };
+    const fault = guard.faultOn(resource, to);
+    if (fault !== undefined) return { resource, from, to, obstacle: causesText([fault]) };
+    if (verdict?.chosen) return { resource, from, to };
+    const obstacle = verdict?.possible === false ? verdict.text : `${resource} would not start`;
+    return { resource, from, to, obstacle };
+  });
 }

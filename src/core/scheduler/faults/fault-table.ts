@@ -10,7 +10,7 @@ import { connectionFaults } from './connection-faults.ts';
 import { fitFaults, updateFaults } from './copy-faults.ts';
 import { type Fault, holdersOf, promotedOn } from './fault.ts';
 import { healthFaults } from './health-faults.ts';
-import { failureFaults, nodeFaults, unsteadyFaults } from './node-faults.ts';
+import { failureFaults, nodeFaults, unsteadyFaults, untriedFaults } from './node-faults.ts';
 import { readinessFaults } from './readiness-faults.ts';
 import { returnFaults } from './return-faults.ts';
 
@@ -36,6 +36,7 @@ export class FaultTable {
       ...healthFaults(situation),
       ...fitFaults(situation),
       ...readinessFaults(situation, ties),
+      ...untriedFaults(situation, soft),
       ...updateFaults(situation, ties),
       ...returnFaults(situation),
       ...unsteadyFaults(situation, ties),

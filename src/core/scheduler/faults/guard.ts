@@ -16,6 +16,7 @@ import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
 import type { Harm, LastNode } from '../../../model/standing/harm.ts';
 import { isUp, localAt } from '../facts.ts';
 import type { Considered } from '../live/consider.ts';
+import { warmUnits } from '../live/warm-addresses.ts';
 import type { NodeView } from '../nodes.ts';
 import { INFINITE } from '../policy/scores.ts';
 import { nodeAt } from '../situation.ts';
@@ -151,6 +152,22 @@ export class Guard {
       const isLast = obstacles.length === this.#nodesBeside(node).length && causes.length > 0;
       return isLast ? [{ resource: unit.id, node, causes }] : [];
     });
+  }
+
+  /**
+   * Why clients would get nothing from a resource on a node, also if every node has that fault. The servers of a warm standby count
+   * by their own faults, because one that does not run yet may still start.
+   */
+  faultOn(resource: ResourceId, node: NodeId): Reason | undefined {
+    const { situation, faults, written } = this.#seen;
+    const unit = this.#unitOf(resource);
+    if (unit === undefined) return undefined;
+    const warm = warmUnits(situation).filter(({ addresses }) => addresses === unit);
+    const [worst] = [unit, ...warm.map(({ servers }) => servers)]
+      .flatMap((it) => faults.hindrances(it, node))
+      .filter(({ kind }) => kind !== 'no-server' && kind !== 'update')
+      .toSorted((a, b) => rankOf(a) - rankOf(b));
+    return worst && written(worst.reason);
   }
 
   /** The next start on the node gets a new secret or new files, and another copy has failed with these. */

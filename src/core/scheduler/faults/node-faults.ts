@@ -1,8 +1,11 @@
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { currentPlaces } from '../places.ts';
 import type { Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import { type Fault, holdersOf, promotedOn } from './fault.ts';
+
+/** The reasons of the stop that follows a failure. */
+const afterFailure: ReadonlySet<string | undefined> = new Set(['failed', 'too-many-failures']);
 
 /** Bans and pauses after failures. A copy of a cloned group runs completely or not at all. */
 export function failureFaults({ limits, spans }: Situation): readonly Fault[] {
@@ -12,6 +15,23 @@ export function failureFaults({ limits, spans }: Situation): readonly Fault[] {
     const primitives = unit.clone ? unit.parts.map((it) => it.primitive.id) : [primitive];
     const effect = kind === 'ban' ? 'excludes' : 'none';
     return [{ kind: 'failures', unit, node, reason, effect, primitives }];
+  });
+}
+
+/** A node on soft standby does not repeat a failed start, so the end of the pause shows no repair. */
+export function untriedFaults(
+  { facts, spans }: Situation,
+  soft: ReadonlySet<NodeId>,
+): readonly Fault[] {
+  if (soft.size === 0) return [];
+  return facts.instances.flatMap(({ instance, node, role, lastStop }): readonly Fault[] => {
+    if (!soft.has(node) || role !== 'stopped' || !afterFailure.has(lastStop?.reason.rule))
+      return [];
+    const last = facts.failures.findLast((it) => it.instance === instance && it.node === node);
+    const unit = spans.get(primitiveOf(instance))?.unit;
+    if (unit === undefined || last?.action !== 'start') return [];
+    const reason = { rule: 'failed', instance, node, action: 'start', text: last.reason } as const;
+    return [{ kind: 'cannot-start', unit, node, reason, effect: 'none' }];
   });
 }
 

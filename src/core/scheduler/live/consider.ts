@@ -9,7 +9,13 @@ import { readTies, type Ties } from '../ties.ts';
 import { asWritten, splitWarmGroups } from '../warm-split.ts';
 import { type Answer, askPolicy } from './ask-policy.ts';
 import { indexSteps, type JudgeInput, reachVerdicts } from './judge.ts';
-import { servesMore, softStandbys, withoutChecks, withoutStandby } from './soft-standby.ts';
+import {
+  servesMore,
+  softStandbys,
+  withoutChecks,
+  withoutStandby,
+  withTrueCauses,
+} from './soft-standby.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Everything that a plan and its explanations are made from. */
@@ -33,7 +39,8 @@ export function consider(given: Snapshot): Considered {
   const suspended = considerOnce(open, soft);
   if (servesMore(suspended, kept)) return suspended;
   const unchecked = withoutChecks(open);
-  return unchecked && servesMore(considerOnce(unchecked, soft), kept) ? suspended : kept;
+  if (unchecked && servesMore(considerOnce(unchecked, soft), kept)) return suspended;
+  return { ...kept, verdicts: withTrueCauses(kept, suspended) };
 }
 
 /** `avoided`: the nodes whose soft standby is suspended. */

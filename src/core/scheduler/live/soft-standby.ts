@@ -11,7 +11,7 @@ import { localAt } from '../facts.ts';
 import type { FaultTable } from '../faults/fault-table.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Part } from '../units.ts';
-import type { Verdict } from './verdict.ts';
+import { lazyVerdict, type Verdict } from './verdict.ts';
 
 interface Decided {
   readonly situation: Situation;
@@ -56,6 +56,22 @@ export function servesMore(suspended: Decided, kept: Decided): boolean {
   return [...served(suspended, suspended.faults)].some(
     ([id, isPromoted]) => !before.has(id) || (isPromoted && before.get(id) === false),
   );
+}
+
+/** The verdicts of `kept`. The standby is not the cause for a single resource that would have no node without it either. */
+export function withTrueCauses(kept: Decided, suspended: Decided): readonly Verdict[] {
+  const others = new Map(
+    suspended.situation.instances.map(({ id, index }) => [id, suspended.verdicts[index]]),
+  );
+  const { instances, units } = kept.situation;
+  return kept.verdicts.map((verdict, index) => {
+    const instance = instances[index];
+    if (instance === undefined || verdict.node !== undefined) return verdict;
+    const other = others.get(instance.id);
+    const isCopy = units[partOf(kept.situation, instance).unit]?.clone !== undefined;
+    if (isCopy || other === undefined || other.node !== undefined) return verdict;
+    return lazyVerdict(verdict, () => other.reason);
+  });
 }
 
 /** The resources that get a usable node, and whether a copy of each is promoted. */
