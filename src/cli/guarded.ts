@@ -54,6 +54,11 @@ export function withoutResource(name: string): (config: ClusterConfig) => Stop {
   };
 }
 
+/** A configuration moves resources, and is meant to stop none. */
+export function withConfig(config: ClusterConfig): Stop {
+  return { kind: 'shift', change: { config } };
+}
+
 export async function harmNow(client: Client, stop: Stop): Promise<Harm | undefined> {
   const { harmOf } = await import('../forecast/ask-guard.ts');
   return harmOf(await client.state(), stop);
@@ -96,7 +101,10 @@ export async function askGuard(client: Client, { stop, anyway }: Asked): Promise
   const harm = stop && (await harmNow(client, stop));
   if (harm === undefined) return;
   const way = anyway === undefined ? '' : `; to do it anyway: ${anyway}`;
-  throw new UserError('unsafe', `not safe: ${refusalText(harm)}`, `${refusalAdvice(harm)}${way}`);
+  const [first] = harm.causes;
+  const isClosed = first?.rule === 'unanswered' && first.isClosed;
+  const advice = isClosed ? `check the firewall of ${first.node}` : refusalAdvice(harm);
+  throw new UserError('unsafe', `not safe: ${refusalText(harm)}`, `${advice}${way}`);
 }
 
 /** Holds the guard, asks it, and begins the stop. When `begin` resolves, the stop must be visible in the log. */

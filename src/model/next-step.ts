@@ -59,7 +59,7 @@ const steps: Steps = {
   'node-lost': nodeStatus,
   'node-health': nodeStatus,
   'not-connected': nodeStatus,
-  unanswered: ({ resource }) => look(`logs --resource=${resource}`),
+  unanswered: ({ resource, isClosed }) => look(isClosed ? 'status' : `logs --resource=${resource}`),
   'not-ready': nodeStatus,
   'return-after': nodeStatus,
   disruption: () => look('status'),

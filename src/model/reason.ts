@@ -276,6 +276,8 @@ export type Reason =
   /** The service, or its copy, did not answer its check on the node. */
   | {
       readonly rule: 'unanswered';
+      /** Its port is closed to other nodes. */
+      readonly isClosed?: true;
       readonly resource: ResourceId;
       readonly node: NodeId;
       readonly text: string;

@@ -1,5 +1,7 @@
 import { string } from '@oclif/core/args';
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
+import type { StatusReport } from '../../api/requests.ts';
+import { withAssumed } from '../../api/seen-status.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
@@ -15,7 +17,7 @@ import { checkDataOf } from '../check-data.ts';
 import { CleanupCommand } from '../cleanup-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { durationFlag, safeFlag, switchFlag } from '../flags.ts';
-import { stopGuard, withoutResource } from '../guarded.ts';
+import { stopGuard, withConfig, withoutResource } from '../guarded.ts';
 import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
 import { previewCommand } from '../preview.ts';
 import { ResourceCommand } from '../resource-command.ts';
@@ -76,9 +78,21 @@ class ResourceRestart extends ResourceCommand {
           })
         : this.client.ask('restart', { resource, ...(together && { together }) });
     const result = await askResource(this.client, resource, ask, options);
+    const stopped = stoppedPart(withAssumed(await this.client.status()), resource);
+    if (stopped !== undefined) {
+      const text = `${resource} is stopped on request, so nothing is restarted; to start it: holdfast resource start ${stopped}`;
+      return this.report(result, text);
+    }
     if (flags.together) this.doubt([`no copy of ${resource} works during this restart`]);
     return this.report(result, `${resource} is restarted`);
   }
+}
+
+/** The resource itself, or its group or clone, if that is set to stopped. */
+function stoppedPart(status: StatusReport, resource: string): string | undefined {
+  if (!resourceViews(status).find(({ name }) => name === resource)?.stoppedByWish) return undefined;
+  const chain = chainTo(status.resources, resourceId(resource));
+  return chain.findLast(({ meta }) => meta.targetRole === 'stopped')?.id ?? resource;
 }
 
 class ResourceMove extends ChangeCommand {
@@ -162,7 +176,9 @@ class ResourceBan extends RuleCommand {
     const until = await untilText(this.client, end);
     const id = banId(resource, node);
     const body = said({ resource, node, until, id });
-    return this.add({ never: body }, changeOptions(flags), flags.for !== undefined);
+    const stop = { what: `resource ban ${resource} ${node}`, stopBy: withConfig };
+    const around = stopGuard(this.client, stop, { ...flags, safe: false }, (it) => this.doubt(it));
+    return this.add({ never: body }, { ...changeOptions(flags), around }, flags.for !== undefined);
   }
 
   async #placeOf(resource: string): Promise<string> {

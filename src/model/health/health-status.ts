@@ -280,6 +280,8 @@ export function workingCopies(
 
 export interface UnansweringCopy extends Pick<InstanceStatus, 'instance' | 'node'> {
   readonly text: string;
+  /** Its port is closed to other nodes. */
+  readonly isClosed?: true;
 }
 
 /**
@@ -310,9 +312,12 @@ export function failingCopies(status: HealthStatus, facts: Facts): readonly Unan
     const own = here.find((sighting) => sighting.by === node && isFailing(sighting));
     if (own === undefined || !status.passed.includes(own.vantage)) {
       const text = node === holder ? undefined : standbyPortOf(status, node)?.failure;
-      return text === undefined ? [] : [{ instance, node, text }];
+      return text === undefined ? [] : [{ instance, node, text, isClosed: true }];
     }
     const isReached = own.vantage === 'owner' && here.some(({ result }) => result === 'passed');
-    return isReached ? [] : [{ instance, node, text: own.text }];
+    const isClosed = own.cause === 'no-connection' && standbyPortOf(status, node)?.failure;
+    return isReached
+      ? []
+      : [{ instance, node, text: own.text, ...(isClosed && { isClosed: true }) }];
   });
 }

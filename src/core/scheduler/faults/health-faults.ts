@@ -1,11 +1,12 @@
 import {
+  type AvoidedNode,
   failingCopies,
   type HealthStatus,
   incidentOf,
   ofMembers,
   unansweringCopies,
 } from '../../../model/health/health-status.ts';
-import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { primitiveOf } from '../../../model/ids.ts';
 import type { Situation } from '../situation.ts';
 import type { Unit } from '../units.ts';
 import { aboveAllScores, type Fault, holdersOf, promotedOn } from './fault.ts';
@@ -63,8 +64,15 @@ function ofVerdicts(
 function faultOf(
   { resource }: HealthStatus,
   unit: Unit,
-  { node, text }: { readonly node: NodeId; readonly text: string },
+  { node, text, isClosed }: Pick<AvoidedNode, 'node' | 'text' | 'isClosed'>,
 ): Fault {
-  const reason = { rule: 'unanswered', resource, node, text, ...aboveAllScores } as const;
+  const reason = {
+    rule: 'unanswered',
+    resource,
+    node,
+    text,
+    ...(isClosed && { isClosed }),
+    ...aboveAllScores,
+  } as const;
   return { kind: 'no-answer', unit, node, reason, effect: 'avoids' };
 }

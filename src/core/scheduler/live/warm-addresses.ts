@@ -175,9 +175,16 @@ function unansweredOn({ facts }: Situation, server: ResourceId, node: NodeId): R
     (it) => primitiveOf(it.instance) === server && it.node === node,
   );
   const resource = facts.health?.find((status) => status.server === server)?.resource;
-  return (
-    copy && resource && { rule: 'unanswered', resource, node, text: copy.text, ...aboveAllScores }
-  );
+  if (copy === undefined || resource === undefined) return undefined;
+  const { text, isClosed } = copy;
+  return {
+    rule: 'unanswered',
+    resource,
+    node,
+    text,
+    ...(isClosed && { isClosed }),
+    ...aboveAllScores,
+  };
 }
 
 function isBanned({ limits }: Situation, units: WarmUnits, { id }: NodeView): boolean {
