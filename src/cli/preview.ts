@@ -5,6 +5,7 @@ import type { Unstamped } from '../forecast/dry-run.ts';
 import type { Question } from '../forecast/question.ts';
 import type { Command } from '../model/command.ts';
 import { reasonText } from '../model/reason-text.ts';
+import { type ResourceSwitch, withSwitch } from '../model/resource-switch.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { waitText } from '../model/updates/update-text.ts';
 import type { Done } from './change.ts';
@@ -40,6 +41,14 @@ export async function previewText(
 ): Promise<Done> {
   const config = await configFor(text, await client.config(), await client.status());
   return previewEvent(client, { config, commands });
+}
+
+/** The same about a start or stop on a node that continues alone. */
+export async function previewSwitch(client: ControlClient, item: ResourceSwitch): Promise<Done> {
+  const { savedConfig } = await import('../forecast/preview-command.ts');
+  const saved = await client.state();
+  const config = savedConfig(saved);
+  return effectsOf(client, saved, { config: config && withSwitch(config, item) });
 }
 
 /** All steps until the cluster has settled. Probes change nothing, and there are many. */

@@ -36,9 +36,12 @@ export function removeCommand(node: NodeId): Entry {
   return { kind: 'remove-node', node, newDatagramSecret: undefined, by: '' };
 }
 
-export function goneEntries({ facts, wallMs: atMs }: StatusReport, node: string): readonly Entry[] {
+export function goneEntries(status: StatusReport, node: string): readonly Entry[] {
+  const { facts, interim, raft, wallMs: atMs } = status;
+  // The state of a node that continues alone has the loss already.
+  const assumed = interim !== undefined && !raft.quorate && ({ presence: 'down' } as const);
   const word = { by: '', atMs, level: facts.level ?? 1, newDatagramSecret: undefined };
   return facts.members.flatMap((member) =>
-    member.node === node ? goneCommands(member, word) : [],
+    member.node === node ? goneCommands({ ...member, ...assumed }, word) : [],
   );
 }

@@ -1,7 +1,14 @@
 import { quorumState } from '../api/quorum.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { type ChangeOptions, type ChangeResult, changeConfig, makeChange } from './change.ts';
+import { resourceId } from '../model/ids.ts';
+import {
+  type ChangeOptions,
+  type ChangeResult,
+  changeConfig,
+  type Done,
+  makeChange,
+} from './change.ts';
 import { checkChangeable, checkKnown, resourceNames } from './known-names.ts';
 
 /** Sets whether the cluster may act on a resource. */
@@ -32,7 +39,13 @@ export async function switchResource(
     return editResource(client, resource, what, change, wanted);
   checkKnown('resource', resource, resourceNames(status.resources));
   const { dryRun } = options;
-  return makeChange(client, () => client.ask('switch', { resource, stopped, dryRun }), wanted);
+  const write = async (): Promise<Done> => {
+    const done = await client.ask('switch', { resource, stopped, dryRun });
+    if (!dryRun || !done.changed) return done;
+    const { previewSwitch } = await import('./preview.ts');
+    return previewSwitch(client, { resource: resourceId(resource), stopped, by: '' });
+  };
+  return makeChange(client, write, wanted);
 }
 
 async function editResource(

@@ -1,6 +1,7 @@
 import { type Considered, consider } from '../core/scheduler/live/consider.ts';
 import { planOf } from '../core/scheduler/schedule.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
+import type { NewOrder } from '../model/command.ts';
 import { placedWith } from '../model/health/health-checks.ts';
 import {
   type InstanceId,
@@ -113,7 +114,8 @@ const nodeIsOut: ReadonlySet<Reason['rule']> = new Set([
  */
 export function forecast(saved: SavedState, question: Question): Forecast {
   const state = ClusterState.fromImage(saved.image);
-  const dryRun = new DryRun(state, question.atMs ?? saved.wallMs);
+  const mayOrder = saved.isAlone && ordersAlone(saved.node, state);
+  const dryRun = new DryRun(state, question.atMs ?? saved.wallMs, mayOrder);
   const before = placesOf(state);
   const foreign = state.runs.filter(({ custody }) => custody === 'foreign');
   askAll(question, dryRun);
@@ -122,7 +124,7 @@ export function forecast(saved: SavedState, question: Question): Forecast {
   const fate = question.fail.length > 0 ? quorumFate(saved.voters, dryRun) : undefined;
   if (fate?.kind === 'lost') {
     const { left, alone } = fate;
-    const steps = alone === undefined ? [] : continueAlone(alone, dryRun);
+    const { steps, ...faults } = alone === undefined ? { steps: [] } : continueAlone(alone, dryRun);
     const after = afterTheLeaseEnds(dryRun, alone);
     const changes = changesBetween(before, after, steps, ({ node }, change) =>
       question.fail.includes(node)
@@ -130,11 +132,12 @@ export function forecast(saved: SavedState, question: Question): Forecast {
         : { rule: 'no-quorum', policy: change === 'demote' ? 'demote' : 'stop' },
     );
     const end = { kind: 'no-quorum', voters: saved.voters, left, ...(alone && { alone }) } as const;
-    return { ...base, after, changes, steps, ...lacksFor(steps, state), unfulfilled: [], end };
+    const troubles = { ...lacksFor(steps, state), ...faults };
+    return { ...base, after, changes, steps, ...troubles, unfulfilled: [], end };
   }
   const lasting = fate?.kind === 'regained' ? afterTheLeaseEnds(dryRun) : undefined;
   const log = new StepLog();
-  const { plan, end, seen } = carryOut(dryRun, log);
+  const { plan, end, first, seen } = carryOut(dryRun, log);
   const after = placesOf(state);
   const steps = log.steps();
   // The cluster forgets a removed service that it has only seen, and does not stop it.
@@ -149,19 +152,27 @@ export function forecast(saved: SavedState, question: Question): Forecast {
     ...(waiting.length > 0 && { waiting }),
     ...lacksFor(steps, state),
     ...withoutDataIn(changes, dryRun),
-    ...faultsIn(seen),
+    ...faultsIn(first, seen),
   };
   return { ...base, after, changes, steps, unfulfilled, ...troubles, end };
 }
 
-function faultsIn({ faults: table, written }: Considered): Pick<Forecast, 'faults'> {
-  const faults = table.all
-    .filter(
-      (it) =>
-        !it.unit.clone &&
-        table.runs(it.unit, it.node) &&
-        table.hindrances(it.unit, it.node)[0] === it,
-    )
+/** A closed port of a standby is a fault only until the address arrives, but the move does not open it. */
+function faultsIn(
+  first: Considered,
+  { faults: table, situation, written }: Considered,
+): Pick<Forecast, 'faults'> {
+  const closed = first.faults.all.flatMap((it) => {
+    const isClosed =
+      it.kind === 'no-answer' && it.reason.rule === 'unanswered' && it.reason.isClosed;
+    const unit = isClosed && situation.spans.get(it.unit.id)?.unit;
+    return unit && table.hindrances(unit, it.node).length === 0 ? { ...it, unit } : [];
+  });
+  const faults = [
+    ...table.all.filter((it) => table.hindrances(it.unit, it.node)[0] === it),
+    ...closed,
+  ]
+    .filter(({ unit, node }) => !unit.clone && table.runs(unit, node))
     .map(({ unit, kind, node, reason }) => written({ resource: unit.id, kind, node, reason }));
   return faults.length > 0 ? { faults } : {};
 }
@@ -208,36 +219,51 @@ function fileLacksFor(steps: readonly ForecastStep[], state: ClusterState): read
 }
 
 /** Like the live node, it takes its peer for off, and carries out only what may overlap. */
-function continueAlone(alone: NodeId, { state, config, wallMs }: DryRun): readonly ForecastStep[] {
-  const dryRun = new DryRun(
-    state,
-    wallMs,
-    ({ node, instance }) => node === alone && mayRunAlone(instance, config, state.level),
-  );
+function continueAlone(
+  alone: NodeId,
+  { state, wallMs }: DryRun,
+): Pick<Forecast, 'steps' | 'faults'> {
+  const dryRun = new DryRun(state, wallMs, ordersAlone(alone, state));
   for (const { node, incarnation } of state.members()) {
     if (node !== alone) dryRun.apply({ kind: 'down', node, incarnation, proof: 'lease' });
   }
   const log = new StepLog();
-  carryOut(dryRun, log);
-  return log.steps();
+  const { first, seen } = carryOut(dryRun, log);
+  return { steps: log.steps(), ...faultsIn(first, seen) };
+}
+
+/** The orders that a node without a quorum gives itself. The removal of its peer ends that limit. */
+function ordersAlone(alone: NodeId, state: ClusterState): (order: NewOrder) => boolean {
+  return ({ node, instance }) => {
+    const { config, level, memberCount } = state;
+    if (config === undefined || node !== alone) return false;
+    return memberCount === 1 || mayRunAlone(instance, config, level);
+  };
 }
 
 /** Plans and carries out the allowed actions repeatedly, until there are none. */
 function carryOut(
   dryRun: DryRun,
   log: StepLog,
-): { readonly plan: Plan; readonly end: ForecastEnd; readonly seen: Considered } {
+): {
+  readonly plan: Plan;
+  readonly end: ForecastEnd;
+  readonly first: Considered;
+  readonly seen: Considered;
+} {
   const counts = new Map<string, number>();
+  let first: Considered | undefined;
   for (let rounds = 0; ; rounds += 1) {
     const input = dryRun.input();
     const seen = consider(input);
+    first ??= seen;
     const plan = planOf(seen, input);
     log.planned(plan);
-    if (!dryRun.hasNews(plan)) return { plan, seen, end: { kind: 'rest', rounds } };
+    if (!dryRun.hasNews(plan)) return { plan, first, seen, end: { kind: 'rest', rounds } };
     const situation = dryRun.situation();
     const times = counts.get(situation) ?? 0;
     if (times >= SITUATION_SEEN_MAX || rounds >= ROUNDS_MAX) {
-      return { plan, seen, end: { kind: 'endless', rounds } };
+      return { plan, first, seen, end: { kind: 'endless', rounds } };
     }
     counts.set(situation, times + 1);
     dryRun.doRound(plan, rounds + 1, log);

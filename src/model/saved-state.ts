@@ -22,6 +22,8 @@ export interface SavedState {
   readonly wallMs: number;
   /** Whether that node knew of a leader whom a majority follows: the state may be old otherwise. */
   readonly quorate: boolean;
+  /** That node continues without its peer, and the image is the state that it assumes for this. */
+  readonly isAlone?: true;
   readonly voters: readonly NodeId[];
   readonly image: StateImage;
 }

@@ -185,7 +185,10 @@ export default class Simulate extends ClusterCommand {
         ? `as seen by ${node}`
         : `as seen by ${node} at ${utcText(saved.wallMs)}`;
     this.log(safeText(`cluster ${cluster}, ${source}${question && `, ${question}`}:`));
-    if (!quorate) {
+    if (saved.isAlone) {
+      const text = `${node} continues alone, and starts only resources that may overlap`;
+      this.log(this.paint('warn', safeText(text)));
+    } else if (!quorate) {
       const text = `no quorum: ${node} may have outdated information, and the cluster does nothing until a majority of the voters is back`;
       this.log(this.paint('warn', safeText(text)));
     }

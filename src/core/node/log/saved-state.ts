@@ -1,10 +1,15 @@
 import { SAVED_FORMAT, type SavedState } from '../../../model/saved-state.ts';
+import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 
-/** The part of this node's present state that the scheduler reads. Shares the state's objects. */
-export function savedState(context: NodeContext): SavedState {
+/**
+ * The part of this node's present state that the scheduler reads. Shares the state's objects. Without a leader, a node that
+ * continues alone acts by `assumed`.
+ */
+export function savedState(context: NodeContext, assumed?: ClusterState): SavedState {
   const { state, raft, now } = context;
   const { leader, configuration } = raft.status(now);
+  const alone = leader === undefined ? assumed : undefined;
   return {
     kind: 'state',
     format: SAVED_FORMAT,
@@ -13,7 +18,8 @@ export function savedState(context: NodeContext): SavedState {
     node: context.self,
     wallMs: context.wallMs,
     quorate: leader !== undefined,
+    ...(alone && { isAlone: true }),
     voters: configuration.voters,
-    image: state.image(),
+    image: (alone ?? state).image(),
   };
 }

@@ -44,7 +44,7 @@ export function readAnswer(
     case 'state':
       return context.state.config === undefined
         ? noConfiguration
-        : { kind: 'state', state: savedState(context) };
+        : { kind: 'state', state: savedState(context, modes().assumed) };
     case 'events': {
       const events = state.eventsAfter(request.after, request.limit);
       const room = request.after === 0 ? request.limit - events.length : 0;
