@@ -7,16 +7,18 @@ import { listText } from '../model/reason-text.ts';
 import { primitivesOf } from '../model/resources.ts';
 import { isLeftRunning } from '../model/runs/rivals.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
+import { goneForGood, silentVoter } from './partner-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** The command that lets the cluster act again, or shows the node for which that waits. */
-export function endOfMaintenance({ facts }: Pick<StatusReport, 'facts'>): string {
+export function endOfMaintenance(status: StatusReport): string {
+  const { facts } = status;
   const [awaited] = facts.disarmed?.phase === 'ending' ? facts.disarmed.unarmed : [];
   if (awaited !== undefined) return `holdfast status ${awaited}`;
-  return facts.disarmed?.manager === undefined
-    ? 'holdfast maintenance off'
-    : 'holdfast adopt status';
+  if (facts.disarmed?.manager !== undefined) return 'holdfast adopt status';
+  const voter = silentVoter(status);
+  return `${voter === undefined ? '' : `once ${voter} is back or removed: `}holdfast maintenance off`;
 }
 
 /** Resources of which the cluster cannot know whether the manager that it watches runs them. */
@@ -49,8 +51,8 @@ export function disarmProblems(status: StatusReport, disarmed: Disarmed): readon
   return [problem('warning', 'disarmed', undefined, `${what}${except}`, next)];
 }
 
-function armingProblems({ facts }: StatusReport, { unarmed }: Disarmed): readonly StatusProblem[] {
-  const silent = facts.members.filter(
+function armingProblems(status: StatusReport, { unarmed }: Disarmed): readonly StatusProblem[] {
+  const silent = status.facts.members.filter(
     ({ node, presence, behind }) => unarmed.includes(node) && (presence !== 'joined' || behind),
   );
   if (silent.length === 0) {
@@ -60,7 +62,7 @@ function armingProblems({ facts }: StatusReport, { unarmed }: Disarmed): readonl
   return silent.map(({ node, presence }) => {
     const [state, end] = presence === 'joined' ? ['behind', 'repaired'] : ['away', 'back'];
     const text = `${node} is ${state}, and may run resources outside the lease: the cluster starts and recovers nothing until it is ${end}, or known to be off`;
-    return unarmedProblem(node, text);
+    return unarmedProblem(status, node, text);
   });
 }
 
@@ -75,11 +77,15 @@ export function outsideProblems(status: StatusReport): readonly StatusProblem[] 
   return [...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => {
     const names = listText(own.map(({ instance }) => instance));
     const text = `${node} is away, and may run ${names} outside the lease: no other node takes over until it is back, or known to be off`;
-    return unarmedProblem(node, text);
+    return unarmedProblem(status, node, text);
   });
 }
 
-function unarmedProblem(node: NodeId, text: string): StatusProblem {
-  const next = `once it is off: holdfast fence confirm ${node}`;
+function unarmedProblem(status: StatusReport, node: NodeId, text: string): StatusProblem {
+  // A confirmation needs a quorum.
+  const next =
+    silentVoter(status) === node
+      ? goneForGood(node).next
+      : `once it is off: holdfast fence confirm ${node}`;
   return problem('critical', 'node-unarmed', node, text, next);
 }

@@ -15,7 +15,7 @@ import { placedMembers } from '../model/warm-standby.ts';
 import { authorityProblems } from './authority-problems.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
-import { disarmProblems, outsideProblems } from './disarm-problems.ts';
+import { disarmProblems, endOfMaintenance, outsideProblems } from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { removalProblem } from './gone-partner.ts';
@@ -195,10 +195,11 @@ function twoNodeProblem({ raft, self, twoNode }: StatusReport): StatusProblem | 
 }
 
 /** Overdue maintenance is as bad as a failure: nothing is recovered, and it may have been forgotten. */
-function maintenanceProblem({ options, wallMs }: StatusReport): StatusProblem {
+function maintenanceProblem(status: StatusReport): StatusProblem {
+  const { options, wallMs } = status;
   const { maintenanceReason: reason, maintenanceUntilMs: untilMs } = options;
   const why = reason === undefined ? '' : ` (${reason})`;
-  const next = 'holdfast maintenance off';
+  const next = endOfMaintenance(status);
   if (untilMs !== undefined && untilMs <= wallMs) {
     const text =
       `the maintenance${why} should have ended ${spanText(wallMs - untilMs)} ago: ` +
