@@ -20,7 +20,7 @@ import {
   planInstallation,
   type ServiceChoice,
 } from './installation-plan.ts';
-import { memberFaults } from './member-faults.ts';
+import { memberFaults, unknownNodeFaults } from './member-faults.ts';
 import { type PackageSource, sourceFor } from './package-source.ts';
 import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy } from './probe-script.ts';
@@ -168,11 +168,16 @@ async function look(
   const { links, faults } = linksTo(host.host, facts, members);
   const surveyed = { host: host.host, node: host.node, facts, clock, links };
   const { cluster } = status;
+  const misnamed = unknownNodeFaults(surveyed, status, replaces);
+  // The other checks take long: they make a package, and wait for the silent node.
+  if (misnamed.some(({ severity }) => severity === 'fault')) {
+    return { surveyed, plan: planInstallation(facts, undefined, 'none'), faults: misnamed };
+  }
   const plan = planInstallation(facts, await sourceOn(facts, status, options), options.installs);
   const known = preflight([surveyed], { cluster, port, planFor: () => plan, hasOthers: true });
   const more = memberFaults(surveyed, status, replaces);
   const reached = facts.member === undefined ? await unreachable(host, members) : [];
-  return { surveyed, plan, faults: [...known, ...faults, ...more, ...reached] };
+  return { surveyed, plan, faults: [...misnamed, ...known, ...faults, ...more, ...reached] };
 }
 
 /** Without flags, a new node gets the repository and the version of the node that is asked, or else its package. */

@@ -1,7 +1,39 @@
 import { awaitsFencing, needsGoneWord } from '../../api/gone-partner.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { listText } from '../../model/reason-text.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
+
+/**
+ * A name to replace that no member has. An earlier run of the same command may have removed it, and then the host still has to join.
+ * That is not so while the other one of two nodes is silent: the name is a mistake for that one.
+ */
+export function unknownNodeFaults(
+  { host, node, facts }: Pick<SurveyedHost, 'host' | 'node' | 'facts'>,
+  status: StatusReport,
+  replaces: string | undefined,
+): readonly Fault[] {
+  const names: readonly string[] = status.facts.members.map((it) => it.node);
+  if (replaces === undefined || names.includes(replaces) || facts.member !== undefined) return [];
+  const text = `${replaces} is not a node of the cluster, which has ${listText(names)}`;
+  const silent = status.peers.find(
+    (it) => !it.heard && it.node !== node && names.includes(it.node),
+  );
+  if (silent !== undefined && names.length === 2) {
+    const fix = `holdfast node replace ${silent.node} ${host}, or for one more node: holdfast node add ${host}`;
+    return [{ host, severity: 'fault', topic: 'name', text, fix }];
+  }
+  const fix = 'holdfast node list';
+  return [
+    {
+      host,
+      severity: 'warning',
+      topic: 'name',
+      text: `${text}: this host joins as ${node}, and no node is removed`,
+      fix,
+    },
+  ];
+}
 
 /** Why the members of a cluster, present or former, keep a host from joining it. `replaces`: the member whose place it takes. */
 export function memberFaults(
