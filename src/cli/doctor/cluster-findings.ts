@@ -56,7 +56,8 @@ function statusFindings({ status, missing, trouble }: Examination): readonly Fin
   const away = new Set<string>(
     status.facts.members.filter(({ presence }) => presence !== 'joined').map(({ node }) => node),
   );
-  const unasked = missing.map(
+  // The other nodes refuse a removed one, whether they run or not.
+  const unasked = (status.removedBy === undefined ? missing : []).map(
     ({ node, reason, isShared = false }): Finding => ({
       severity: away.has(node) || isShared ? 'note' : 'warning',
       topic: 'node',

@@ -68,6 +68,8 @@ export class ClientRequests {
     const respond: Respond = (response) => context.emit({ kind: 'respond', id, response });
     if (!removal.isRemoved && all.some((part) => part.request?.(request, respond, context))) return;
     if (request.kind === 'config') {
+      // A removed node may have a quorum by its own log.
+      if (removal.isRemoved) return respond(configAnswer(context, false));
       return currentReads.ask((isCurrent) => respond(configAnswer(context, isCurrent)), context);
     }
     if (request.kind === 'read-section' || request.kind === 'save-sections') {
