@@ -50,9 +50,7 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
 
   test('is named before it is needed', async () => {
     await expect.poll(problems, soon).toEqual([missing]);
-    expect(await on('gamma', 'status')).toContain(
-      `on beta: install ${program} as on the other nodes`,
-    );
+    expect(await on('gamma', 'status')).toContain(`on beta: install ${program}`);
     expect(await on('gamma', 'why', 'app', '--all-nodes')).toMatch(
       /beta +has a fault \(cannot-start\): .*the program/,
     );

@@ -81,7 +81,7 @@ async function troubleOf(
     case 'directory':
       return await missing(what, `there is no directory ${what}`, `mkdir -p ${what}`);
     case 'file':
-      return await missing(what, `${what} does not exist`, `create ${what} as on the other nodes`);
+      return await missing(what, `${what} does not exist`, `create ${what}`);
     case 'disk':
       return await missing(
         what,
@@ -112,7 +112,7 @@ async function troubleOf(
 async function agentTrouble(name: string, places: AgentPlaces): Promise<Trouble | undefined> {
   const agent = parseAgent(name);
   const text = `there is no agent ${name}`;
-  const copy = `install ${name} as on the other nodes`;
+  const copy = `install ${name}`;
   if (agent?.kind === 'ocf') {
     const fix = agent.provider === 'heartbeat' ? installHint('resource-agents') : copy;
     return await missing(join(places.ocfRoot, 'resource.d', agent.provider, agent.type), text, fix);
@@ -135,7 +135,7 @@ function programFix(program: string, trouble: string): string {
 
 function installation(name: string): string {
   const known = packageOf(name);
-  return known === undefined ? `install ${name} as on the other nodes` : installHint(known);
+  return known === undefined ? `install ${name}` : installHint(known);
 }
 
 function installHint(name: string): string {

@@ -87,7 +87,7 @@ test.each<readonly [Need['kind'], string, RegExp | undefined]>([
     '/usr/lib/postgresql/8/bin/pg_ctl',
     /: apt-get install postgresql-8 && systemctl disable --now postgresql$/,
   ],
-  ['program', '/opt/own/nginx', /: install .opt.own.nginx as on the other nodes$/],
+  ['program', '/opt/own/nginx', /: install .opt.own.nginx$/],
   ['directory', '/nowhere', /: mkdir -p .nowhere$/],
   ['disk', '/dev/no-such', /^there is no device .dev.no-such/],
   ['device', 'eth0', undefined],

@@ -41,9 +41,7 @@ export async function containerTrouble(
 }
 
 export function imageFix(image: string): string {
-  return isLocal(image)
-    ? `build or load ${image} with podman as on the other nodes`
-    : `podman pull ${image}`;
+  return isLocal(image) ? `build or load ${image} with podman` : `podman pull ${image}`;
 }
 
 function isLocal(image: string): boolean {
