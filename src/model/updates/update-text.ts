@@ -1,6 +1,6 @@
 import { primitiveOf } from '../ids.ts';
 import { lackNotices } from '../readiness/lacks.ts';
-import { listText, reasonText } from '../reason-text.ts';
+import { counted, listText, reasonText } from '../reason-text.ts';
 import { refusalText } from '../standing/harm.ts';
 import type { Failure } from '../status.ts';
 import { shownFailure } from '../stored-texts.ts';
@@ -53,13 +53,16 @@ export function progressText(update: UpdateStatus, { copies, wait }: UpdateProgr
   const done = copies.filter(
     ({ copy, isDue }) => !isDue && update.turns.every((turn) => turn.copy !== copy),
   );
-  const verb = update.halt?.isBack === true ? 'back' : 'done';
+  // On the way back, copies that the update has never reached would count as done.
+  const count = update.halt?.isBack
+    ? `${counted(copies.length - done.length, 'copy', 'copies')} still to go back`
+    : `${done.length} of ${copies.length} copies done`;
   const turns = [...Map.groupBy(update.turns, ({ phase }) => phase)].map(
     ([phase, list]) => `${phaseWords[phase]} ${nodesText(list)}`,
   );
   const now = wait === undefined ? turns : [waitText(wait)];
   if (copies.length <= 1 && wait !== undefined) return waitText(wait);
-  return [`${done.length} of ${copies.length} copies ${verb}`, ...now].join('; ');
+  return [count, ...now].join('; ');
 }
 
 export function waitText(wait: UpdateWait): string {

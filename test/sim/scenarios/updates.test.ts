@@ -185,6 +185,7 @@ describe('update of a clone', { timeout: 120_000 }, () => {
     expect(failed.error).toContain('web failed to start on bravo: no such image');
     expect([failed.exitCode, versions()]).toEqual([UNSATISFIED, ['v1', 'v1', 'v1']]);
     expect(steps()).toEqual(restarts('alpha', 'bravo', 'bravo', 'alpha'));
+    expect(stderr).toHaveBeenCalledWith(expect.stringContaining('webs: 1 copy still to go back'));
     served.cluster.host(2).powerOff();
     served.cluster.run(3000);
     served.cluster.host(2).powerOn();
