@@ -26,6 +26,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/hostile-text.test.ts',
   'test/cli/input-limits.test.ts',
   'test/cli/packaged-command.test.ts',
+  'test/cli/pair-faults.test.ts',
   'test/cli/pair-screens.test.ts',
   'test/cli/power.test.ts',
   'test/cli/process.test.ts',
