@@ -230,7 +230,7 @@ export class OwnMembership {
   advance(context: NodeContext): void {
     const member = context.state.member(context.self);
     if (member === undefined || context.state.config === undefined || abstains(context)) return;
-    // After a boot, only the answer to a put-down tells this node that nothing runs here.
+    // After a boot, this node knows only from the answer to a put-down that nothing runs here.
     if (this.#removal.isRemoved && !this.rejoin(0, context)) this.giveUp(context);
     if (this.#removal.isRemoved) return;
     switch (this.#phase.kind) {
