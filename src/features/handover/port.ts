@@ -55,6 +55,7 @@ class HandoverPort implements Port<HostPlan> {
   async #load(): Promise<HandoverHost> {
     const [loaded] = await Promise.all([import('./host/handover-host.ts'), this.#swept]);
     return new loaded.HandoverHost({
+      runDirectory: this.#around.directories.run,
       leftovers: this.#leftovers,
       hasPublishedPorts: () => publishesPorts(this.#around.state().config),
       answer: (answer) => this.#around.feed(handoverProtocol.answer(answer)),

@@ -72,3 +72,20 @@ describe.each([2, 3])('a fault during a handover among %i nodes', (nodes) => {
     );
   });
 });
+
+describe('a node that is too slow to list its connections', () => {
+  const site = new HandoverCluster(2, siteConfig('warm-standby: true, drain: 1h'));
+
+  it('keeps them when the address returns during its drain', async () => {
+    const [first, second] = await site.hosts();
+    await first.execOrThrow(['cp', '/usr/bin/ss', '/srv/ss']);
+    await first.writeFile('/srv/slow-ss', '#!/bin/sh\nsleep 4; exec /srv/ss "$@"\n');
+    const slowDown = 'chmod +x /srv/slow-ss; mount --bind /srv/slow-ss /usr/bin/ss';
+    await site.unharmed({ kept: 2, lifeMs: 600_000 }, async () => {
+      await site.move(second);
+      await first.execOrThrow(['sh', '-ec', slowDown]);
+      await site.move(first);
+      await site.untilClean();
+    });
+  });
+});

@@ -1,3 +1,5 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { NftSession } from '../../../runtime/nft-session.ts';
 import { ruleCommands, type Table, tableCommands } from './duty-tables.ts';
 import { lastingTable } from './leftovers.ts';
@@ -5,13 +7,15 @@ import { lastingTable } from './leftovers.ts';
 /** The tables of all duties in one session of nft. All but `lastingTable` end with it, and `nft flush ruleset` leaves them alone. */
 export class DutyRules {
   readonly #nft: NftSession;
+  readonly #file: string;
   readonly #failure = Promise.withResolvers<never>();
   /** The commands for the rules of each table that exists. */
   #present = new Map<string, string>();
   #isClosed = false;
 
   /** `onFailure`: nft has ended or has refused something. */
-  constructor(onFailure: (reason: string) => void) {
+  constructor(runDirectory: string, onFailure: (reason: string) => void) {
+    this.#file = join(runDirectory, 'handover.nft');
     this.#failure.promise.catch(() => {});
     this.#nft = new NftSession((reason) => {
       this.#failure.reject(new Error(reason));
@@ -25,7 +29,7 @@ export class DutyRules {
     this.#present = new Map(tables.map((table) => [table.name, ruleCommands(table).join('; ')]));
     const gone = [...before.keys()].filter((name) => !this.#present.has(name));
     const changed = tables.filter(({ name }) => this.#present.get(name) !== before.get(name));
-    await this.run([
+    await this.#run([
       // A reload of the firewall may have deleted the lasting table.
       ...gone.flatMap((name) => [
         ...(isLasting(name) ? [`add table ${name}`] : []),
@@ -39,7 +43,13 @@ export class DutyRules {
     ]);
   }
 
-  async run(commands: readonly string[]): Promise<void> {
+  /** The line editor of nft needs several times longer for a long command than its parser. */
+  async runLong(command: string): Promise<void> {
+    await writeFile(this.#file, `${command}\n`, { mode: 0o600 });
+    await this.#run([`include "${this.#file}"`]).finally(() => rm(this.#file, { force: true }));
+  }
+
+  async #run(commands: readonly string[]): Promise<void> {
     if (commands.length === 0) return;
     // An error of the kernel comes through another pipe. It has arrived by the end of a second question.
     for (const text of [commands.join('; '), 'describe meta mark'])

@@ -114,10 +114,11 @@ function passChains(formers: readonly string[], place: Place): readonly Chain[] 
   const rules = matches(place, 'daddr').flatMap(({ family, match }) => {
     const connection = `${family} saddr . tcp sport . ${family} daddr . tcp dport`;
     const isOld = `${connection} != @own_${family} ether saddr != { ${formers.join(', ')} }`;
+    const pass = `ether daddr set ${formers[0]} ether saddr set ${mac} fwd to "${device}"`;
     return [
       `${match} tcp flags & syn == syn add @own_${family} { ${connection} } accept`,
       `${match} tcp flags & syn == syn add @full { meta l4proto } accept`,
-      `${match} ${isOld} ether daddr set ${formers[0]} ether saddr set ${mac} fwd to "${device}"`,
+      ...(formers.length === 0 ? [] : [`${match} ${isOld} ${pass}`]),
     ];
   });
   // A device also sees frames for other hosts.

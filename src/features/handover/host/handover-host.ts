@@ -15,6 +15,7 @@ import { acceptFrames } from './mac-filter.ts';
 import { openConnections, resetConnections } from './open-connections.ts';
 
 export interface HandoverHostOptions {
+  readonly runDirectory: string;
   readonly leftovers: Leftovers;
   readonly hasPublishedPorts: () => boolean;
   readonly answer: (answer: HostAnswer) => void;
@@ -24,10 +25,12 @@ interface Active {
   readonly duty: Duty;
   readonly place: Place;
   readonly endFilter?: () => void;
+  /** The rules do not know all connections of this node yet, so they pass nothing on. */
+  readonly isLearning?: boolean;
 }
 
-/** Number of connections in one command for nft. */
-const ELEMENTS_MAX = 1000;
+/** Number of connections in one command for nft. It fits the usual buffer of a socket, which a user namespace cannot enlarge. */
+const ELEMENTS_MAX = 2000;
 
 /**
  * Makes the kernel do the duties of the newest plan. A local route never exists without the rule that keeps its address out of
@@ -70,7 +73,8 @@ export class HandoverHost {
     const added = duties.filter(({ id }) => !this.#active.has(id));
     const devices = added.length === 0 ? [] : await new HostDevices(ip).look();
     for (const duty of duties) {
-      const known = this.#active.get(duty.id) ?? { place: placeOf(duty, devices) };
+      const isLearning = duty.kind === 'pass' && duty.hasOwn;
+      const known = this.#active.get(duty.id) ?? { place: placeOf(duty, devices), isLearning };
       this.#active.set(duty.id, { ...known, duty });
     }
     if (added.some(({ kind }) => kind === 'keep')) this.#options.leftovers.note();
@@ -86,6 +90,7 @@ export class HandoverHost {
   #started(): { readonly rules: DutyRules; readonly ip: IpBatch } {
     if (this.#programs !== undefined) return this.#programs;
     const rules: DutyRules = new DutyRules(
+      this.#options.runDirectory,
       (reason) =>
         void this.#inTurn(async () => {
           if (this.#programs?.rules === rules) throw new Error(reason);
@@ -100,7 +105,9 @@ export class HandoverHost {
     const kept = active.filter(isKeep).map(({ place }) => place);
     return [
       ...(kept.length === 0 ? [] : [{ name: lastingTable, chains: [silence(kept)] }]),
-      ...active.flatMap(({ duty, place }) => tablesOf(duty, place)),
+      ...active.flatMap(({ duty, place, isLearning }) =>
+        tablesOf(isLearning && duty.kind === 'pass' ? { ...duty, formers: [] } : duty, place),
+      ),
     ];
   }
 
@@ -109,24 +116,30 @@ export class HandoverHost {
     if (error !== undefined) throw new Error(`ip: ${error}`);
     for (const item of begun) {
       const { duty, place } = item;
-      if (duty.kind === 'pass' && duty.hasOwn) await this.#rememberOwn(item, rules);
+      if (item.isLearning) await this.#rememberOwn(item, rules);
       if (duty.kind !== 'keep' || place.virtualMac === undefined) continue;
       const endFilter = await acceptFrames(place.device, place.virtualMac);
       this.#active.set(duty.id, { ...item, endFilter });
     }
   }
 
-  /** Until this node has the address again, its packets come from the other node, and those are never passed on. */
-  async #rememberOwn({ duty, place }: Active, rules: DutyRules): Promise<void> {
+  /** If that takes too long, the address arrives without a handover, and the connections of this node must still stay here. */
+  async #rememberOwn(item: Active, rules: DutyRules): Promise<void> {
+    const { duty, place } = item;
     const found = await openConnections(place.addresses, this.#options.hasPublishedPorts());
-    for (const [address, connections] of found ?? []) {
+    if (found === undefined) throw new Error('ss does not list the connections');
+    for (const [address, connections] of found) {
       const elements = [...connections]
         .map(endsOf)
         .map(({ peer, peerPort, port }) => [peer, peerPort, address, port].join(' . '));
       const set = `netdev ${tableName(duty.id)} ${setFor(address)}`;
       while (elements.length > 0)
-        await rules.run([`add element ${set} { ${elements.splice(0, ELEMENTS_MAX).join(', ')} }`]);
+        await rules.runLong(
+          `add element ${set} { ${elements.splice(0, ELEMENTS_MAX).join(', ')} }`,
+        );
     }
+    this.#active.set(duty.id, { ...item, isLearning: false });
+    await rules.set(this.#tables());
   }
 
   /** A reset needs the route. */
