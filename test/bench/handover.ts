@@ -147,7 +147,7 @@ async function patch({ cluster, kind, say }: Trial): Promise<void> {
     );
   const before = await bootsOf();
   const work = async (): Promise<void> => {
-    const argv = ['holdfast', 'cluster', 'patch', '--reboot=always', '--', 'true'];
+    const argv = ['holdfast', 'cluster', 'patch', '--yes', '--reboot=always', '--', 'true'];
     await cluster.hosts[0]?.exec(argv, { timeoutMs: 300_000 }).catch(() => {});
     await until('both have rebooted', async () =>
       (await bootsOf()).every((it) => !before.includes(it)),
