@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { floatingIp, holdfast } from '../cluster.ts';
-import { WaitingClients } from '../waiting-clients.ts';
+import { OutsideProgram, WaitingClients } from '../waiting-clients.ts';
 import { HandoverCluster, siteConfig } from './handover-cluster.ts';
-import { mixedLoad } from './move-clients.ts';
+import { mixedLoad, serverCommand } from './move-clients.ts';
 
 /** Connections that are open until the end of a test. */
 const lasting = { ...mixedLoad, download: 0, lifeMs: 600_000, idle: 20 };
@@ -101,5 +101,37 @@ describe('a pair with bridges', () => {
     const [first] = await site.hosts();
     await site.unharmed(mixedLoad, () => holdfast(first, ['leave', '--wait']));
     await site.untilClean();
+  });
+});
+
+describe('a farm', () => {
+  const config = `cluster: lab
+resources:
+  back-end: { agent: process, with: { command: ${JSON.stringify(serverCommand(8080))}, ready: "8080" } }
+rules: [{ only: { resource: back-end, nodes: [gamma] } }]
+farms:
+  shop: { on: [alpha, beta], listen: ["${floatingIp}/24:80"], to: ["10.77.0.3:8080"], drain: 1s }
+`;
+  const site = new HandoverCluster(3, config);
+  const client = `exec 3<>/dev/tcp/${floatingIp}/80
+    printf 'POST /upload HTTP/1.1\\r\\nHost: shop\\r\\nContent-Length: 1\\r\\n\\r\\n' >&3
+    echo sent; read -r; printf x >&3; head -n 1 <&3`;
+
+  it('finishes a request that has outlasted the drain', async () => {
+    const { cluster } = site;
+    const answer = async () => (await cluster.lab.execOutside(['curl', '-s', floatingIp])).stdout;
+    await expect.poll(answer).toMatch(/^[a-z]+\n$/);
+    await cluster.untilCalm();
+    const former = await cluster.activeHost(`shop-${floatingIp}`);
+    const upload = new OutsideProgram(cluster.lab, ['bash', '-c', client]);
+    await upload.untilLine(/^sent$/);
+    await holdfast(former, ['node', 'standby', former.name]);
+    await former.execOrThrow([
+      'sh',
+      '-c',
+      'while ss -Hltn sport :80 | grep -q .; do sleep 0.05; done',
+    ]);
+    upload.type('\n');
+    expect((await upload.untilLine(/^HTTP.*/))[0]).toBe('HTTP/1.1 200 OK');
   });
 });
