@@ -305,7 +305,8 @@ describe('a pair with one voter and a warm standby', () => {
     const resources = [...shape.resources, primitive('db', { kind: 'process' })];
     const cluster = start(0, { seed: 1073, ...shape, resources });
     grayFaults['disk hangs'](cluster.simulation, cluster.host(0));
-    kill(cluster, cluster.host(0), 'web');
+    // A monitor finds it, so the node does not restart it by itself.
+    expect(cluster.simulation.world.kill(0, instanceId('web:0'), false)).toBe(true);
     cluster.calmly(() => cluster.run(20_000));
   });
 });

@@ -125,8 +125,9 @@ describe('why a resource runs where it does', () => {
     const cluster = group();
     const former = cluster.ownerOf('web');
     grayFaults['disk hangs'](cluster.simulation, former);
-    cluster.simulation.world.kill(former.index, instanceId('web'), true);
-    cluster.run(12_000);
+    // A monitor finds it, so the node does not restart it by itself.
+    cluster.simulation.world.kill(former.index, instanceId('web'), false);
+    cluster.run(22_000);
     expect(why(cluster, cluster.otherThan(former), 'front')).toContain(
       `because ${former.id} could not work (its disk does not complete writes)`,
     );
