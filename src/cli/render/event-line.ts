@@ -8,7 +8,9 @@ import { safeText } from '../../screen/safe-text.ts';
 export function eventLine(event: ClusterEvent, paint: Paint): string {
   const mood = eventMoods[event.what.kind];
   const text = safeText(eventText(event));
-  const decision = event.what.kind === 'ordered' ? ` (decision ${event.what.decision})` : '';
+  // The orders of a local restart belong to no decision.
+  const number = event.what.kind === 'ordered' ? event.what.decision : 0;
+  const decision = number === 0 ? '' : ` (decision ${number})`;
   const end = paint('dim', event.number === UNREPORTED ? ' (known only here)' : decision);
   return `${paint('dim', timeText(event.atMs))}  ${mood === undefined ? text : paint(mood, text)}${end}`;
 }
