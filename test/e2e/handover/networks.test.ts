@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { floatingIp, holdfast } from '../cluster.ts';
+import { exampleImage, installPodman } from '../services/podman.ts';
 import { OutsideProgram, WaitingClients } from '../waiting-clients.ts';
 import { HandoverCluster, siteConfig } from './handover-cluster.ts';
 import { mixedLoad, serverCommand } from './move-clients.ts';
@@ -133,5 +134,33 @@ farms:
     ]);
     upload.type('\n');
     expect((await upload.untilLine(/^HTTP.*/))[0]).toBe('HTTP/1.1 200 OK');
+  });
+});
+
+describe('a warm standby in containers with a published port', () => {
+  const config = `cluster: lab
+resources:
+  ip: { agent: address, with: { ip: ${floatingIp}/24 } }
+  web:
+    agent: container
+    with: { image: "${exampleImage}", ports: "80:80", volumes: "/var/www/site:/usr/share/nginx/html:ro" }
+groups:
+  site: { members: [ip, web], warm-standby: true, drain: 2min }
+`;
+  const site = new HandoverCluster(2, config, (host) => installPodman(host, true));
+  const client = `exec 3<>/dev/tcp/${floatingIp}/80; printf 'GET / HTTP/1.0\\r\\n' >&3
+    echo sent; read -r; printf '\\r\\n' >&3; echo "answer: $(tail -n 1 <&3)"`;
+
+  it('finishes a request on the former owner', async () => {
+    const [first, second] = await site.hosts();
+    const request = new OutsideProgram(site.cluster.lab, ['bash', '-c', client]);
+    await request.untilLine(/^sent$/);
+    await site.move(second);
+    await expect.poll(() => holdfast(second, ['status'])).toContain('finishes 1 connection of ip');
+    const { stdout } = await site.cluster.lab.execOutside(['curl', '-s', floatingIp]);
+    expect(stdout.trim()).toBe(second.name);
+    request.type('\n');
+    expect((await request.untilLine(/^answer: (.*)/))[1]).toBe(first.name);
+    await site.untilClean();
   });
 });
