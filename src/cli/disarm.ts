@@ -1,6 +1,7 @@
 import type { ControlClient } from '../client/control-client.ts';
 import { listText } from '../model/reason-text.ts';
 import type { ChangeOptions, ChangeResult } from './change.ts';
+import { UpdateWatch } from './update-watch.ts';
 import { untilArmed, untilReleased } from './wait-for-arming.ts';
 import { waitUntilSettled } from './wait-until-settled.ts';
 
@@ -24,6 +25,10 @@ export async function disarm(
   }
   const plan = { ...(reason !== undefined && { reason }), ...(forMs !== undefined && { forMs }) };
   const { changed, index } = await client.ask('disarm', plan);
+  // Orders from before are carried out first, and a stop may wait for its drain.
+  const watch = new UpdateWatch();
+  watch.see(await client.status());
+  watch.end();
   const status = await untilReleased(client, waitMs, index);
   const { bound } = (await client.ask('adoption', {})).adoption;
   const names = listText(bound.map(({ instance, node }) => `${instance} on ${node}`));

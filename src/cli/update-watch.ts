@@ -43,11 +43,11 @@ export class UpdateWatch {
 
   #show(parts: readonly string[]): void {
     const line = safeText(parts.join(' | '));
-    if (line === this.#line) return;
-    this.#line = line;
     const { isTTY, columns } = this.#output;
+    if (line === this.#line || (line === '' && !isTTY)) return;
+    this.#line = line;
     if (isTTY) this.#output.write(`\r\u{1b}[2K${line.slice(0, Math.max(10, columns - 1))}`);
-    else if (line !== '') this.#output.write(`${line}\n`);
+    else this.#output.write(`${line}\n`);
   }
 }
 
