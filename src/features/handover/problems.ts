@@ -26,7 +26,10 @@ export const featureStatus: FeatureStatus<'draining'> = {
     draining(status).map((it) => {
       const leftMs = it.untilMs - status.wallMs;
       const time = leftMs < 1000 ? '' : `, for at most ${spanText(leftMs)}`;
-      return problem('note', 'draining', it.resource, drainText(it) + time);
+      const text = drainText(it) + time;
+      return it.mode === 'pass'
+        ? problem('note', 'draining', it.resource, text)
+        : problem('warning', 'draining', it.resource, `${text}; new clients wait meanwhile`);
     }),
   progress: (status) => draining(status).map(drainText),
   previewed: (status, config, steps) =>

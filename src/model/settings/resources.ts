@@ -47,7 +47,7 @@ export const resourceSettings = {
     otherwise: '`30s`; `2s` for a service that runs only once',
     since: 20,
     means:
-      'for a floating address or its group: time that open connections get in a [planned move](planned-moves.md). `0s`: none',
+      'for a floating address, its group or its server: time that open connections get in a [planned move](planned-moves.md). `0s`: none',
   },
   keepConnections: {
     key: 'keep-connections',

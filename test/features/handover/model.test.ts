@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { isBusy } from '../../../src/features/handover/host/open-connections.ts';
 import { handedAddresses } from '../../../src/features/handover/model/handed-addresses.ts';
+import { quietMsOf } from '../../../src/features/handover/model/protocol.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
 const together = 'rules: [{ together: { dependent: ip, with: webs } }]';
@@ -48,5 +49,20 @@ it.each([
   ['is not read by the server', '80 0', 'lastsnd:900 lastrcv:900', true],
 ])('a client that %s', (_, queues, times, expected) => {
   const line = `ESTAB  ${queues}   10.9.0.1:80  10.9.0.7:4000 cubic rto:204 ${times} lastack:4`;
-  expect(isBusy(line)).toBe(expected);
+  expect(isBusy(line, quietMsOf(2000))).toBe(expected);
+});
+
+it('a longer drain waits for an answer that comes in bursts', () => {
+  const line = 'ESTAB  0 0   10.9.0.1:80  10.9.0.7:4000 cubic lastsnd:900 lastrcv:9000 lastack:4';
+  expect(isBusy(line, quietMsOf(15_000))).toBe(true);
+  expect(quietMsOf(3_600_000)).toBe(5000);
+});
+
+it('an address without a drain of its own has that of its server', () => {
+  const config = configOf(`cluster: demo
+resources:
+  ip: { agent: address, with: { ip: 10.9.0.1/16 } }
+  web: { agent: "systemd:nginx", drain: 5s }
+groups: { site: { members: [ip, web] } }`);
+  expect([...handedAddresses(config).values()]).toMatchObject([{ drainMs: 5000 }]);
 });

@@ -130,6 +130,18 @@ describe('a handover', () => {
     expect(site.hasServer(site.former)).toBe(false);
   });
 
+  it('resets its clients if the address is stopped', () => {
+    const site = new Site();
+    site.move();
+    site.run(2000);
+    site.configure((config) =>
+      withSwitch(config, { resource: resourceId('front'), stopped: true, by: 'test' }),
+    );
+    site.run(5000);
+    expect(kernelOf(site.former).resets).toHaveLength(1);
+    site.expectRest();
+  });
+
   it('passes packets only to older owners, also after a move back', () => {
     const site = new Site();
     const third = site.otherThan(site.former, site.next);
@@ -225,6 +237,12 @@ describe('a service that runs only once', () => {
     site.move();
     site.run(5000);
     expect([site.duties, site.hasServer(site.former)]).toEqual(['close -', true]);
+    expect(problemsOf(statusOf(site, site.next))).toContainEqual(
+      expect.objectContaining({
+        severity: 'warning',
+        text: expect.stringContaining('new clients wait'),
+      }),
+    );
     kernelOf(site.former).connections = 0;
     const isUnguarded = () =>
       site.simulation.hosts.some(

@@ -37,19 +37,25 @@ export class DutyCounts {
     if (counted.length === 0) return;
     const beganMs = performance.now();
     this.#isCounting = true;
-    const byKind = Map.groupBy(counted, ({ duty }) => duty.kind);
-    await Promise.all([...byKind].map(([kind, some]) => this.#countKind(kind, some)));
+    const alike = Map.groupBy(counted, ({ duty }) =>
+      duty.kind === 'close' ? duty.quietMs : undefined,
+    );
+    await Promise.all([...alike].map(([quietMs, some]) => this.#countAlike(quietMs, some)));
     this.#isCounting = false;
-    const leastMs = byKind.has('close') ? everyMs.close : everyMs.keep;
+    const leastMs = counted.some(({ duty }) => duty.kind === 'close')
+      ? everyMs.close
+      : everyMs.keep;
     const pauseMs = Math.max(leastMs, (performance.now() - beganMs) / SHARE);
     this.#timer = setTimeout(() => void this.#count(), counted === this.#counted ? pauseMs : 0);
     this.#timer.unref();
   }
 
-  async #countKind(kind: 'keep' | 'close', counted: readonly Counted[]): Promise<void> {
-    const list = kind === 'keep' ? openConnections : busyConnections;
+  /** Without `quietMs`, idle connections count too. */
+  async #countAlike(quietMs: number | undefined, counted: readonly Counted[]): Promise<void> {
     const all = counted.flatMap(({ addresses }) => addresses);
-    const found = await list(all, this.#withForwarded());
+    const found = await (quietMs === undefined
+      ? openConnections(all, this.#withForwarded())
+      : busyConnections(all, this.#withForwarded(), quietMs));
     for (const { duty, addresses } of found === undefined ? [] : counted) {
       const own = addresses.flatMap((address) => [...(found?.get(address) ?? [])]);
       const left = own.filter((it) => !duty.ignored.includes(endsOf(it).peer)).length;

@@ -4,8 +4,6 @@ import type { Connections } from '../../wake/model.ts';
 
 /** Beside the usual ones: a connection in these states still needs segments from its client. */
 const moreStates = ['syn-recv', 'last-ack', 'closing'];
-/** A client that has got an answer this long ago, and has said nothing since, has no request in progress. */
-const QUIET_MS = 250;
 
 /** Undefined: ss(8) does not work. `withForwarded`: as for `listConnections`. */
 export function openConnections(
@@ -19,17 +17,19 @@ export function openConnections(
 export function busyConnections(
   addresses: readonly string[],
   withForwarded: boolean,
+  quietMs: number,
 ): Promise<Connections | undefined> {
-  return listConnections(addresses, withForwarded, { moreStates, isMeant: isBusy });
+  const isMeant = (line: string): boolean => isBusy(line, quietMs);
+  return listConnections(addresses, withForwarded, { moreStates, isMeant });
 }
 
 /** `line`: of `ss --info --oneline`, which leaves out times of 0. */
-export function isBusy(line: string): boolean {
+export function isBusy(line: string, quietMs: number): boolean {
   const [, unread, unsent] = line.split(/ +/, 3);
   const agoMs = (name: string): number =>
     Number(new RegExp(` ${name}:(\\d+)`).exec(line)?.[1] ?? 0);
   const [sentMs, receivedMs] = [agoMs('lastsnd'), agoMs('lastrcv')];
-  return unread !== '0' || unsent !== '0' || receivedMs < sentMs || sentMs < QUIET_MS;
+  return unread !== '0' || unsent !== '0' || receivedMs < sentMs || sentMs < quietMs;
 }
 
 /** Needs a kernel with INET_DIAG_DESTROY. Otherwise the new owner resets the clients, and the server's own timeouts end the rest. */

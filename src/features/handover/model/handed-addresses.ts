@@ -65,7 +65,11 @@ function handed(
 ): HandedAddress | undefined {
   const { id: resource } = address;
   const { overlap, keepConnections, drainMs: own } = settingsOf(config, resource);
-  const written = own ?? featureModels.flatMap((it) => it.drainMs?.(config, resource) ?? [])[0];
+  const [written] = [
+    own ?? [],
+    featureModels.flatMap((it) => it.drainMs?.(config, resource) ?? []),
+    servers.flatMap((id) => settingsOf(config, id).drainMs ?? []),
+  ].flat();
   // A server that the cluster does not know may be one that must not have clients on two nodes.
   if (servers.length === 0 && overlap !== 'allowed' && written === undefined) return undefined;
   if (written === 0 || keepConnections) return undefined;

@@ -8,11 +8,11 @@ export type Duty = {
   readonly id: number;
   readonly resource: ResourceId;
   readonly parameters: Texts;
-} & (
-  | ({
-      /** `keep`: accepts packets for the address without having it. `close`: drops new connections. */
-      readonly kind: 'keep' | 'close';
-    } & Counting)
+} & /** Accepts packets for the address without having it. */
+(
+  | ({ readonly kind: 'keep' } & Counting)
+  /** Drops new connections. */
+  | ({ readonly kind: 'close'; readonly quietMs: number } & Counting)
   | {
       /** Passes each connection on that has not begun on this node. */
       readonly kind: 'pass';
@@ -30,6 +30,14 @@ interface Counting {
   readonly ignored: readonly string[];
   /** Each new value asks for a count immediately. */
   readonly round: number;
+}
+
+/**
+ * A client that has got an answer this long ago, and has said nothing since, has no request in progress. A pause within an answer
+ * looks the same, so a longer drain also waits longer for that.
+ */
+export function quietMsOf(drainMs: number): number {
+  return Math.min(5000, Math.max(250, drainMs / 8));
 }
 
 /** It replaces the former plan. */

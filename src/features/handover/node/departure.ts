@@ -3,7 +3,7 @@ import type { NodeContext } from '../../../core/node/context.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
-import type { Duty } from '../model/protocol.ts';
+import { type Duty, quietMsOf } from '../model/protocol.ts';
 import type { Handover } from '../model.ts';
 import { handoverKey, handovers } from '../state.ts';
 import { READY_MS, Side } from './side.ts';
@@ -100,8 +100,12 @@ export class Drain extends Departure {
     // The failover may need this node, with its server.
     const isLost = this.successor && state.member(this.successor.node)?.presence !== 'joined';
     const isIdle = (holder ?? stop ?? start) === undefined && !isBusyElsewhere;
-    if ((isLost && isIdle && seen.others.length === 0) || this.isAbandoned(isIdle, now))
+    if (isLost && isIdle && seen.others.length === 0) return false;
+    if (this.isAbandoned(isIdle, now)) {
+      // No node has the address, so no other one would reset these clients.
+      this.resets = !isLost;
       return false;
+    }
     // New clients arrive here until the successor has announced the address.
     if (this.successor !== undefined && this.isEmpty) this.#emptySince ??= now;
     if (this.#emptySince !== undefined)
@@ -124,7 +128,8 @@ export class Closing extends Departure {
 
   get duty(): Duty | undefined {
     if (!this.#isHere) return undefined;
-    return { ...this.about, kind: 'close', ignored: [], round: this.round };
+    const quietMs = quietMsOf(this.address.drainMs);
+    return { ...this.about, kind: 'close', quietMs, ignored: [], round: this.round };
   }
 
   protected drains(seen: Whereabouts, { now }: NodeContext): boolean {
