@@ -44,7 +44,12 @@ let isOver = false;
 function begin(path: string, options: http.RequestOptions = {}): ClientRequest {
   const fixed = { agent: false, rejectUnauthorized: false, timeout: PATIENCE_MS };
   const request = protocol.request(url + path, { ...fixed, ...options });
-  return request.on('timeout', () => request.destroy(new Error('timeout')));
+  return request
+    .on('timeout', () => request.destroy(new Error('timeout')))
+    .on('response', ({ statusCode }) => {
+      if (statusCode !== 200)
+        request.on('error', () => {}).destroy(new Error(`status ${statusCode}`));
+    });
 }
 
 async function timed<T>(waiting: Promise<T>): Promise<T> {
