@@ -60,6 +60,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/farms/balancer/table-sharing.ts': 3,
   'src/features/farms/balancer/udp-runner.ts': 7,
   'src/features/gateways/port/connection-keeper.ts': 4,
+  'src/features/handover/host/duty-rules.ts': 2,
   'src/features/handover/host/leftovers.ts': 3,
   'src/features/handover/host/mac-filter.ts': 1,
   'src/features/handover/port.ts': 1,

@@ -108,7 +108,11 @@ const works = {
     if (Number(counted) !== bytes) throw new Error('bytes are missing');
   },
   async websocket() {
-    const headers = { Connection: 'Upgrade', Upgrade: 'websocket' };
+    const headers = {
+      Connection: 'Upgrade',
+      Upgrade: 'websocket',
+      'Sec-WebSocket-Key': 'dGhlIHNhbXBsZSBub25jZQ==',
+    };
     const request = begin('/socket', { headers }).end();
     const [, socket] = (await timed(once(request, 'upgrade'))) as [unknown, Duplex];
     const echoes = socket[Symbol.asyncIterator]();

@@ -1,6 +1,7 @@
 // usage: move-server.ts PORT
 // A server with short and long requests. SIGTERM ends it immediately, so all care for its clients is the cluster's.
 
+import { hash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -26,8 +27,19 @@ const server = createServer(async (request, response) => {
   });
   request.on('end', () => response.end(`${kind === 'upload' ? bytes : hostname()}\n`));
 });
-server.on('upgrade', (_request, socket) => {
-  const head = ['HTTP/1.1 101 Switching Protocols', 'Connection: Upgrade', 'Upgrade: websocket'];
+server.on('upgrade', ({ headers }, socket) => {
+  // HAProxy checks this handshake of RFC 6455.
+  const accept = hash(
+    'sha1',
+    `${headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`,
+    'base64',
+  );
+  const head = [
+    'HTTP/1.1 101 Switching Protocols',
+    'Connection: Upgrade',
+    'Upgrade: websocket',
+    `Sec-WebSocket-Accept: ${accept}`,
+  ];
   socket.write(`${head.join('\r\n')}\r\nX-Host: ${hostname()}\r\n\r\n`);
   socket.on('error', () => {}).pipe(socket);
 });

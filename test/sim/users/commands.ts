@@ -101,6 +101,10 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
   'all simulated nodes have the newest level': ['raise-level', 'legacy.seen'],
   'the simulated hosts have no volumes and no DRBD': ['place-data', 'restore-data', 'drbd-ban'],
   'only commands hold the guard, and scenarios/last-copy.test.ts runs these': ['disruption'],
+  'only a node without a quorum takes it, and scenarios/pair-storm.test.ts draws these': [
+    'recover',
+    'switch',
+  ],
   'backups are not simulated': ['restore-section'],
   'the simulated hosts do not check registered programs': ['services.status', 'services.verdict'],
   'the sites of a run are joined once, without TLS': [
