@@ -4,7 +4,7 @@
 import { once } from 'node:events';
 import http, { type ClientRequest, type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 
 export interface MoveLoad {
@@ -44,11 +44,12 @@ let isOver = false;
 function begin(path: string, options: http.RequestOptions = {}): ClientRequest {
   const fixed = { agent: false, rejectUnauthorized: false, timeout: PATIENCE_MS };
   const request = protocol.request(url + path, { ...fixed, ...options });
+  // After the head of an answer, an error also arrives through its body.
   return request
+    .on('error', () => {})
     .on('timeout', () => request.destroy(new Error('timeout')))
     .on('response', ({ statusCode }) => {
-      if (statusCode !== 200)
-        request.on('error', () => {}).destroy(new Error(`status ${statusCode}`));
+      if (statusCode !== 200) request.destroy(new Error(`status ${statusCode}`));
     });
 }
 
@@ -114,7 +115,8 @@ const works = {
       'Sec-WebSocket-Key': 'dGhlIHNhbXBsZSBub25jZQ==',
     };
     const request = begin('/socket', { headers }).end();
-    const [, socket] = (await timed(once(request, 'upgrade'))) as [unknown, Duplex];
+    const [, socket] = (await timed(once(request, 'upgrade'))) as [unknown, Socket];
+    socket.on('timeout', () => socket.destroy(new Error('timeout')));
     const echoes = socket[Symbol.asyncIterator]();
     const echo = async () => {
       socket.write('x');
