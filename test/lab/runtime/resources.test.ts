@@ -239,12 +239,14 @@ for (const { kind, make } of gateKinds()) {
       });
 
       test('may replace its processes by itself', async () => {
-        const successor = "sh -c 'sleep 0.2; setsid sleep 1000 & exit 0'";
+        const go = join(directory.path, 'renew');
+        const successor = `sh -c 'until [ -e ${go} ]; do sleep 0.05; done; setsid sleep 1000 & exit 0'`;
         const agent = writeAgent(
           'renewing',
           `${silent}\n[ "$1" = start ] && { setsid ${successor} & }\nexit 0`,
         );
         await perform('start', agent, {});
+        writeFileSync(go, '');
         await until(() => events.length > 0);
         expect(await perform('monitor', agent, {}, bound)).toMatchObject({ exitCode: 0 });
       });
