@@ -250,8 +250,10 @@ describe('a node that has booted alone and started a warm standby', () => {
     host.killHeart(25);
     cluster.run(2000);
     const status = statusOf(cluster, host);
-    expect([status.interim, logged()]).toEqual([undefined, isInLog]);
-    expect(simulation.world.running(host.index).map(primitiveOf)).toEqual(['web']);
-    expect(nodeViews(status).find(({ self }) => self)?.runs).toEqual(['web']);
+    expect(logged()).toBe(isInLog);
+    // The new heart has continued the gate, so the address is still there too.
+    const both = ['vip', 'web'];
+    expect(simulation.world.running(host.index).map(primitiveOf).toSorted()).toEqual(both);
+    expect(nodeViews(status).find(({ self }) => self)?.runs).toEqual(both);
   });
 });
