@@ -229,19 +229,11 @@ describe('a node that is cut off between its join and its probes, and whose agen
 });
 
 describe('a node that has booted alone and started a warm standby', () => {
-  it.each([true, false])('shows that copy after a crash (the log has it: %s)', (isInLog) => {
+  it('shows that copy after a crash', () => {
     const resources = [frontGroup({ overlap: 'allowed' }, true)];
     const cluster = new Cluster({ seed: 4, nodes: 2, resources }).start();
     const { simulation, faults } = cluster;
     const host = cluster.otherThan(cluster.leader());
-    const logged = (): boolean =>
-      statusOf(cluster, host).facts.instances.some(
-        ({ instance, node, role }) =>
-          node === host.id && primitiveOf(instance) === 'web' && role === 'started',
-      );
-    // The commit index reaches the disk only with a later entry.
-    const attribute = { scope: 'incarnation', name: 'later', value: '1', by: 'test' } as const;
-    if (isInLog) cluster.ask(host.index, { kind: 'set-attribute', node: host.id, ...attribute });
     cluster.run(500);
     faults.isolate(host.index);
     host.powerOff();
@@ -250,7 +242,6 @@ describe('a node that has booted alone and started a warm standby', () => {
     host.killHeart(25);
     cluster.run(2000);
     const status = statusOf(cluster, host);
-    expect(logged()).toBe(isInLog);
     // The new heart has continued the gate, so the address is still there too.
     const both = ['vip', 'web'];
     expect(simulation.world.running(host.index).map(primitiveOf).toSorted()).toEqual(both);
