@@ -15,7 +15,7 @@ import {
   ofMembers,
   type StandbyPort,
 } from '../../model/health/health-status.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { settingsOf } from '../../model/resource-settings.ts';
 import { resourceContains } from '../../model/resources.ts';
@@ -256,12 +256,11 @@ export function releaseBrakes(state: State, asked: Asked): boolean {
     ([...status.incidents, ...status.avoided].some(isHere) ||
       (status.standbys ?? []).some(isAccepted));
   if (!state.health?.some(isTouched)) return false;
-  const released = (incident: Incident): readonly Incident[] => {
+  const released = (incident: Incident, status: HealthStatus): readonly Incident[] => {
     if (!isHere(incident)) return [incident];
     const untried = { restartedOn: [], isMoveTried: false, isBraked: false };
-    return incident.isDown
-      ? [{ ...incident, ...untried, firstNode: incident.node, index: state.index }]
-      : [];
+    const firstNode = (incident.isCopy ? undefined : holderOf(state, status)) ?? incident.node;
+    return incident.isDown ? [{ ...incident, ...untried, firstNode, index: state.index }] : [];
   };
   state.health = state.health.map((status) => {
     if (!isTouched(status)) return status;
@@ -270,9 +269,19 @@ export function releaseBrakes(state: State, asked: Asked): boolean {
       if (!isAccepted(it)) return [it];
       return state.level >= NEVER_OPEN_LEVEL ? [{ node: it.node, isAccepted: true }] : [];
     });
-    return { ...status, incidents: status.incidents.flatMap(released), avoided, standbys };
+    const incidents = status.incidents.flatMap((it) => released(it, status));
+    return { ...status, incidents, avoided, standbys };
   });
   return true;
+}
+
+/** The node that has the service or is starting it. After a move, that one may not have reported yet. */
+function holderOf(state: State, { address, server }: HealthStatus): NodeId | undefined {
+  if (state.level < NEVER_OPEN_LEVEL) return undefined;
+  const starts = [...state.orders.values()].filter(({ action }) => action === 'start');
+  const owned = [...state.instances.values()].filter(({ assignment }) => assignment !== undefined);
+  return [...starts, ...owned].find(({ instance }) => instance === instanceId(address ?? server))
+    ?.node;
 }
 
 /** A person moves a service to a node that it has left: it must not leave again for the old reason. */

@@ -546,6 +546,20 @@ describe('the brake', () => {
     expect(front.starts('web')).toHaveLength(2);
   });
 
+  it('moves again after a cleanup between a move and the first answer', () => {
+    const { cluster, owner, other, front } = start(2, warm());
+    port(other).faults = { answerMs: () => 300 };
+    port(owner).faults = { hasErrors: true };
+    expect(cluster.simulation.waitFor(5000, () => front.starts('vip').length > 0, 1)).toBe(true);
+    cluster.run(20);
+    port(owner).faults = {};
+    cleanUp(cluster);
+    cluster.run(10_000);
+    port(other).faults = { drops: 'others' };
+    cluster.run(5000);
+    expect(front.starts('vip')).toEqual([other.id, owner.id]);
+  });
+
   it('does not move an address because the standby finds the database back first', () => {
     const { cluster, other, front, everywhere } = start(2, warm());
     everywhere({ hasErrors: true });
