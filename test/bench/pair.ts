@@ -18,7 +18,7 @@ const watchedMs = 4000;
 const powerOffTarget: Readonly<Record<PairProfile, Target>> = {
   default: { medianMost: 500 },
   fast: { medianMost: 200 },
-  fastest: { medianMost: 80 },
+  fastest: { medianMost: 70 },
 };
 
 interface Scenario {
