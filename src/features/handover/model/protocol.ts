@@ -8,11 +8,16 @@ export type Duty = {
   readonly id: number;
   readonly resource: ResourceId;
   readonly parameters: Texts;
-} & /** Accepts packets for the address without having it. */
-(
-  | ({ readonly kind: 'keep' } & Counting)
-  /** Drops new connections. */
-  | ({ readonly kind: 'close'; readonly quietMs: number } & Counting)
+} & (
+  | ({
+      /** Accepts packets for the address without having it. */
+      readonly kind: 'keep';
+    } & Counting)
+  | ({
+      /** Drops new connections. */
+      readonly kind: 'close';
+      readonly quietMs: number;
+    } & Counting)
   | {
       /** Passes each connection on that has not begun on this node. */
       readonly kind: 'pass';
