@@ -6,7 +6,8 @@ import {
   ofMembers,
   unansweringCopies,
 } from '../../../model/health/health-status.ts';
-import { primitiveOf } from '../../../model/ids.ts';
+import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import type { Reason } from '../../../model/reason.ts';
 import type { Situation } from '../situation.ts';
 import type { Unit } from '../units.ts';
 import { aboveAllScores, type Fault, holdersOf, promotedOn } from './fault.ts';
@@ -61,18 +62,23 @@ function ofVerdicts(
   });
 }
 
-function faultOf(
-  { resource }: HealthStatus,
-  unit: Unit,
-  { node, text, isClosed }: Pick<AvoidedNode, 'node' | 'text' | 'isClosed'>,
-): Fault {
-  const reason = {
+type Unanswered = Pick<AvoidedNode, 'node' | 'text' | 'isClosed'>;
+
+function faultOf({ resource }: HealthStatus, unit: Unit, found: Unanswered): Fault {
+  const reason = unansweredReason(resource, found);
+  return { kind: 'no-answer', unit, node: found.node, reason, effect: 'avoids' };
+}
+
+export function unansweredReason(
+  resource: ResourceId,
+  { node, text, isClosed }: Unanswered,
+): Reason {
+  return {
     rule: 'unanswered',
     resource,
     node,
     text,
     ...(isClosed && { isClosed }),
     ...aboveAllScores,
-  } as const;
-  return { kind: 'no-answer', unit, node, reason, effect: 'avoids' };
+  };
 }

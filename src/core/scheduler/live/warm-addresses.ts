@@ -13,6 +13,7 @@ import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isWarm } from '../../../model/warm-standby.ts';
 import { localAt } from '../facts.ts';
 import { aboveAllScores, type Fault } from '../faults/fault.ts';
+import { unansweredReason } from '../faults/health-faults.ts';
 import type { NodeView } from '../nodes.ts';
 import { currentPlaces, placesOf } from '../places.ts';
 import type { BanInput } from '../policy/input.ts';
@@ -175,16 +176,7 @@ function unansweredOn({ facts }: Situation, server: ResourceId, node: NodeId): R
     (it) => primitiveOf(it.instance) === server && it.node === node,
   );
   const resource = facts.health?.find((status) => status.server === server)?.resource;
-  if (copy === undefined || resource === undefined) return undefined;
-  const { text, isClosed } = copy;
-  return {
-    rule: 'unanswered',
-    resource,
-    node,
-    text,
-    ...(isClosed && { isClosed }),
-    ...aboveAllScores,
-  };
+  return copy && resource && unansweredReason(resource, copy);
 }
 
 function isBanned({ limits }: Situation, units: WarmUnits, { id }: NodeView): boolean {
