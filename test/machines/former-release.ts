@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = 'a3e6bded';
+export const lastRelease = '7961a4d9';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -32,6 +32,7 @@ const releases: readonly string[] = [
   'f8e31fba',
   '46364c98',
   '47531e9c',
+  'a3e6bded',
   lastRelease,
 ];
 
