@@ -112,6 +112,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...modeProblems(status),
     ...guardProblems(status),
     ...protectionProblems(status),
+    ...upgradeProblems(status),
     ...authorityProblems(status),
     ...weaknessProblems(status),
     ...timeProblems(status),
@@ -299,6 +300,16 @@ function versionProblems(joined: readonly MemberStatus[]): readonly StatusProble
   return [
     problem('note', 'version-skew', undefined, text, 'holdfast cluster upgrade --package FILE'),
   ];
+}
+
+/** The level can rise only to one that all members know, also those that are off. */
+function upgradeProblems({ facts, raft }: StatusReport): readonly StatusProblem[] {
+  const { level = 1, members } = facts;
+  const known = Math.min(...members.map((member) => member.level ?? 1));
+  if (!raft.quorate || members.length === 0 || known <= level) return [];
+  const text = `the upgrade is not finished: all nodes know feature level ${known}, and the cluster has ${level}, so newer features and fixes are off`;
+  const next = 'holdfast cluster upgrade --finish';
+  return [problem('note', 'upgrade-unfinished', undefined, text, next)];
 }
 
 /** Connections that nodes lack, and that floating addresses need. */

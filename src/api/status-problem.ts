@@ -84,6 +84,7 @@ export type CoreProblemCode =
   | 'single-point-of-failure'
   | 'ca-key'
   | 'version-skew'
+  | 'upgrade-unfinished'
   | 'clocks-differ'
   | 'node-absent'
   | 'node-left'

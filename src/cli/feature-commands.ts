@@ -6,6 +6,7 @@ import type { ClusterConfig } from '../model/config.ts';
 import type { Settings } from '../model/settings/setting.ts';
 import type { Finding } from './doctor/finding.ts';
 import type { HelpSubject } from './help-groups.ts';
+import type { DetailedConcern } from './levels/concerns.ts';
 import type { LoadCommand } from './load-verbs.ts';
 
 /**
@@ -81,8 +82,8 @@ export interface FeatureDoubts {
 }
 
 export interface UpgradeChange {
-  /** The feature level from which the new meaning holds. */
-  readonly level: number;
+  /** Its row in `levelChanges`, which gives the feature level. */
+  readonly concerns: DetailedConcern;
   /** It holds as soon as a node runs the program of that level, also while the cluster keeps a lower one. */
   readonly isImmediate?: boolean | undefined;
   readonly text: string;

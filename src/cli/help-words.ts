@@ -149,6 +149,7 @@ const problems: Readonly<Record<CoreProblemCode, string>> = {
   'single-point-of-failure': 'the failure of one node stops services until it is back.',
   'ca-key': 'the key that admits new nodes is lost, exposed, or on one node only.',
   'version-skew': 'the nodes run different versions.',
+  'upgrade-unfinished': 'all nodes know a higher feature level than the cluster has.',
   'clocks-differ': 'the wall clock of a node differs from those of the other nodes.',
   'node-absent': 'a node was added and has never joined.',
   'node-left': 'a node was shut down or stopped in order, and has not come back.',

@@ -8,6 +8,7 @@ import { DryRun } from '../../src/forecast/dry-run.ts';
 import { defaultNode } from '../../src/model/config.ts';
 import { instanceId, linkId, nodeId, resourceId } from '../../src/model/ids.ts';
 import type { FailureBan } from '../../src/model/plan.ts';
+import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import {
   calm,
   configOf,
@@ -434,6 +435,18 @@ rules: [{ ticket: { name: west, resource: shop } }]
     expect(codes(withMembers(member('alpha'), old))).toContain('version-skew');
     const absent = member('delta', { presence: 'absent', incarnation: 0, sinceMs: wallMs });
     expect(codes(withMembers(member('alpha'), member('bravo'), absent))).toContain('node-absent');
+  });
+
+  test('an unfinished upgrade is a note once all nodes know a higher level, and no alarm', () => {
+    const at = (level: number, ...known: readonly number[]): StatusReport => {
+      const { facts, ...rest } = calm();
+      const members = facts.members.map((it, i) => ({ ...it, level: known[i] }));
+      return { ...rest, facts: { ...facts, level, members } };
+    };
+    expect(codes(at(19, 21, 20, 21))).toContain('upgrade-unfinished');
+    expect(codes(at(19, 21, 19, 21))).not.toContain('upgrade-unfinished');
+    expect(codes(at(21, 21, 21, 21))).not.toContain('upgrade-unfinished');
+    expect(checkedCluster(at(20, 21, 21, 21))).toEqual(checkedCluster(at(21, 21, 21, 21)));
   });
 
   test('addresses alone need no fencing, and with fencing nothing is unprotected', () => {

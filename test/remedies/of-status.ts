@@ -1,6 +1,7 @@
 import { vi } from 'vitest';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { instanceId } from '../../src/model/ids.ts';
+import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { FitHost } from '../sim/features/fit.ts';
 import { grayFaults } from '../sim/gray-faults.ts';
 import { goodAgents } from '../sim/operation-script.ts';
@@ -57,6 +58,12 @@ function refuseFencing(scene: Scene, node: string): void {
 /** The problems of `status`, each with the command that it proposes. */
 export const ofStatus: readonly RemedyCase[] = [
   { status: 'maintenance', cause: ['maintenance on'], proposes: 'holdfast maintenance off' },
+  {
+    status: 'upgrade-unfinished',
+    shape: { level: FEATURE_LEVEL - 1 },
+    proposes: 'holdfast cluster upgrade --finish',
+    answer: 'simulated',
+  },
   {
     status: 'times-too-short',
     config: 'options: { profile: fastest }',

@@ -1,22 +1,26 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { FAILED_CHECK_LEVEL, FAILURE_FENCES_LEVEL } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { onFailOfMonitor, onFailOfOperation } from '../../model/on-fail.ts';
 import { listText } from '../../model/reason-text.ts';
 import { allPrimitives, primitivesOf } from '../../model/resources.ts';
 import { commandFeatures, type UpgradeChange } from '../feature-commands.ts';
+import { plainText, rowsBetween } from '../levels/changes-between.ts';
+import { concernedIn } from '../levels/concerns.ts';
 import type { Finding } from './finding.ts';
 
 /** A setting that works as it is written needs no note for ever. */
 const NAMED_MS = 30 * 86_400_000;
+/** Number of names in one finding. */
+const NAMES_MAX = 5;
 
-/** The settings whose meaning the last upgrade has changed, or the next rise of the feature level will change. */
+/** The changes of the last upgrade, and of the next rise of the feature level, that concern this cluster. */
 export async function upgradeFindings(
   config: ClusterConfig,
   { upgrade, facts, wallMs }: Pick<StatusReport, 'upgrade' | 'facts' | 'wallMs'>,
 ): Promise<readonly Finding[]> {
-  const { level = 1 } = facts;
+  const { level = 1, members } = facts;
   const from = upgrade !== undefined && wallMs - upgrade.atMs < NAMED_MS ? upgrade.from : level;
+  const to = Math.max(level, ...members.map((member) => member.level ?? 1));
   const ofFeatures = await Promise.all(
     commandFeatures.map((it) => it.upgradeChanges?.(config) ?? []),
   );
@@ -24,15 +28,27 @@ export async function upgradeFindings(
     ...fenceChanges(config, primitive),
     ...checkChanges(config, primitive),
   ]);
-  return [...ofResources, ...ofFeatures.flat()]
-    .filter((change) => change.level > from)
-    .map(({ level: since, isImmediate, text, fix }) => ({
-      severity: 'note',
-      topic: 'upgrade',
-      node: undefined,
-      text: since > level && !isImmediate ? `once the upgrade is finished, ${text}` : text,
-      fix,
-    }));
+  const details = [...ofResources, ...ofFeatures.flat()];
+  const concerned = new Map(Object.entries(concernedIn(config, members)));
+  return rowsBetween(from, to).flatMap(({ level: since, change, remedy, concerns = '' }) => {
+    const names = [...new Set(concerned.get(concerns))];
+    if (names.length > 0)
+      return [note(`${plainText(change)}. This concerns ${namesText(names)}`, plainText(remedy))];
+    return details
+      .filter((detail) => detail.concerns === concerns)
+      .map(({ isImmediate, text, fix }) =>
+        note(since > level && !isImmediate ? `once the upgrade is finished, ${text}` : text, fix),
+      );
+  });
+}
+
+function note(text: string, fix: string): Finding {
+  return { severity: 'note', topic: 'upgrade', node: undefined, text, fix };
+}
+
+function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  return listText(more > 0 ? [...names.slice(0, NAMES_MAX), `${more} more`] : names);
 }
 
 /** `on-fail: fence` had an effect only after a failed stop. */
@@ -60,7 +76,7 @@ function fenceChanges(config: ClusterConfig, primitive: PrimitiveConfig): readon
     byMonitor && monitors.length > 1
       ? 'if that is not intended: holdfast config edit'
       : `if that is not intended: holdfast resource set ${id} ${settings}`;
-  return [{ level: FAILURE_FENCES_LEVEL, text, fix }];
+  return [{ concerns: 'on-fail-fence', text, fix }];
 }
 
 /** `on-fail` of the first monitor applied to all monitors, and to probes. */
@@ -73,6 +89,6 @@ function checkChanges(config: ClusterConfig, primitive: PrimitiveConfig): readon
   if ([...later, ofProbe ?? first].every((reaction) => reaction === first)) return [];
   const text = `each monitor of ${id}, and its probe, follows its own "on-fail". Before, "${first}" of the first monitor applied to all`;
   return [
-    { level: FAILED_CHECK_LEVEL, text, fix: 'if that is not intended: holdfast config edit' },
+    { concerns: 'on-fail-monitors', text, fix: 'if that is not intended: holdfast config edit' },
   ];
 }

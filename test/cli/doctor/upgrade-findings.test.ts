@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { upgradeFindings } from '../../../src/cli/doctor/upgrade-findings.ts';
 import { nextDue } from '../../../src/features/tasks/calendar/due-times.ts';
 import { withFormerDays } from '../../../src/features/tasks/cli/upgrade-changes.ts';
-import { calm, configOf } from '../support/status-fixture.ts';
+import { calm, configOf, siteText } from '../support/status-fixture.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -25,7 +25,7 @@ async function texts(level: number, from?: number, agoMs = DAY_MS): Promise<read
   const { facts, wallMs } = calm();
   const upgrade = from === undefined ? {} : { upgrade: { from, atMs: wallMs - agoMs } };
   const findings = await upgradeFindings(config, {
-    facts: { ...facts, level },
+    facts: { ...facts, level, members: facts.members.map((it) => ({ ...it, level: 13 })) },
     wallMs,
     ...upgrade,
   });
@@ -55,6 +55,28 @@ test('it names them before they change, while the level is kept', async () => {
   );
   expect(announced).toHaveLength(4);
   expect(await texts(10)).toHaveLength(5);
+});
+
+async function fromLevel12(text: string, level: number): Promise<readonly string[]> {
+  const { facts, wallMs } = calm();
+  const members = facts.members.map((it) => ({ ...it, level: 16 }));
+  const upgrade = level === 12 ? {} : { upgrade: { from: 12, atMs: wallMs } };
+  const status = { facts: { ...facts, level, members }, wallMs, ...upgrade };
+  const findings = await upgradeFindings(configOf(text), status);
+  return findings.map(({ text, fix }) => `${text} -> ${fix}`);
+}
+
+test.each([12, 16])('at level %i it names the rows that concern the cluster', async (level) => {
+  const found = await fromLevel12(siteText, level);
+  expect(found).toContain(
+    'After "--finish", the copies of a clone or warm standby restart one after the other, at least 6 s each. ' +
+      'The time limit of "--wait" counts for each copy, and a stopped update ends it with exit code 113. This concerns proxy' +
+      ' -> "update: all", or "resource restart --together"',
+  );
+  expect(found.join()).toMatch(/Nodes watch the ports .* This concerns ip /);
+  // The cluster has neither, and the nodes do not know level 18 yet.
+  expect(found.join()).not.toMatch(/container|watchdog|own time limits/);
+  expect((await fromLevel12('cluster: empty', level)).join()).not.toMatch(/clone|ports/);
 });
 
 test('a schedule is named exactly if its days have changed, and the proposed one has the former days', () => {

@@ -1,7 +1,6 @@
 import type { UpgradeChange } from '../../../cli/feature-commands.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { CLOSED_LEVEL } from '../model/registration.ts';
 
 /** The services that every program on a node could join. */
 export function serviceChanges({ services = [] }: ClusterConfig): readonly UpgradeChange[] {
@@ -10,5 +9,7 @@ export function serviceChanges({ services = [] }: ClusterConfig): readonly Upgra
     .map(({ name }) => name);
   if (names.length === 0) return [];
   const text = `programs can register instances of ${listText(names)} only with "open: true", unless some had done so before`;
-  return [{ level: CLOSED_LEVEL, text, fix: 'if that is not intended: holdfast config edit' }];
+  return [
+    { concerns: 'open-services', text, fix: 'if that is not intended: holdfast config edit' },
+  ];
 }

@@ -2,7 +2,7 @@ import type { UpgradeChange } from '../../../cli/feature-commands.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { fieldsOf, parseSchedule } from '../model/task-schedule.ts';
-import { CRON_LEVEL, type TaskConfig, unitOfTask } from '../model.ts';
+import { type TaskConfig, unitOfTask } from '../model.ts';
 
 const fix = 'if that is not intended: holdfast config edit';
 
@@ -15,7 +15,7 @@ function dayChanges({ id, schedule }: TaskConfig): readonly UpgradeChange[] {
   const former = schedule === undefined ? undefined : withFormerDays(schedule);
   if (former === undefined) return [];
   const text = `task ${id} is due on fewer days: with "${schedule}" day and weekday must both match. Before, one was enough; "${former}" gives those days`;
-  return [{ level: CRON_LEVEL, text, fix }];
+  return [{ concerns: 'task-days', text, fix }];
 }
 
 /** A schedule that has the days which this one had below `CRON_LEVEL`; undefined: they are the same. */
@@ -44,5 +44,5 @@ function commandChanges(task: TaskConfig): readonly UpgradeChange[] {
   ];
   if (changes.length === 0) return [];
   const text = `task ${id} ${listText(changes)}`;
-  return [{ level: CRON_LEVEL, isImmediate: true, text, fix }];
+  return [{ concerns: 'task-commands', isImmediate: true, text, fix }];
 }

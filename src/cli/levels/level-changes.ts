@@ -1,0 +1,568 @@
+import type { Concern, DetailedConcern } from './concerns.ts';
+
+/** A row of "What an upgrade changes" in docs/operations.md, in Markdown. */
+export interface LevelChange {
+  /** Its first sentence must be clear without the others. */
+  readonly change: string;
+  readonly remedy: string;
+  /** The clusters in which `doctor` names it. Undefined: neither configuration nor status shows whether it matters. */
+  readonly concerns?: Concern | DetailedConcern;
+}
+
+export interface LevelChanges {
+  readonly level: number;
+  /** The last version of the level before it. */
+  readonly after: string;
+  readonly changes: readonly LevelChange[];
+}
+
+/**
+ * The changes of behaviour of each feature level, newest first. Levels up to 10 were all released as 0.1.0, so their changes are
+ * among those of level 11. `HOLDFAST_REWRITE=1 npm run unit -- test/docs/levels.test.ts` writes the tables of the manual.
+ */
+export const levelChanges: readonly LevelChanges[] = [
+  { level: 21, after: '0.2.2224', changes: [] },
+  {
+    level: 20,
+    after: '0.2.2145',
+    changes: [
+      {
+        change:
+          'In a pair, `node remove` also removes a silent node that has the vote, and `quorum recover --lost` works while holdfast runs',
+        remedy: 'check scripts that run them with `--yes`',
+        concerns: 'pair',
+      },
+      {
+        change:
+          'On the node that is left of a pair, `resource restart` restarts the last copy instead of waiting',
+        remedy: 'nothing',
+        concerns: 'pair',
+      },
+      {
+        change:
+          'After a boot, either node of a pair listens for the other one for 3 s before it starts services',
+        remedy: 'nothing',
+        concerns: 'pair',
+      },
+      {
+        change:
+          'After `--finish`, a standby, shutdown or update [waits for open connections](planned-moves.md): up to 30 s, or 2 s for a service that runs only once',
+        remedy: '`drain: 0s`',
+        concerns: 'addresses',
+      },
+    ],
+  },
+  {
+    level: 19,
+    after: '0.2.2104',
+    changes: [
+      {
+        change:
+          '[A fault of a node counts before all scores](placement.md). A resource with a very high preference or stickiness leaves a faulty node, and waits for `return-after`',
+        remedy: 'use `only` if it must stay',
+        concerns: 'preferences',
+      },
+      {
+        change:
+          'A service that has left a node for a closed port does not return until something shows a repair',
+        remedy: '`holdfast resource cleanup`, or `resource move`',
+        concerns: 'health',
+      },
+      {
+        change:
+          '`node reboot`, `node poweroff`, `cluster patch`, `drill` and `--safe` end with exit code 107 if a resource would work on no other node',
+        remedy: '`--allow-stop`',
+      },
+      {
+        change:
+          'Webhooks and providers use [the proxy](holdfast-service.md#cas-and-proxy) in the environment of the unit, also one from `DefaultEnvironment=`',
+        remedy: '`no_proxy=*` for the unit',
+        concerns: 'webhooks',
+      },
+      {
+        change:
+          'A change or restart waits while no other copy works, and after `--finish` until the node has [prepared it](changes.md#prepare-then-stop)',
+        remedy: '`resource restart --together`, or `update: all`',
+        concerns: 'copies',
+      },
+      {
+        change: 'At a terminal, `config rollback` asks before it removes or stops something',
+        remedy: '`--yes`',
+      },
+    ],
+  },
+  {
+    level: 18,
+    after: '0.2.2062',
+    changes: [
+      {
+        change:
+          'After `--finish`, a lost lease [pauses](hiccups.md#the-pause) resources, unless `on-lease-lost` is written. They keep their locks meanwhile, and get no SIGTERM before a takeover',
+        remedy: '`holdfast set on-lease-lost=stop`',
+        concerns: 'pausable',
+      },
+      {
+        change:
+          'After `--finish`, a systemd unit without a written `timeout` has [its own time limits](resource-agents.md#systemd-units) in place of 60 s: usually 90 s, and none for the start of `Type=oneshot`. Its parts (`PartOf=`) are no longer killed during their stop',
+        remedy: '`start: { timeout: 60s }` and `stop: { timeout: 60s }` keep the former limits',
+        concerns: 'units',
+      },
+      {
+        change:
+          'PostgreSQL with the agent `pgsql`: [a crashed primary](../examples/postgresql/README.md#after-the-failure-of-a-primary) starts again if no other copy was promoted. A replica that has diverged from the primary is stopped and locked',
+        remedy: '`holdfast resource reinit`, or `reinit: auto` after `--finish`',
+        concerns: 'pgsql',
+      },
+      {
+        change:
+          'After `--finish`, a copy of a clone that has died gets no notifications, also none before its own stop',
+        remedy: 'let your agent clean up in `stop`',
+        concerns: 'notified',
+      },
+      {
+        change:
+          'After `--finish`, `health` stops [a costly server](health.md#patience) after 10 to 30 s, unless the check has written times. A lost carrier moves it after 5 s',
+        remedy: '`patience: 0s` keeps the former times',
+        concerns: 'health',
+      },
+      {
+        change: '`health` counts a late answer as a sign of life',
+        remedy: 'write `timeout: 500ms` if a slow server must be restarted',
+        concerns: 'health',
+      },
+      {
+        change: 'If all copies fail alike, `health` no longer restarts the one with the clients',
+        remedy: '`holdfast resource restart`',
+        concerns: 'health',
+      },
+      {
+        change:
+          '`--finish` may add a revision with the same text to `config history`. It refuses if the new version cannot read that text',
+        remedy: '`holdfast config edit`',
+      },
+    ],
+  },
+  {
+    level: 17,
+    after: '0.2.2007',
+    changes: [
+      {
+        change:
+          '`node remove` and `node replace` refuse a node of a disarmed cluster. After `--finish` they also refuse one that may still have a mount or another resource that the lease cannot stop',
+        remedy: '`holdfast fence confirm NODE` first, if it is off',
+      },
+      {
+        change:
+          'If holdfast is killed and does not return within its lease, [a guard](holdfast-service.md#the-guard) stops the exclusive resources of its node',
+        remedy: '`holdfast maintenance on --disarm` keeps them running without holdfast',
+      },
+      {
+        change:
+          'The outputs of a task are deleted when it is removed or renamed; with the upgrade also those of tasks that were removed earlier',
+        remedy: 'first copy them from `/var/lib/holdfast/tasks`',
+        concerns: 'tasks',
+      },
+      {
+        change: '`cluster upgrade --finish` asks at a terminal',
+        remedy: '`--yes`; scripts are not asked',
+      },
+      {
+        change: 'A disarmed cluster refuses a file that makes a ticket automatic',
+        remedy: '`holdfast maintenance off` first',
+        concerns: 'tickets',
+      },
+      {
+        change:
+          'After `--finish`, a new resource [waits for a node that is behind](maintenance.md#take-over-a-running-service). A service that was started by hand waits for its node if that is lost, also after a maintenance',
+        remedy: 'repair the node; or switch it off, and confirm that',
+      },
+      {
+        change:
+          'After `--finish`, [removed resources](concepts.md#removed-and-renamed-resources) stop one after the other, and a new name waits for the former one',
+        remedy: 'nothing',
+      },
+    ],
+  },
+  {
+    level: 16,
+    after: '0.2.1926',
+    changes: [
+      {
+        change:
+          '**After `--finish`, the copies of a clone or warm standby [restart one after the other](changes.md)**, at least 6 s each. The time limit of `--wait` counts for each copy, and a stopped update ends it with exit code 113',
+        remedy: '`update: all`, or `resource restart --together`',
+        concerns: 'copies',
+      },
+      {
+        change:
+          'A changed copy goes back unless it passes its `health` check within 20 s, or within a `start-period` that you have written',
+        remedy: '`update: { timeout: 2min }`',
+        concerns: 'copies',
+      },
+      {
+        change:
+          'A new value of a secret restarts the copies of a clone or warm standby that use it',
+        remedy: '`update: { on-secret: ignore }`',
+        concerns: 'copies',
+      },
+      {
+        change:
+          'A service or address that is found on one node is [taken over](maintenance.md#take-over-a-running-service), not restarted. Such an address ends with the lease from then on',
+        remedy: '`holdfast resource restart` if you want a restart',
+      },
+      {
+        change: 'In maintenance each resource is probed about every 2 s on each node',
+        remedy: 'nothing',
+      },
+      {
+        change:
+          'A copy is not promoted while the resource with which a mandatory rule places it runs nowhere. A group that fits on no node may go to another one than before',
+        remedy: 'give the rule a finite score; `holdfast simulate` shows the placement',
+        concerns: 'promotable',
+      },
+      {
+        change:
+          '`import keepalived` makes a server that a check script tests a warm standby of the cluster',
+        remedy: '`--keep-scripts` leaves it outside',
+      },
+    ],
+  },
+  {
+    level: 15,
+    after: '0.2.1849',
+    changes: [
+      {
+        change:
+          '**With a watchdog, other nodes [wait four times its timeout](fencing.md#how-long-others-wait)**: with `5s` a takeover takes 21 s in place of 7 s. Tickets wait longer too',
+        remedy: '`holdfast fence test --measure NODE` shortens that',
+        concerns: 'watchdogs',
+      },
+      {
+        change:
+          'During the upgrade, an older leader ends the fencing by a shared disk after the `timeout` of that device',
+        remedy: 'first raise it to more than four times the timeout of the watchdog',
+        concerns: 'disks',
+      },
+      {
+        change:
+          'A node does not start if the driver of its watchdog has no "magic close" (`wdctl` shows `MAGICCLOSE`)',
+        remedy: 'before the upgrade, load the driver with `nowayout=1`, or use another one',
+        concerns: 'watchdogs',
+      },
+      {
+        change:
+          'With a shared disk, a node that is stopped and cannot hand its resources over resets itself',
+        remedy: 'nothing',
+        concerns: 'disks',
+      },
+      {
+        change:
+          '`check` warns for a day after a node has reset itself. Missing real-time priority is a note of `doctor`, no longer a warning',
+        remedy: '`holdfast resource cleanup --node NODE` ends the warning',
+      },
+      {
+        change:
+          '[Existing containers](containers.md#containers-from-an-earlier-version) still move without their data, and `check` warns about that. New ones stay on the node of their data',
+        remedy: 'set `data` for each',
+        concerns: 'containers',
+      },
+      {
+        change:
+          'After `--finish`, containers start in `holdfast-containers.scope`, so limits of `holdfast.service` no longer cover them',
+        remedy: 'give them [their own limits](containers.md#memory-and-processors)',
+        concerns: 'containers',
+      },
+      {
+        change: 'In a container every user may listen on a port below 1024, as with Docker',
+        remedy: 'nothing',
+        concerns: 'containers',
+      },
+      {
+        change: 'Steady clients of a published UDP port need the program `conntrack` on each node',
+        remedy: 'install it',
+        concerns: 'containers',
+      },
+      {
+        change: 'Most files from `import compose` need feature level 15',
+        remedy: 'finish the upgrade before you apply them',
+      },
+    ],
+  },
+  {
+    level: 14,
+    after: '0.2.1752',
+    changes: [
+      {
+        change:
+          'After `--finish`, a [node that is behind](concepts.md#a-node-that-is-behind) loses its vote and gets no resources. If a failure or an order waits for it for `agent-grace`, it loses its lease, and all its exclusive resources move',
+        remedy: 'raise `agent-grace` if disks may hang for longer and you prefer to wait',
+        concerns: 'nodes',
+      },
+      {
+        change:
+          'A blocked port usually has the problem code `node-behind` in place of `reports-late`. Alerts of the kind `node` include `node-behind` and `node-caught-up`',
+        remedy: 'let scripts expect these',
+      },
+      {
+        change:
+          'An idle node writes one byte to its disk every 2 s, and exchanges a full-size packet with the leader each second. A wrong MTU now shows without a change',
+        remedy: 'repair the MTU if `status` names the node',
+      },
+      {
+        change:
+          'Nodes [watch the ports](watched-ports.md) behind floating addresses, and `check` warns if they fail. Port 80 gets an empty connection every 2 s',
+        remedy: 'add `health`; or `health: off`, or `watch-ports: false`',
+        concerns: 'addresses',
+      },
+      {
+        change:
+          'A takeover [resets the connections](waiting-clients.md) of the former holder, if `nftables` is installed',
+        remedy: '`wake-clients: false` prevents that',
+        concerns: 'addresses',
+      },
+      {
+        change:
+          '`node reboot`, `cluster patch` and `cluster upgrade` end with exit code 107 if a node cannot open new connections to the voters',
+        remedy: 'open port 7400, as the message says',
+      },
+      {
+        change:
+          'A node that only others hear stays `unknown` on the asked node, and the column RUNS can contain an age. The sentence of `why` contains a time',
+        remedy: 'let scripts read `--json`',
+      },
+      {
+        change:
+          'Files that the configuration names, such as certificates, must be regular files of at most 16 MiB',
+        remedy: 'nothing',
+      },
+    ],
+  },
+  {
+    level: 13,
+    after: '0.2.1642',
+    changes: [
+      {
+        change:
+          'The roles `view` and `register` get `***` for each [parameter that is not public](roles.md), and a file with such a value is refused. `resource debug --trace` of a resource with a secret needs `admin`',
+        remedy: 'give programs that read parameters the role `operate`',
+      },
+      {
+        change:
+          'A rule or a ban for the address of a [warm standby](two-nodes.md#warm-standby) no longer keeps its servers off that node',
+        remedy: 'name the group in the rule',
+        concerns: 'standbys',
+      },
+      {
+        change:
+          'A change that puts one systemd unit into two resources is refused. An existing pair keeps running',
+        remedy: 'remove one of them; `status` names them',
+      },
+      {
+        change:
+          'Until `--finish`, [`cluster patch`](patching.md) uses an ordinary standby, which cannot take resources back when another node fails',
+        remedy: 'patch after the upgrade',
+      },
+      {
+        change:
+          'A removed node has kept the key of the log: with the shared witness, an attacker [had root on all nodes](security.md#a-node). `--finish` replaces the key',
+        remedy: 'finish the upgrade',
+        concerns: 'witnesses',
+      },
+      {
+        change:
+          'A node or witness with a damaged log no longer ends with exit code 78: it [repairs it](troubleshooting.md#a-damaged-log), and does not vote meanwhile',
+        remedy: 'watch `holdfast check` instead of the unit; remove `log.damaged-*` afterwards',
+      },
+      {
+        change:
+          'Nodes compare their logs. If an earlier fault has left one with [another history](troubleshooting.md#a-restored-disk-or-another-history), it stops its resources after the upgrade',
+        remedy: 'restart holdfast there',
+      },
+      {
+        change:
+          'A node whose agent ends again after each start gives its resources to other nodes. A process that outlives the deadline of its ticket resets the host',
+        remedy: 'nothing',
+      },
+      {
+        change:
+          '[Tickets](tickets.md): while another cluster is down, a site that has restarted waits for the time of a takeover, and for that cluster or `--is-off` if the arbiter was down too. An upgraded arbiter cannot be downgraded',
+        remedy:
+          'upgrade all sites and arbiters: only then are returning sites and restored disks safe',
+        concerns: 'tickets',
+      },
+      {
+        change:
+          'After `--finish`, a leader whose clock is 5 minutes or more away from most voters no longer sets the [clock of the cluster](concepts.md#wrong-clocks). Bans and tokens from before keep their dates',
+        remedy: 'set the clocks of all nodes',
+      },
+      {
+        change:
+          'After `--finish`, `secret set` keeps the last line break in the file and in `secret.NAME`',
+        remedy:
+          'use `printf %s` instead of `echo` for a password in a file; set keys again that have lost their line break',
+      },
+      {
+        change:
+          '`cluster patch` keeps edited configuration files of dpkg, reboots RHEL without `yum-utils` when needed, and lets its node run what no other node can',
+        remedy: 'nothing',
+      },
+      {
+        change:
+          'Drop-ins of `resource-agents-deps.target` take effect: their units start before holdfast',
+        remedy: 'remove those that you do not want',
+      },
+      {
+        change:
+          "Imports refuse Compose files over 1 MB or 500 services, Pacemaker's over 100 MB, and others over 4 MB",
+        remedy: 'split the file',
+      },
+      {
+        change: '`backup restore --tree` also ends the sessions of Consul',
+        remedy: 'clients must create new ones, as after any expired session',
+      },
+      {
+        change:
+          '`crm_mon` has nodes on standby, in maintenance or lost in lines of their own, as in Pacemaker',
+        remedy: 'check scripts that look for them in `Online:` or `OFFLINE:`',
+      },
+      {
+        change:
+          'Unlike early versions of this level, `node remove` and `node replace` refuse while resources wait for the fencing of that node',
+        remedy: '`holdfast fence confirm NODE` first, if it is off',
+      },
+    ],
+  },
+  {
+    level: 12,
+    after: '0.2.1242',
+    changes: [
+      {
+        change:
+          '**[`on-fail: fence`](fencing.md#on-fail-fence) fences the node** after a failed monitor, start, promotion, demotion or migration, and when a process dies. Before, the resource restarted',
+        remedy: '`on-fail: restart` keeps that. `doctor` names each resource',
+        concerns: 'on-fail-fence',
+      },
+      {
+        change:
+          'Each monitor and the probe follow their own `on-fail`. Before, that of the first monitor applied',
+        remedy: '`doctor` names each resource where they differ',
+        concerns: 'on-fail-monitors',
+      },
+      {
+        change:
+          '`probe: never`, `probe: exclusive` and `probes: false` prevent probes. Before, they had no effect',
+        remedy: 'remove them if such a resource could be running there',
+      },
+      {
+        change:
+          "In Consul's API, a `dc` that is no site is an error, and `agent/health/service` answers JSON",
+        remedy:
+          'nothing at first: [`legacy-http`](services.md#clients-of-010) keeps both. Then leave out `dc`, and add `format=text`',
+        concerns: 'discovery',
+      },
+      {
+        change: 'The package no longer recommends `resource-agents`',
+        remedy:
+          'install it on new nodes if you use OCF agents; on the others: `apt-mark manual resource-agents`',
+      },
+      {
+        change: '`--to` and repositories, and more than 500 nodes, need feature level 12',
+        remedy: 'use `--package` for this upgrade, and add nodes after it',
+      },
+    ],
+  },
+  {
+    level: 11,
+    after: '0.1.0',
+    changes: [
+      {
+        change: 'There is no downgrade in place, also with `--keep-level`',
+        remedy: 'take a [backup](#backup) first',
+      },
+      {
+        change:
+          'The HTTP ports [refuse](services.md#web-pages) unknown host names and changes by GET',
+        remedy:
+          'nothing at first: [`legacy-http`](services.md#clients-of-010) keeps reads under every name, and GET from programs. `status --all` lists the names, with the command that closes it',
+        concerns: 'discovery',
+      },
+      {
+        change: 'A change without a token under an unknown host name is refused immediately',
+        remedy: 'let local programs use `127.0.0.1` before the upgrade',
+        concerns: 'discovery',
+      },
+      {
+        change:
+          '**A task runs on fewer days** if its day or weekday begins with `*/`, as in `0 3 */2 * 1`: both must match, as in cron',
+        remedy: '`1-31/2` keeps the former days. `doctor` names each task',
+        concerns: 'task-days',
+      },
+      {
+        change:
+          'A task gets its `SHELL` and the `HOME` of its `user`, and the cluster waits for a line that ends in `&`',
+        remedy:
+          '`doctor` names those with `SHELL` or `user`. [Import a crontab](tasks.md#coming-from-cron) again if it has `TZ`, `CRON_TZ`, relative paths or `run-parts`',
+        concerns: 'task-commands',
+      },
+      {
+        change:
+          'Programs cannot join a service with `at` (exit code 64), unless some had done so before',
+        remedy: 'give it `open: true`. `doctor` names each service',
+        concerns: 'open-services',
+      },
+      {
+        change:
+          'The role `register` works only for its own node, and HTTP checks use only GET, HEAD and OPTIONS',
+        remedy: 'register on the node of the program; change other checks',
+      },
+      {
+        change:
+          'One machine gets at most 2000 connections to a coordination server, and [other ports have limits](security.md#limits) too',
+        remedy: 'raise `connections-per-address`',
+        concerns: 'coordination',
+      },
+      {
+        change:
+          '`--wait` ends with exit code 113 if the result does not run, and `leave --wait` with 106 on a learner without a quorum',
+        remedy: 'let scripts expect these',
+      },
+      {
+        change:
+          '`apply` keeps roles, fence devices, `overlap` and options that commands have set, if the file does not mention them',
+        remedy: '`--exact` removes them',
+      },
+      {
+        change:
+          '[Votes follow the nodes that work](concepts.md#nodes-and-quorum): after a power cut, a majority of the last voters must start',
+        remedy: '`status` names them',
+      },
+      {
+        change:
+          'A [shared witness](two-nodes.md#one-witness-for-many-clusters) has had the configuration in plain text, and its disk may keep that',
+        remedy:
+          'after `--finish`, remove it and add it again. If you do not trust it, change the passwords; if it was stolen, make a new cluster',
+        concerns: 'witnesses',
+      },
+      {
+        change:
+          'The coordination servers have used the keys of their nodes, and all heartbeats one key. [Security](security.md) holds only after `--finish`',
+        remedy: 'then run `systemctl restart holdfast-coordination` on one node after the other',
+        concerns: 'coordination',
+      },
+      {
+        change:
+          'Copies of examples have faults: `haproxy-pair` could repeat a POST; `run_on_leader.py` and `worker.py` could run beside their successor; PostgreSQL needs another order for its address',
+        remedy: 'compare with the present [examples](../examples). `apply` warns about the order',
+      },
+      {
+        change: 'Routes from `import keepalived` were lost when their device went down',
+        remedy: 'import again; `config check` names the resources',
+      },
+      {
+        change:
+          'Before feature level 10: mounts, virtual machines and Docker containers [wait for a fence device](concepts.md#what-the-end-of-the-lease-cannot-stop), if there is one. Units of the cluster start only where it runs them. `apply` refuses the file of another cluster',
+        remedy: '`status` names the resources; `apply --rename` accepts such a file',
+      },
+    ],
+  },
+];
