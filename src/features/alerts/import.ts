@@ -70,6 +70,7 @@ function alertFrom(element: Element, source: Source): readonly AlertConfig[] {
       { id: name, file, on, to: to.flatMap(({ attributes }) => attributes.value ?? []) },
       settings,
       at,
+      source,
     );
   const own = special.map((recipient) => {
     const name = names.another(written);
@@ -116,6 +117,7 @@ function alertOf(
   { id, file, on, to }: Pick<AlertConfig, 'id' | 'on'> & { file: string; to: readonly string[] },
   { meta, parameters }: Settings,
   place: Place,
+  { secrets }: Source,
 ): AlertConfig {
   const { timeout, enabled: _, 'timestamp-format': timeFormat, ...more } = meta.always;
   for (const [name, value] of Object.entries(more)) {
@@ -127,8 +129,12 @@ function alertOf(
     id,
     channel: { kind: 'script', file, to, timeFormat: timeFormat ?? alertDefaults.timeFormat },
     on,
-    ...secretsFrom(texts, isSecretParameter, `/etc/holdfast/alerts/${id}`, (name) =>
-      place.line(parameters.lines.get(name)),
+    ...secretsFrom(
+      texts,
+      isSecretParameter,
+      `/etc/holdfast/alerts/${id}`,
+      (name) => place.line(parameters.lines.get(name)),
+      secrets,
     ),
     timeoutMs: allowedMs(alertSettings.timeoutMs, timeoutMs),
     giveUpMs: alertDefaults.giveUpMs,

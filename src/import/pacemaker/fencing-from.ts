@@ -151,7 +151,13 @@ function deviceFrom(
   return {
     id,
     agent: found.agent,
-    ...secretsFrom(Object.fromEntries(given), isSecret, `/etc/holdfast/fence/${id}`, () => place),
+    ...secretsFrom(
+      Object.fromEntries(given),
+      isSecret,
+      `/etc/holdfast/fence/${id}`,
+      () => place,
+      from.secrets,
+    ),
     targets,
     ...(asksNodes ? { asksNodes: true } : {}),
     ...(meta.more?.provides === 'unfencing' || unfencing.includes(type) ? { unfences: true } : {}),

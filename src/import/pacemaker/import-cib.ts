@@ -34,9 +34,14 @@ export interface ImportedCib {
 }
 
 /** Imports a Pacemaker configuration, and tries whether it still means the same. Only a script of pcs needs `metadataOf`. */
-export function importCib(text: string, nowS: number, metadataOf?: MetadataOf): ImportedCib {
+export function importCib(
+  text: string,
+  nowS: number,
+  metadataOf?: MetadataOf,
+  secrets?: Map<string, string>,
+): ImportedCib {
   const cib = parseCib(text, metadataOf);
-  const { config, notes } = importConfig(cib, nowS, 'cluster');
+  const { config, notes } = importConfig(cib, nowS, 'cluster', secrets);
   const yaml = importedText({ config, notes });
   const read = readConfig(yaml);
   return {

@@ -67,10 +67,15 @@ interface Defaults {
 }
 
 /** Converts a Pacemaker configuration. `nowS`: the present time, for conditions relative to it. */
-export function importConfig(cib: Element, nowS: number, use: ImportUse): Imported {
+export function importConfig(
+  cib: Element,
+  nowS: number,
+  use: ImportUse,
+  secrets?: Source['secrets'],
+): Imported {
   const configuration = childNamed(cib, 'configuration');
   const section = (name: string): Element | undefined => childNamed(configuration, name);
-  const source = newSource(cib, timeOf(cib, nowS), use !== 'memory');
+  const source = { ...newSource(cib, timeOf(cib, nowS), use !== 'memory'), secrets };
   const { names, notes } = source;
   noteAllParts(cib, source);
   const place = notes.at(section('crm_config'), 'options');

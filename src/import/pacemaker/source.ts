@@ -13,4 +13,6 @@ export interface Source {
   readonly nodeNames: Names;
   /** Whether the configuration is to be written into a file; a simulation takes every name and value as it is. */
   readonly isWritten: boolean;
+  /** Gets the passwords by their names as secrets, for a caller that stores them. Without it the user must write files. */
+  readonly secrets?: Map<string, string> | undefined;
 }

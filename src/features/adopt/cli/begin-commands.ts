@@ -15,7 +15,7 @@ import type { AdoptionRecord } from '../provision/adoption-record.ts';
 import type { BeginReport } from '../provision/begin.ts';
 import type { ManagerName, Source } from '../provision/former-manager.ts';
 import { adoptedHosts, type HostFlags, hostFlags } from './adopted-hosts.ts';
-import { importedConfig } from './imported-config.ts';
+import { type Imported, importedConfig, secretsOf } from './imported-config.ts';
 
 interface Flags extends HostFlags, BuildFlags {
   name: string | undefined;
@@ -79,13 +79,13 @@ abstract class AdoptBegin extends SshCommand {
       witnesses: flags.witness,
       hasFile: written !== undefined,
       configure: async (source, former) => {
-        const config = await this.#configuration(
-          written ?? (await this.#imported(source)),
-          flags,
-          former,
-        );
+        const { text, secrets } =
+          written === undefined
+            ? await this.#imported(source)
+            : { text: written, secrets: await secretsOf(source) };
+        const config = await this.#configuration(text, flags, former);
         cluster = config.parsed.name;
-        return config;
+        return { ...config, secrets };
       },
       package: readSource(flags),
       installs: flags.install,
@@ -106,8 +106,9 @@ abstract class AdoptBegin extends SshCommand {
     return report;
   }
 
-  async #imported(source: Source): Promise<string> {
-    const { text, lines } = await importedConfig(source);
+  async #imported(source: Source): Promise<Imported> {
+    const imported = await importedConfig(source);
+    const { lines } = imported;
     this.log(
       `imported the configuration of ${this.manager}${lines.length === 0 ? '; nothing is left out' : ''}`,
     );
@@ -115,7 +116,7 @@ abstract class AdoptBegin extends SshCommand {
       if (this.jsonEnabled()) process.stderr.write(`${safeText(line)}\n`);
       else this.log(`  ${safeText(line)}`);
     }
-    return text;
+    return imported;
   }
 
   /** With the name and the witnesses of the flags, or of the earlier run. */

@@ -6,10 +6,17 @@ export interface Imported {
   readonly text: string;
   /** What the user must know of the import: each omission, and each thing to decide. */
   readonly lines: readonly string[];
+  /** The passwords of the source, by the names of the secrets that the text has in their place. */
+  readonly secrets: ReadonlyMap<string, string>;
 }
 
 export async function importedConfig(source: Source): Promise<Imported> {
   return source.kind === 'keepalived' ? ofKeepalived(source.nodes) : ofPacemaker(source.cib);
+}
+
+/** For a configuration that the user has written, perhaps from a saved import. */
+export async function secretsOf(source: Source): Promise<Imported['secrets']> {
+  return source.kind === 'pacemaker' ? (await ofPacemaker(source.cib)).secrets : new Map();
 }
 
 async function ofKeepalived(nodes: readonly KeepalivedSource[]): Promise<Imported> {
@@ -35,7 +42,7 @@ async function ofKeepalived(nodes: readonly KeepalivedSource[]): Promise<Importe
       const message = 'keepalived has virtual servers, whose connections cannot be taken over';
       throw new UserError('unsafe', message, 'change with a stop: docs/coming-from-keepalived.md');
     }
-    return { text: result.text, lines: await linesOf(result.notes) };
+    return { text: result.text, lines: await linesOf(result.notes), secrets: new Map() };
   } catch (cause) {
     if (!(cause instanceof KeepalivedMistake)) throw cause;
     throw new UserError('invalid-config', cause.message, undefined, cause);
@@ -46,13 +53,14 @@ async function ofPacemaker(cib: string): Promise<Imported> {
   const { importCib } = await import('../../../import/pacemaker/import-cib.ts');
   const { readConfig } = await import('../../../model/config-file/read-config.ts');
   const { withLeasedAddresses } = await import('../provision/leased-addresses.ts');
-  const result = importCib(cib, Math.floor(Date.now() / 1000));
+  const secrets = new Map<string, string>();
+  const result = importCib(cib, Math.floor(Date.now() / 1000), undefined, secrets);
   const lines = await linesOf(result.notes);
   const read = readConfig(result.text);
-  if (read.kind === 'invalid') return { text: result.text, lines };
+  if (read.kind === 'invalid') return { text: result.text, lines, secrets };
   const { text, changed } = withLeasedAddresses(result.text, read.config);
   const adapted = `adapted: ${changed.join(', ')}: the agent address in place of IPaddr2, so that the lease protects it`;
-  return { text, lines: changed.length === 0 ? lines : [adapted, ...lines] };
+  return { text, lines: changed.length === 0 ? lines : [adapted, ...lines], secrets };
 }
 
 async function linesOf(notes: readonly Note[]): Promise<readonly string[]> {

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from '../../../model/config.ts';
+import { quoted } from '../../../model/shell-words.ts';
 import { RemoteCluster } from '../../../provision/remote/cluster-side.ts';
 import {
   type CreateOptions,
@@ -13,6 +14,7 @@ import {
   type WantedHost,
 } from '../../../provision/remote/survey.ts';
 import { sshTargetText } from '../../../provision/ssh/ssh-settings.ts';
+import { secretUses } from '../../secrets/model.ts';
 import { type AdoptedHost, floatingAddresses, lookAt } from './adopted-host.ts';
 import { type AdoptionRecord, recordOn, remember, storeOn } from './adoption-record.ts';
 import type { FormerManager, ManagerName, ReadSource, Source } from './former-manager.ts';
@@ -27,7 +29,11 @@ export interface BeginOptions extends Omit<CreateOptions, 'cluster' | 'config' |
   readonly configure: (
     source: Source,
     former: AdoptionRecord | undefined,
-  ) => Promise<{ readonly text: string; readonly parsed: ClusterConfig }>;
+  ) => Promise<{
+    readonly text: string;
+    readonly parsed: ClusterConfig;
+    readonly secrets: ReadonlyMap<string, string>;
+  }>;
 }
 
 export type BeginReport =
@@ -57,18 +63,14 @@ export async function beginAdoption(options: BeginOptions): Promise<BeginReport>
     const read = await manager.read(managed);
     if ('faults' in read) return unfit(read.faults);
     const hosts = options.hosts.map((wanted) => named(wanted, open, read));
-    const { text, parsed } = await options.configure(read.source, former);
+    const { text, parsed, secrets } = await options.configure(read.source, former);
+    // Changes that the user has made in holdfast stay, as long as the source is the same.
+    const isWritten = options.hasFile || former?.digest !== read.digest;
     const report = await createCluster({
       ...options,
       cluster: parsed.name,
       hosts,
-      // Changes that the user has made in holdfast stay, as long as the source is the same.
-      config: {
-        text,
-        parsed,
-        isWritten: options.hasFile || former?.digest !== read.digest,
-        byFlags: [],
-      },
+      config: { text, parsed, isWritten, byFlags: [] },
       watching: {
         manager: manager.name,
         units: manager.units,
@@ -76,6 +78,8 @@ export async function beginAdoption(options: BeginOptions): Promise<BeginReport>
       },
     });
     if (report.outcome !== 'done') return report;
+    const [first] = managed;
+    if (isWritten && first !== undefined) await storeSecrets(first, parsed, secrets, options.say);
     const record: AdoptionRecord = {
       manager: manager.name,
       cluster: parsed.name,
@@ -90,6 +94,22 @@ export async function beginAdoption(options: BeginOptions): Promise<BeginReport>
   } finally {
     for (const { remote } of open) remote.close();
   }
+}
+
+/** Stores those that the configuration uses. The fence devices have been tested without them, so they are tested again. */
+async function storeSecrets(
+  { host, remote }: OpenHost,
+  config: ClusterConfig,
+  secrets: ReadonlyMap<string, string>,
+  say: BeginOptions['say'],
+): Promise<void> {
+  const used = [...secrets].filter(([name]) => secretUses(config).some((it) => it.name === name));
+  for (const [name, value] of used) {
+    const script = `printf %s ${quoted(value)} | holdfast secret set ${quoted(name)}`;
+    await remote.shOrThrow(`the secret ${name}`, script);
+    say({ host, state: 'done', text: `stored the secret ${name}` });
+  }
+  if (used.length > 0) await remote.sh('holdfast fence test');
 }
 
 /** The rules of Pacemaker name its own nodes. */
