@@ -81,6 +81,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/heart/service-manager.test.ts',
   'test/import/keepalived/damaged.test.ts',
   'test/import/keepalived/import-keepalived.test.ts',
+  'test/import/keepalived/same-verdict.test.ts',
   'test/import/pacemaker/nothing-is-lost.test.ts',
   'test/model/config-file/write-config.test.ts',
   'test/provision/remote/try-reaches.test.ts',

@@ -21,7 +21,17 @@ export interface LevelChanges {
  * among those of level 11. `HOLDFAST_REWRITE=1 npm run unit -- test/docs/levels.test.ts` writes the tables of the manual.
  */
 export const levelChanges: readonly LevelChanges[] = [
-  { level: 21, after: '0.2.2224', changes: [] },
+  {
+    level: 21,
+    after: '0.2.2224',
+    changes: [
+      {
+        change:
+          'Earlier imports of keepalived could turn a check script into a `health` with another meaning. Now only [known forms](coming-from-keepalived.md#known-forms) are converted',
+        remedy: 'compare each imported `health` with its script, or import again',
+      },
+    ],
+  },
   {
     level: 20,
     after: '0.2.2145',

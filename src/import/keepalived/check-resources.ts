@@ -2,7 +2,7 @@ import type { Plain } from '../../model/config-file/plain.ts';
 import { durationText } from '../../model/duration.ts';
 import type { Names } from '../names.ts';
 import type { Check, NodeSettings } from './node-settings.ts';
-import { type Parameters, withVariants } from './per-node.ts';
+import { type Parameters, withSameKeys, withVariants } from './per-node.ts';
 import type { Remarks } from './remarks.ts';
 import { type ScriptMeaning, scriptMeaning } from './scripts/script-meaning.ts';
 import type { WrittenResource } from './unit-resources.ts';
@@ -37,7 +37,12 @@ export function checkResources(
     const id = names.another(isTaken ? `${first.id}-check` : first.id);
     attributes.set(key, id);
     const parameters = on.map(({ node, value }) => ({ node, value: parametersOf(value, id) }));
-    return [{ id, body: { agent: 'check', ...withVariants(parameters), ...timesOf(first) } }];
+    return [
+      {
+        id,
+        body: { agent: 'check', ...withVariants(withSameKeys(parameters)), ...timesOf(first) },
+      },
+    ];
   });
   return { resources, attributes };
 }
@@ -53,7 +58,12 @@ function noteScript(
     remarks.decide(path, at, text);
   }
   if (meaning.missing !== undefined) {
-    const text = `${meaning.missing} was not read. With a copy beside keepalived.conf, the import sees what it tests`;
+    const text = `${meaning.missing} was not read. With a copy beside keepalived.conf, the import sees what it tests. If the node has no such program, keepalived ignores this check, and here it fails`;
+    remarks.adapted(path, at, text);
+  }
+  if (/[|&;>]/.test(command.replaceAll(/'[^']*'|"[^"]*"/g, ''))) {
+    const text =
+      'keepalived passes `|`, `&&` and `>` to the program as arguments; here a shell reads them';
     remarks.adapted(path, at, text);
   }
   if (!meaning.isComplete && mayStartPrograms(command)) remarks.adapted(path, at, startsText);

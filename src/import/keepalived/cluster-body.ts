@@ -6,7 +6,7 @@ import { type CheckResources, checkResources } from './check-resources.ts';
 import { farmBodies } from './lvs/farm-bodies.ts';
 import type { Instance, NodeSettings } from './node-settings.ts';
 import { faultChecks, type NotifyResource, notifyResources } from './notify-resources.ts';
-import type { Remarks } from './remarks.ts';
+import type { Places, Remarks } from './remarks.ts';
 import { type Server, testedServices } from './tested-services.ts';
 import { unitResources, type WrittenResource } from './unit-resources.ts';
 import { unitRules } from './unit-rules.ts';
@@ -15,9 +15,11 @@ import { instancesOf, trackingsOf, type Unit, unitsOf } from './units.ts';
 export interface ClusterBody {
   /** The configuration, as it is written. */
   readonly body: Plain;
-  /** Where the parts of the original are in it, by their first words: `vrrp_instance VI_1`. */
-  readonly places: ReadonlyMap<string, readonly string[]>;
+  readonly places: Places;
+  readonly instances: number;
   readonly checks: number;
+  /** The keys of the checks in whose place it has a server. */
+  readonly replaced: ReadonlySet<string>;
 }
 
 /** More than all priorities and weights together, and less than the scores for a node on which the service works. */
@@ -37,7 +39,7 @@ interface PlacedUnit {
 }
 
 export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): ClusterBody {
-  const units = unitsOf(nodes);
+  const units = unitsOf(nodes, remarks);
   const names = new Names(
     units.map(({ name }) => name),
     true,
@@ -67,7 +69,9 @@ export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): C
   };
   const ofFarms = [...farms.names].map(([origin, name]) => [origin, ['farms', name]] as const);
   const places = new Map([...placesOf(placed, checks, nodes), ...ofFarms]);
-  return { body, places, checks: checks.resources.length };
+  const instances = units.flatMap(({ members }) => members).length;
+  const replaced = new Set(placed.flatMap(({ servers }) => servers.flatMap((it) => it.checks)));
+  return { body, places, instances, checks: checks.resources.length, replaced };
 }
 
 function placeUnits(
@@ -80,9 +84,11 @@ function placeUnits(
     const id = names.of(unit.name);
     const parts = unitResources(unit, services, names, remarks);
     const { servers } = services;
+    noteFailback(unit, remarks);
     if (parts.length > 0) return [{ unit, id, parts, isGroup: parts[0]?.id !== id, servers }];
-    const at = unit.members[0]?.on[0]?.value.at;
-    remarks.leftOut([], at, `vrrp_instance ${unit.name}: it has no address`);
+    for (const { value } of trackingsOf(unit)) {
+      remarks.leftOut([], value.at, `${value.path.join(' ')}: it has no address`);
+    }
     return [];
   });
 }
@@ -177,19 +183,30 @@ function highestOf({ members }: Unit): Instance | undefined {
   return all.toSorted((a, b) => b.priority - a.priority)[0];
 }
 
+function noteFailback(unit: Unit, remarks: Remarks): void {
+  const { staysAfterRepair, returnMs } = highestOf(unit) ?? {};
+  for (const it of instancesOf(unit)) {
+    const isSame = it.staysAfterRepair === staysAfterRepair && it.returnMs === returnMs;
+    if (isSame || it.failbackAt === undefined) continue;
+    const text = 'the setting of the node with the highest priority counts for all';
+    remarks.leftOut(
+      it.path,
+      it.failbackAt,
+      `${it.staysAfterRepair ? 'nopreempt' : 'preempt_delay'}: ${text}`,
+    );
+  }
+}
+
 function placesOf(
   placed: readonly PlacedUnit[],
   checks: CheckResources,
   nodes: readonly NodeSettings[],
-): ReadonlyMap<string, readonly string[]> {
-  const places = new Map<string, readonly string[]>();
+): Places {
+  const places = new Map<string | readonly string[], readonly string[]>();
   const resources = new Map(checks.attributes);
   for (const { unit, id, parts, isGroup, servers } of placed) {
     const place = [isGroup ? 'groups' : 'resources', id];
-    places.set(`vrrp_sync_group ${unit.name}`, place);
-    for (const { value } of unit.members.flatMap(({ on }) => on)) {
-      places.set(`vrrp_instance ${value.name}`, place);
-    }
+    for (const { value } of trackingsOf(unit)) places.set(value.path, place);
     for (const [i, server] of servers.entries()) {
       for (const key of server.checks) resources.set(key, parts.at(i - servers.length)?.id ?? id);
     }
@@ -213,7 +230,7 @@ function alertsBody(
   const mailed = placed.filter(({ unit }) => trackingsOf(unit).some(({ value }) => value.hasMail));
   if (mailed.length === 0) {
     const text = 'notification_email: keepalived sends mail only with smtp_alert, which is off';
-    remarks.leftOut([], first.at, text);
+    for (const { at } of mail) remarks.leftOut([], at, text);
     return {};
   }
   const resources =

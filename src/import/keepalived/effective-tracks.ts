@@ -17,12 +17,11 @@ export function effectiveInstance(
   groups: readonly SyncGroup[],
   remarks: Remarks,
 ): Instance {
-  const { name, priority } = instance;
+  const { name, path, priority } = instance;
   const group = groups.find(({ members }) => members.includes(name));
   const isGrouped = group?.hasWeights === false;
   const isFixed = isGrouped || priority === PRIORITY_OWNER;
   const where = isGrouped ? 'in a sync group' : `with priority ${PRIORITY_OWNER}`;
-  const path = ['vrrp_instance', name];
   const tracks = instance.tracks.flatMap((track): readonly Track[] => {
     const { check, weight, at } = track;
     const [kind] = check.split(' ');

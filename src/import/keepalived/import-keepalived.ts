@@ -10,6 +10,7 @@ import type { KeepalivedFile } from './keepalived-file.ts';
 import { lvsBlocks, readVirtualServers } from './lvs/read-virtual-servers.ts';
 import { KeepalivedMistake } from './mistake.ts';
 import type { NodeSettings, SyncGroup } from './node-settings.ts';
+import { noteLost } from './note-lost.ts';
 import { parse, type Statement } from './parse.ts';
 import { checkBlocks, readChecks } from './read-checks.ts';
 import { readInstance } from './read-instance.ts';
@@ -19,8 +20,9 @@ import { type Globals, isOn, TrackingReader } from './read-tracking.ts';
 import { globalReason, networkSettings, reasonFor, topReasons } from './reasons.ts';
 import { Remarks } from './remarks.ts';
 import { ScriptFiles } from './scripts/script-files.ts';
-import { unitsOf } from './units.ts';
+import { usableChecks } from './usable-checks.ts';
 import { VirtualMacs } from './virtual-macs.ts';
+import { withoutRepeated } from './without-repeated.ts';
 
 export type { KeepalivedFile };
 
@@ -60,22 +62,24 @@ export function importKeepalived(files: readonly KeepalivedFile[]): ImportedKeep
     remarks,
   );
   const nodes = read.map(({ file, statements }) => readNode(file, statements, remarks));
-  const { body, places, checks } = clusterBody(nodes, remarks);
+  const { body, places, instances, checks, replaced } = clusterBody(nodes, remarks);
+  const plain = stringify(body);
+  const config = readConfig(plain);
+  const isValid = config.kind === 'valid';
+  if (isValid) noteLost(nodes, config.config, replaced, remarks);
+  remarks.noteUnused(read.flatMap(({ statements }) => statements));
   const notes = new Notes();
   remarks.write(
     notes,
     places,
     files.map((file) => `${prefixOf(file)}${file.path}`),
   );
-  const plain = stringify(body);
-  const config = readConfig(plain);
-  const isValid = config.kind === 'valid';
   return {
     text: isValid
       ? importedText({ config: config.config, notes: notes.list() }, 'keepalived.conf')
       : plain,
     notes: notes.list(),
-    instances: unitsOf(nodes).flatMap(({ members }) => members).length,
+    instances,
     checks,
     rules: isValid ? config.config.rules.length : 0,
     alerts: isValid ? (config.config.alerts?.length ?? 0) : 0,
@@ -124,13 +128,17 @@ function isTopSetting({ name }: Statement): boolean {
 /** Reads the settings of a node; settings without a counterpart become remarks. */
 function readNode(
   file: KeepalivedFile,
-  statements: readonly Statement[],
+  written: readonly Statement[],
   remarks: Remarks,
 ): NodeSettings {
+  const statements = withoutRepeated(written, remarks);
+  const scriptFiles = new ScriptFiles(file);
   const { mail, scriptUser, hasMail, macs } = readGlobals(statements, remarks);
-  const checks = new Map(readChecks(statements, remarks, scriptUser));
+  const defined = readChecks(statements, remarks, scriptUser);
+  const checks = usableChecks(defined, scriptFiles, remarks);
   const globals: Globals = {
     checks,
+    leftOut: new Set([...defined.keys()].filter((key) => !checks.has(key))),
     scriptUser,
     hasMail,
     macs,
@@ -139,8 +147,10 @@ function readNode(
   const named = (name: string): readonly Statement[] =>
     statements.filter((statement) => statement.name === name);
   const instances = named('vrrp_instance').map((block) => readInstance(block, globals, remarks));
-  const groups = named('vrrp_sync_group').map((block) => readGroup(block, globals, remarks));
+  const free = new Set(instances.map(({ name }) => name));
+  const groups = named('vrrp_sync_group').flatMap((it) => readGroup(it, free, globals, remarks));
   for (const statement of statements) {
+    remarks.use([statement]);
     if (understood.includes(statement.name)) continue;
     const { name, values, at } = statement;
     const reason = topReasons.get(name) ?? 'it is not known';
@@ -148,7 +158,6 @@ function readNode(
     if (networkSettings.test(name)) remarks.decide([], at, text, 'left-out');
     else remarks.leftOut([], at, text);
   }
-  const scriptFiles = new ScriptFiles(file);
   return {
     node: file.node,
     checks,
@@ -170,9 +179,12 @@ function readGlobals(
   let hasMail = false;
   let macPrefix: string | undefined;
   const blocks = statements.filter(({ name }) => name === 'global_defs');
-  for (const statement of blocks.flatMap(({ block }) => block)) {
+  const settings = blocks.flatMap(({ block }) => block);
+  remarks.use([...new Map(settings.map((it) => [it.name, it])).values()]);
+  for (const statement of settings) {
     const { name, values, at, block } = statement;
     if (name === 'notification_email') {
+      remarks.use(block);
       const all = block.flatMap((item) => [item.name, ...item.values]);
       mail = { to: all.filter(isMailAddress), at };
       const wrong = all.filter((address) => !isMailAddress(address));
@@ -188,14 +200,29 @@ function readGlobals(
   return { mail, scriptUser, hasMail, macs: new VirtualMacs(macPrefix) };
 }
 
-function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGroup {
+const noMember = 'is no instance or already in a group, so keepalived ignores it';
+
+/** @param free the instances that are in no group yet; its members are taken out */
+function readGroup(
+  block: Statement,
+  free: Set<string>,
+  globals: Globals,
+  remarks: Remarks,
+): readonly SyncGroup[] {
   const tracking = new TrackingReader(block, globals, remarks);
   const members: string[] = [];
   let hasWeights = false;
   for (const statement of block.block) {
     if (statement.name === 'group') {
-      members.push(...statement.block.flatMap(({ name, values }) => [name, ...values]));
+      remarks.use([statement, ...statement.block]);
+      for (const { name, values, at } of statement.block) {
+        for (const member of [name, ...values]) {
+          if (free.delete(member)) members.push(member);
+          else remarks.leftOut(tracking.path, at, `group: ${member} ${noMember}`);
+        }
+      }
     } else if (['sync_group_tracking_weight', 'global_tracking'].includes(statement.name)) {
+      remarks.use([statement]);
       hasWeights = true;
     } else if (!tracking.take(statement) && block.block.some(({ name }) => name === 'group')) {
       remarks.without(tracking.path, statement, reasonFor(statement.name));
@@ -204,6 +231,7 @@ function readGroup(block: Statement, globals: Globals, remarks: Remarks): SyncGr
   if (members.length === 0) {
     const text = `vrrp_sync_group ${tracking.name}: keepalived ignores it, because it has no \`group\` with members`;
     remarks.leftOut([], block.at, text);
+    return [];
   }
-  return { ...tracking.read('GROUP', 0), members, hasWeights };
+  return [{ ...tracking.read('GROUP', 0), members, hasWeights }];
 }

@@ -38,6 +38,8 @@ export interface Check {
   readonly fall: number;
   readonly weight: Weight;
   readonly at: Origin;
+  /** As that of its statement. */
+  readonly order: number;
 }
 
 /** 0: a failure means FAULT. Positive: added while the check succeeds; negative: subtracted while it fails. */
@@ -55,6 +57,8 @@ export interface Track {
 /** The common settings of instances and sync groups. */
 export interface Tracking {
   readonly name: string;
+  /** The path for remarks. It is compared by identity, because another node may have another block of that name. */
+  readonly path: readonly string[];
   readonly at: Origin;
   readonly tracks: readonly Track[];
   readonly scripts: Scripts;
@@ -69,7 +73,11 @@ export interface Instance extends Tracking {
   readonly staysAfterRepair: boolean;
   /** `preempt_delay`; undefined: it takes the addresses back immediately, or never. */
   readonly returnMs: number | undefined;
+  /** The line of `nopreempt` or `preempt_delay`, if one of them counts. */
+  readonly failbackAt: Origin | undefined;
   readonly routerId: string | undefined;
+  /** `interface` */
+  readonly device: string | undefined;
   readonly addresses: readonly Address[];
   /** It is in FAULT while one of these has no carrier. */
   readonly devices: readonly string[];
@@ -87,6 +95,7 @@ export interface NetworkEntry {
   readonly words: string;
   /** keepalived sets it again when it is removed; not so with `no_track`. */
   readonly isTracked: boolean;
+  readonly at: Origin;
 }
 
 export interface SyncGroup extends Tracking {
@@ -101,6 +110,7 @@ export interface Address {
   readonly device: string | undefined;
   readonly label: string | undefined;
   readonly mac: VirtualMac | undefined;
+  readonly at: Origin;
 }
 
 /** A macvlan device. */
@@ -126,6 +136,7 @@ export interface Script {
   readonly command: string;
   readonly user: string | undefined;
   readonly group: string | undefined;
+  readonly at: Origin;
 }
 
 /** Scripts by the parameter of the agent `notify` that runs them: `master`, `backup`, `fault`, `stop` or `any`. */

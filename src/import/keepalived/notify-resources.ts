@@ -1,7 +1,7 @@
 import type { Names } from '../names.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { Script, Track, Tracking } from './node-settings.ts';
-import { type OfNode, type Parameters, withVariants } from './per-node.ts';
+import { type OfNode, type Parameters, withSameKeys, withVariants } from './per-node.ts';
 import { hasScripts, type WrittenResource } from './unit-resources.ts';
 import { instancesOf, trackingsOf, type Unit } from './units.ts';
 
@@ -77,11 +77,4 @@ function faultParameters(
     .map(({ check, weight }) => `${weight.isReversed ? '!' : ''}${resources.get(check)}`);
   const lists = Object.entries({ devices, checks }).filter(([, list]) => list.length > 0);
   return Object.fromEntries(lists.map(([key, list]) => [key, [...new Set(list)].join()]));
-}
-
-/** A variant cannot remove a parameter of the first node, so it gets the value that means none. */
-function withSameKeys(all: readonly OfNode<Parameters>[]): readonly OfNode<Parameters>[] {
-  const keys = Object.keys(all[0]?.value ?? {});
-  const none = Object.fromEntries(keys.map((key) => [key, key === 'user' ? 'root' : '']));
-  return all.map(({ node, value }) => ({ node, value: { ...none, ...value } }));
 }

@@ -8,6 +8,8 @@ export interface Statement {
   readonly name: string;
   readonly values: readonly string[];
   readonly at: Origin;
+  /** Grows from each statement of a node to the next, also through included files. */
+  readonly order: number;
   readonly block: readonly Statement[];
 }
 
@@ -21,6 +23,7 @@ export function parse(lines: readonly Line[]): readonly Statement[] {
   const root: OpenStatement[] = [];
   const open: OpenStatement[] = [];
   const level = (): OpenStatement[] => open.at(-1)?.block ?? root;
+  let order = 0;
   for (const { text, at } of lines) {
     let current: OpenStatement | undefined;
     for (const word of wordsOf(text)) {
@@ -36,7 +39,8 @@ export function parse(lines: readonly Line[]): readonly Statement[] {
         if (open.pop() === undefined) throw new KeepalivedMistake(at, "'}' closes nothing");
         current = undefined;
       } else if (current === undefined) {
-        current = { name: word.text, values: [], at, block: [] };
+        order += 1;
+        current = { name: word.text, values: [], at, order, block: [] };
         level().push(current);
       } else current.values.push(word.text);
     }

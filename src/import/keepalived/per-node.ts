@@ -24,6 +24,16 @@ export function withVariants(all: readonly OfNode<Parameters>[]): WithVariants {
   return { with: usual, ...(variants.length === 0 ? {} : { variants }) };
 }
 
+/** The values that mean the same as a missing parameter, where that is not the empty text. */
+const defaults: Parameters = { user: 'root', shell: 'no', rise: '1' };
+
+/** A variant cannot remove a parameter of the first node, so it gets the value that means none. */
+export function withSameKeys(all: readonly OfNode<Parameters>[]): readonly OfNode<Parameters>[] {
+  const keys = Object.keys(all[0]?.value ?? {});
+  const none = Object.fromEntries(keys.map((key) => [key, defaults[key] ?? '']));
+  return all.map(({ node, value }) => ({ node, value: { ...none, ...value } }));
+}
+
 /** Nodes with the same value together. */
 export function byValue<T>(all: readonly OfNode<T>[]): readonly (readonly OfNode<T>[])[] {
   return [...Map.groupBy(all, ({ value }) => JSON.stringify(value)).values()];

@@ -15,21 +15,26 @@ interface Written extends Omit<Address, 'mac'> {
   readonly wantsMac: boolean;
 }
 
-/** The addresses of a `vrrp_instance`, each once. */
+/** The addresses of a `vrrp_instance`. */
 export function readAddresses(
-  { block }: Statement,
+  instance: Statement,
   macs: VirtualMacs,
   path: readonly string[],
   remarks: Remarks,
 ): readonly Address[] {
-  const find = (name: string): Statement | undefined => block.findLast((it) => it.name === name);
+  const find = (name: string): Statement | undefined => remarks.last(instance, name);
   const device = find('interface')?.values[0];
-  const written = block
-    .filter(({ name }) => /^virtual_ipaddress(?:_excluded)?$/.test(name))
-    .flatMap((list) => list.block.flatMap((item) => readAddress(item, device, path, remarks)));
+  const lists = instance.block.filter(({ name }) => /^virtual_ipaddress(?:_excluded)?$/.test(name));
+  const items = lists.flatMap(({ block }) => block);
+  remarks.use([...lists, ...items]);
+  const written = items.flatMap((item) => readAddress(item, device, path, remarks));
   // Of a repeated address the first place counts, and the last options.
-  const addresses = [...new Map(written.map((it) => [it.ip.replace(/\/.*/, ''), it])).values()];
+  const once = new Map(written.map((it) => [`${it.ip.replace(/\/.*/, '')} ${it.device}`, it]));
+  const addresses = [...once.values()];
+  for (const { ip, at } of new Set(written).difference(new Set(addresses)))
+    remarks.adapted(path, at, `${ip} is repeated: the options of its last line count`);
   const own = find('use_vmac');
+  const hasMacs = find('use_vmac_addr') !== undefined;
   const routerId = Number(find('virtual_router_id')?.values[0]);
   const isValid = Number.isInteger(routerId) && routerId >= 1 && routerId <= 255;
   const wish = readMacWish(own?.values ?? [], routerId);
@@ -41,7 +46,7 @@ export function readAddresses(
   const macOf = (address: Written): VirtualMac | undefined => {
     const isMain = address.device === device && isSix(address.ip) === isSix(addresses[0]?.ip);
     if (isMain && own !== undefined) return macs.of(wish, device, isSix(address.ip));
-    const isWanted = address.wantsMac || (!isMain && find('use_vmac_addr') !== undefined);
+    const isWanted = address.wantsMac || (!isMain && hasMacs);
     const unnamed = { ...wish, name: undefined };
     return isWanted ? macs.of(unnamed, address.device, isSix(address.ip)) : undefined;
   };
@@ -49,6 +54,7 @@ export function readAddresses(
     ip: it.ip,
     device: it.device,
     label: it.label,
+    at: it.at,
     mac: isValid ? macOf(it) : undefined,
   }));
 }
@@ -65,7 +71,7 @@ function readAddress(
   }
   const isSix = name.includes(':');
   const ip = name.includes('/') ? name : `${name}/${isSix ? 128 : 32}`;
-  let address: Written = { ip, device, label: undefined, wantsMac: false };
+  let address: Written = { ip, device, label: undefined, wantsMac: false, at };
   const rest = [...values];
   const without: string[] = [];
   for (let option = rest.shift(); option !== undefined; option = rest.shift()) {

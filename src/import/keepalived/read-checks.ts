@@ -24,6 +24,7 @@ export function readChecks(
   const checks = statements.flatMap((statement): (readonly [string, Check])[] => {
     const read = readers.get(statement.name);
     if (read === undefined) return [];
+    remarks.use([statement]);
     const kind = statement.name.replace(/^vrrp_/, '').replace(/^script$/, 'track_script');
     return [[`${kind} ${statement.values[0]}`, read(statement, remarks, user)]];
   });
@@ -42,11 +43,11 @@ export function readWeight(values: readonly string[], usual: Weight, note: () =>
   return usual;
 }
 
-function emptyCheck({ name, values, at }: Statement, points: number): Check {
+function emptyCheck({ name, values, at, order }: Statement, points: number): Check {
   return {
     id: values[0] ?? 'unnamed',
     origin: `${name} ${values[0]}`,
-    command: 'true',
+    command: '',
     needsShell: false,
     user: undefined,
     everyMs: 1000,
@@ -55,6 +56,7 @@ function emptyCheck({ name, values, at }: Statement, points: number): Check {
     fall: 1,
     weight: { points, isReversed: false },
     at,
+    order,
   };
 }
 
@@ -63,6 +65,7 @@ function scriptCheck(script: Statement, remarks: Remarks, globalUser: string | u
   let timeoutMs: number | undefined;
   for (const statement of script.block) {
     const { name, values } = statement;
+    remarks.last(script, name);
     const number = Number(values[0]);
     const ms = Math.round(number * 1000);
     const invalid = (): void => remarks.without([script.name, check.id], statement, invalidReason);
@@ -108,10 +111,9 @@ function commandOf(command: string): Pick<Check, 'command' | 'needsShell'> {
 /** A process by its exact name, as pgrep(1) finds it. */
 function processCheck(block: Statement, remarks: Remarks): Check {
   const check = emptyCheck(block, 1);
-  const find = (name: string): readonly string[] =>
-    block.block.find((item) => item.name === name)?.values ?? [];
+  const find = (name: string): readonly string[] => remarks.last(block, name)?.values ?? [];
   const [program = '', ...parameters] = find('process');
-  const isWhole = parameters.length > 0 || block.block.some(({ name }) => name === 'full_command');
+  const isWhole = remarks.last(block, 'full_command') !== undefined || parameters.length > 0;
   const [match] = find('param_match');
   const words = [program, ...parameters].map((word) =>
     word.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&'),
@@ -128,7 +130,7 @@ function processCheck(block: Statement, remarks: Remarks): Check {
   const command = needsShell
     ? limits.map((limit) => `test "$(pgrep -c ${search})" ${limit}`).join(' && ')
     : `pgrep ${search}`;
-  const weighted = block.block.find(({ name }) => name === 'weight');
+  const weighted = remarks.last(block, 'weight');
   const invalid = (): void => {
     if (weighted !== undefined) remarks.without([block.name, check.id], weighted, invalidReason);
   };
@@ -143,7 +145,7 @@ function processCheck(block: Statement, remarks: Remarks): Check {
   }
   return {
     ...check,
-    command,
+    command: program === '' ? '' : command,
     needsShell,
     weight: readWeight(find('weight'), check.weight, invalid),
   };
@@ -154,6 +156,7 @@ function fileCheck(block: Statement, remarks: Remarks): Check {
   let check: Check = { ...emptyCheck(block, 1), needsShell: true };
   for (const statement of block.block) {
     const { name, values } = statement;
+    remarks.last(block, name);
     const invalid = (): void => remarks.without([block.name, check.id], statement, invalidReason);
     if (name === 'file') {
       check = { ...check, command: `! grep -qs '[1-9]' ${quotedWord(values[0] ?? '')}` };

@@ -14,8 +14,7 @@ export const PRIORITY_OWNER = 255;
 export function readInstance(block: Statement, globals: Globals, remarks: Remarks): Instance {
   const tracking = new TrackingReader(block, globals, remarks);
   const { path } = tracking;
-  const find = (name: string): Statement | undefined =>
-    block.block.findLast((item) => item.name === name);
+  const find = (name: string): Statement | undefined => remarks.last(block, name);
   const device = find('interface')?.values[0];
   const isMaster = find('state')?.values[0] === 'MASTER';
   const priority = readPriority(find('priority'), path, remarks);
@@ -25,11 +24,14 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
     const { name } = statement;
     if (name === 'virtual_routes' || name === 'virtual_rules') {
       const kind = name === 'virtual_routes' ? 'route' : 'rule';
+      remarks.use([statement, ...statement.block]);
       for (const item of statement.block) network.push(...globals.network.read(kind, item, path));
     } else if (!tracking.take(statement) && !understood.has(name)) {
       remarks.without(path, statement, reasonFor(name));
     }
   }
+  // It is the default.
+  find('preempt');
   const fixed = find('nopreempt');
   const isIgnored = isMaster || priority === PRIORITY_OWNER;
   const delay = find('preempt_delay');
@@ -39,7 +41,7 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
   }
   const delayS = isIgnored || fixed !== undefined ? 0 : Number(delay?.values[0]);
   const devices = [device, ...addresses.map((address) => address.device)].filter(
-    (name) => name !== device || find('dont_track_primary') === undefined,
+    (name) => name !== device || !block.block.some((it) => it.name === 'dont_track_primary'),
   );
   const refresh = Number(find('garp_master_refresh')?.values[0] ?? 0);
   return {
@@ -49,6 +51,8 @@ export function readInstance(block: Statement, globals: Globals, remarks: Remark
     staysAfterRepair: fixed !== undefined && !isIgnored,
     returnMs:
       delayS > 0 ? Math.round(Math.min(Math.max(delayS, 1), DELAY_MAX_S) * 1000) : undefined,
+    failbackAt: isIgnored ? undefined : (fixed ?? delay)?.at,
+    device,
     routerId: find('virtual_router_id')?.values[0],
     addresses,
     devices: [...new Set(devices)].filter((name) => name !== undefined),

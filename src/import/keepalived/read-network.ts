@@ -50,7 +50,7 @@ export class NetworkReader {
         ? 'add'
         : (all.find((word) => word === 'add' || word === 'append') ?? 'prepend');
     const text = [...words, ...preference].map(quotedWord).join(' ');
-    return [{ object, verb, words: text, isTracked: !all.includes('no_track') }];
+    return [{ object, verb, words: text, isTracked: !all.includes('no_track'), at }];
   }
 
   #nextPreference(object: string): number {

@@ -9,6 +9,8 @@ import type { VirtualMacs } from './virtual-macs.ts';
 /** The scripts and mail settings of the whole file. */
 export interface Globals {
   readonly checks: Map<string, Check>;
+  /** The keys of the checks that are left out. */
+  readonly leftOut: ReadonlySet<string>;
   readonly network: NetworkReader;
   readonly macs: VirtualMacs;
   readonly scriptUser: string | undefined;
@@ -20,6 +22,8 @@ const conntrackdScript = /^\S*\/(?:primary-backup|vyos-vrrp-conntracksync)\.sh(?
 
 /** Reads what instances and sync groups have in common; `isKnown` is false for every other setting. */
 export class TrackingReader {
+  /** The path for remarks. */
+  readonly path: readonly string[];
   readonly #owner: Statement;
   readonly #globals: Globals;
   readonly #remarks: Remarks;
@@ -30,6 +34,7 @@ export class TrackingReader {
 
   constructor(owner: Statement, globals: Globals, remarks: Remarks) {
     this.#owner = owner;
+    this.path = [owner.name, this.name];
     this.#globals = globals;
     this.#remarks = remarks;
     this.#hasMail = globals.hasMail;
@@ -39,18 +44,15 @@ export class TrackingReader {
     return this.#owner.values[0] ?? 'unnamed';
   }
 
-  /** The path for remarks. */
-  get path(): readonly string[] {
-    return [this.#owner.name, this.name];
-  }
-
   take(statement: Statement): boolean {
     const { name, values } = statement;
     if (name.startsWith('track_') && statement.block.length > 0) {
+      this.#remarks.use(statement.block);
       for (const item of statement.block) this.#track(name, item);
     } else if (/^notify(?:_(?:master|backup|fault|stop))?$/.test(name)) this.#script(statement);
     else if (name === 'smtp_alert') this.#hasMail = isOn(values[0]);
     else return false;
+    this.#remarks.use([statement]);
     return true;
   }
 
@@ -66,7 +68,7 @@ export class TrackingReader {
       this.#remarks.decide(this.path, statement.at, text);
     } else if (this.#scripts.has(key)) {
       this.#remarks.without(this.path, statement, 'keepalived ignores it, because it is repeated');
-    } else this.#scripts.set(key, { command, user, group });
+    } else this.#scripts.set(key, { command, user, group, at: statement.at });
   }
 
   #track(kind: string, item: Statement): void {
@@ -74,9 +76,12 @@ export class TrackingReader {
     const key = `${kind} ${name}`;
     if (kind === 'track_interface') this.#globals.checks.set(key, linkCheck(item));
     const check = this.#globals.checks.get(key);
-    if (check === undefined) {
-      const reason = kind === 'track_bfd' ? 'BFD is not supported' : 'it is not defined';
-      this.#remarks.leftOut(this.path, at, `${kind} ${name}: ${reason}`);
+    if (check === undefined || check.order > item.order) {
+      this.#remarks.leftOut(this.path, at, `${key}: ${this.#whyNot(kind, key)}`);
+      return;
+    }
+    if (this.#tracks.some((it) => it.check === key)) {
+      this.#remarks.leftOut(this.path, at, `${key}: keepalived ignores it, because it is repeated`);
       return;
     }
     const invalid = (): void => this.#remarks.without(this.path, item, invalidReason);
@@ -89,6 +94,14 @@ export class TrackingReader {
     this.#tracks.push({ check: key, weight, at });
   }
 
+  #whyNot(kind: string, key: string): string {
+    if (kind === 'track_bfd') return 'BFD is not supported';
+    if (this.#globals.leftOut.has(key)) return 'its check is left out';
+    return this.#globals.checks.has(key)
+      ? 'keepalived ignores it, because it is defined only later'
+      : 'it is not defined';
+  }
+
   /** @param priority the last argument of `notify` */
   read(kind: 'GROUP' | 'INSTANCE', priority: number): Tracking {
     const { name } = this;
@@ -99,6 +112,7 @@ export class TrackingReader {
     }
     return {
       name,
+      path: this.path,
       at: this.#owner.at,
       tracks: this.#tracks,
       scripts,
@@ -113,7 +127,7 @@ export function isOn(value: string | undefined): boolean {
   return value === undefined || ['on', 'true', 'yes'].includes(value);
 }
 
-function linkCheck({ name, at }: Statement): Check {
+function linkCheck({ name, at, order }: Statement): Check {
   return {
     id: `link-${name}`,
     origin: `track_interface ${name}`,
@@ -126,5 +140,6 @@ function linkCheck({ name, at }: Statement): Check {
     fall: 1,
     weight: { points: 0, isReversed: false },
     at,
+    order,
   };
 }

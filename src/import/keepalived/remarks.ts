@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import type { Note, Notes } from '../notes.ts';
+import { linesText, type Note, type Notes } from '../notes.ts';
 import type { Origin } from './mistake.ts';
 import type { Statement } from './parse.ts';
 
@@ -17,9 +17,44 @@ interface Remark {
   readonly needsDecision?: true | undefined;
 }
 
-/** Collects notes about settings of keepalived.conf until it is known where their blocks are in the new configuration. */
+/** Where blocks are in the new configuration: by their `path`, or by their first words (`vrrp_script alive`). */
+export type Places = ReadonlyMap<Path | string, Path>;
+
+/**
+ * Collects notes about settings of keepalived.conf until it is known where their blocks are in the new configuration. It also
+ * knows which statements were used, so that each other one gets a note.
+ */
 export class Remarks {
   readonly #remarks: Remark[] = [];
+  readonly #used = new Set<Statement>();
+
+  /** These statements have an effect on the result. That says nothing about those in their braces. */
+  use(statements: readonly Statement[]): void {
+    for (const statement of statements) this.#used.add(statement);
+  }
+
+  /** Uses the last statement with this name in a block. */
+  last({ block }: Statement, name: string): Statement | undefined {
+    const found = block.findLast((it) => it.name === name);
+    if (found !== undefined) this.#used.add(found);
+    return found;
+  }
+
+  /** The lines that are left out, each with its block. */
+  leftOutLines(): ReadonlySet<Origin | undefined> {
+    return new Set(this.#remarks.filter(({ kind }) => kind === 'left-out').map(({ at }) => at));
+  }
+
+  /** Notes each statement that is neither used nor left out with its block. */
+  noteUnused(statements: readonly Statement[]): void {
+    const leftOut = this.leftOutLines();
+    const visit = (statement: Statement): void => {
+      if (leftOut.has(statement.at)) return;
+      if (this.#used.has(statement)) statement.block.forEach(visit);
+      else this.without([], statement, 'it is repeated, or has no meaning in this place');
+    };
+    statements.forEach(visit);
+  }
 
   adapted(path: Path, at: Origin | undefined, text: string): void {
     this.#remarks.push({ path, kind: 'adapted', text, at });
@@ -39,19 +74,17 @@ export class Remarks {
     this.#remarks.push({ path, kind: 'left-out', text: reason, at, name });
   }
 
-  /**
-   * @param places where blocks are in the new configuration, by `vrrp_instance VI_1`
-   * @param files those of the nodes; if there is only one, the notes do not repeat its name
-   */
-  write(notes: Notes, places: ReadonlyMap<string, Path>, files: readonly string[]): void {
+  /** @param files those of the nodes; if there is only one, the notes do not repeat its name */
+  write(notes: Notes, places: Places, files: readonly string[]): void {
     const placed = this.#remarks.map((remark) => {
-      const path = places.get(remark.path.join(' ')) ?? remark.path;
+      const path = places.get(remark.path) ?? places.get(remark.path.join(' ')) ?? remark.path;
       return { ...remark, path };
     });
     const groups = Map.groupBy(placed, ({ path, kind, text, at, name }) =>
       JSON.stringify([path, kind, text, at?.file, name === undefined]),
     );
     const names = shortNames([...files, ...placed.flatMap(({ at }) => at?.file ?? [])]);
+    const ofFiles: Note[] = [];
     for (const [first, ...others] of groups.values()) {
       if (first === undefined) continue;
       const { path, kind, text, at, needsDecision } = first;
@@ -61,7 +94,7 @@ export class Remarks {
         (a, b) => a - b,
       );
       const file = at === undefined ? undefined : (names.get(at.file) ?? at.file);
-      notes.add({
+      ofFiles.push({
         path,
         kind,
         text: settings === '' ? text : `${settings}: ${text}`,
@@ -70,6 +103,11 @@ export class Remarks {
         ...(file === undefined || file === '' ? {} : { file }),
         ...(needsDecision ? { needsDecision } : {}),
       });
+    }
+    const same = Map.groupBy(ofFiles, ({ path, text }) => JSON.stringify([path, text]));
+    for (const [first, ...others] of same.values()) {
+      const also = others.flatMap((other) => linesText(other) ?? []).map((at) => `; also in ${at}`);
+      if (first !== undefined) notes.add({ ...first, text: `${first.text}${also.join('')}` });
     }
   }
 }

@@ -46,7 +46,7 @@ export function testedServices(
   const tested = new Map(units.map((unit) => [unit, testedBy(unit, nodes)]));
   const entries = [...tested].map(([unit, own]) => {
     const others = units.filter((other) => other !== unit);
-    const replaced = own.filter(({ key, check, server }) => {
+    const replaced = own.filter(({ key, server }) => {
       if (server === undefined) return false;
       const isShared = others.some(
         (other) =>
@@ -54,7 +54,8 @@ export function testedServices(
           tested.get(other)?.some((it) => it.server === server),
       );
       const obstacle = isShared ? 'several instances need it' : obstacleIn(unit, server, nodes);
-      noteServer(check, server, obstacle, nodes, remarks);
+      for (const it of nodes.flatMap(({ checks }) => checks.get(key) ?? []))
+        noteServer(it, server, obstacle, nodes, remarks);
       return obstacle === undefined;
     });
     const servers = [...Map.groupBy(replaced, ({ server = '' }) => server)].map(serverOf);
@@ -97,7 +98,12 @@ function testedBy(unit: Unit, nodes: readonly NodeSettings[]): readonly Tested[]
       return check ? [{ check, meaning: scriptMeaning(check.command, scriptFiles) }] : [];
     });
     const [first] = found;
-    const isSame = new Set(found.map(({ meaning }) => JSON.stringify(meaning))).size === 1;
+    const isSame =
+      new Set(
+        found.map(({ check: it, meaning }) =>
+          JSON.stringify([meaning, it.everyMs, it.timeoutMs, it.fall]),
+        ),
+      ).size === 1;
     if (first === undefined || !isSame || !first.meaning.isComplete) return [];
     const { check, meaning } = first;
     const probe = ownProbe(meaning.probes, floating);

@@ -107,7 +107,7 @@ function addressResources(
   for (const { node, value } of on) {
     if (list(value) === list(first)) continue;
     const text = `${node} has other addresses than ${on[0]?.node}; those of ${on[0]?.node} count`;
-    remarks.adapted(['vrrp_instance', name], value.at, text);
+    remarks.adapted(value.path, value.at, text);
   }
   const alike = Map.groupBy(first.addresses, ({ device, label, mac }) =>
     JSON.stringify([device, label, mac]),

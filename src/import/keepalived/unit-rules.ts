@@ -31,7 +31,7 @@ function priorityRules(
 ): readonly Plain[] {
   const [first, ...others] = members;
   if (first === undefined) return [];
-  const path = ['vrrp_instance', first.name];
+  const path = first.on[0]?.value.path ?? [];
   for (const other of others) {
     if (prioritiesOf(other) === prioritiesOf(first)) continue;
     const text = `${other.name} has other priorities than ${first.name}, which count for the whole group`;
@@ -58,11 +58,7 @@ function prioritiesOf({ on }: SharedInstance): string {
 }
 
 /** Whether another node has a higher priority is not known; the initial state is a hint. */
-function onlyNode(
-  { name, on }: SharedInstance,
-  resource: string,
-  remarks: Remarks,
-): readonly Plain[] {
+function onlyNode({ on }: SharedInstance, resource: string, remarks: Remarks): readonly Plain[] {
   const [{ node, value } = { node: undefined, value: undefined }] = on;
   if (value === undefined) return [];
   const isPreferred = value.isMaster && node !== undefined;
@@ -70,7 +66,7 @@ function onlyNode(
     `priority ${value.priority} of one node: the priorities of the others are missing, so ` +
     `${isPreferred ? `${node} is preferred because its state is MASTER` : 'no node is preferred'}. ` +
     'Import the files of all nodes together: holdfast import keepalived alpha=FILE bravo=FILE';
-  remarks.adapted(['vrrp_instance', name], value.at, text);
+  remarks.adapted(value.path, value.at, text);
   return isPreferred ? [{ prefer: { resource, node, score: 50 * POINT } }] : [];
 }
 

@@ -1,11 +1,10 @@
+import { Names } from '../names.ts';
 import type { Instance, NodeSettings, SyncGroup, Tracking } from './node-settings.ts';
 import type { OfNode } from './per-node.ts';
+import type { Remarks } from './remarks.ts';
+import { type SharedInstance, sharedInstances } from './shared-instances.ts';
 
-/** One instance on all nodes that have it. */
-export interface SharedInstance {
-  readonly name: string;
-  readonly on: readonly OfNode<Instance>[];
-}
+export type { SharedInstance };
 
 /** What moves as a whole: an instance, or a sync group with its members. */
 export interface Unit {
@@ -15,23 +14,44 @@ export interface Unit {
   readonly members: readonly SharedInstance[];
 }
 
-export function unitsOf(nodes: readonly NodeSettings[]): readonly Unit[] {
-  const shared = sharedInstances(nodes);
-  const groups = Map.groupBy(
-    nodes.flatMap(({ node, groups: own }) => own.map((value) => ({ node, value }))),
-    ({ value }) => value.name,
-  );
-  const grouped = new Set<SharedInstance>();
-  const units = [...groups].flatMap(([name, of]): Unit[] => {
-    const names = new Set(of.flatMap(({ value }) => value.members));
-    const members = shared.filter(
-      (item) => !grouped.has(item) && item.on.some(({ value }) => names.has(value.name)),
+export function unitsOf(nodes: readonly NodeSettings[], remarks: Remarks): readonly Unit[] {
+  const shared = sharedInstances(nodes, remarks);
+  const membersOf = ({ node, value }: OfNode<SyncGroup>): readonly SharedInstance[] =>
+    shared.filter(({ on }) =>
+      on.some((it) => it.node === node && value.members.includes(it.value.name)),
     );
-    for (const member of members) grouped.add(member);
-    return members.length === 0 ? [] : [{ name, groups: of, members }];
+  // Groups that have a member in common are one unit, whatever their names are.
+  let units: readonly Unit[] = [];
+  for (const group of nodes.flatMap(({ node, groups }) =>
+    groups.map((value) => ({ node, value })),
+  )) {
+    const own = membersOf(group);
+    const joined = units.filter(({ members }) => members.some((it) => own.includes(it)));
+    const all = new Set([...own, ...joined.flatMap(({ members }) => members)]);
+    const groups = [...joined.flatMap((it) => it.groups), group];
+    const name = joined[0]?.name ?? group.value.name;
+    const unit = { name, groups, members: shared.filter((it) => all.has(it)) };
+    units = [...units.filter((it) => !joined.includes(it)), unit];
+  }
+  for (const { groups, members } of units) {
+    for (const { value } of groups.filter((it) => membersOf(it).length < members.length)) {
+      const text = `${value.name} has other members on another node; all of them move together`;
+      remarks.decide(value.path, value.at, text);
+    }
+  }
+  const grouped = new Set(units.flatMap(({ members }) => members));
+  const single = shared.filter((it) => !grouped.has(it));
+  const all = [...units, ...single.map((it) => ({ name: it.name, groups: [], members: [it] }))];
+  const names = new Names(
+    all.map(({ name }) => name),
+    true,
+  );
+  const seen = new Set<string>();
+  return all.map((unit) => {
+    const name = seen.has(unit.name) ? names.another(unit.name) : unit.name;
+    seen.add(name);
+    return { ...unit, name };
   });
-  const single = shared.filter((item) => !grouped.has(item));
-  return [...units, ...single.map((item) => ({ name: item.name, groups: [], members: [item] }))];
 }
 
 /** The instances of a unit on all nodes. */
@@ -42,23 +62,4 @@ export function instancesOf({ members }: Unit): readonly Instance[] {
 /** The instances and the sync group of a unit on all nodes. */
 export function trackingsOf({ members, groups }: Unit): readonly OfNode<Tracking>[] {
   return [...members.flatMap(({ on }) => on), ...groups];
-}
-
-/** The same instance has the same name on each node, or at least the same router id on its network. */
-function sharedInstances(nodes: readonly NodeSettings[]): readonly SharedInstance[] {
-  const found: { readonly name: string; readonly on: OfNode<Instance>[] }[] = [];
-  for (const { node, instances } of nodes) {
-    const names = new Set(instances.map(({ name }) => name));
-    for (const value of instances) {
-      const isSame = ({ name, on }: SharedInstance): boolean =>
-        name === value.name ||
-        (!names.has(name) &&
-          value.routerId !== undefined &&
-          on.some((other) => other.node !== node && other.value.routerId === value.routerId));
-      const known = found.find(({ name }) => name === value.name) ?? found.find(isSame);
-      if (known === undefined) found.push({ name: value.name, on: [{ node, value }] });
-      else known.on.push({ node, value });
-    }
-  }
-  return found;
 }

@@ -12,6 +12,8 @@ interface Pair extends Pick<KeepalivedFile, 'services'> {
   readonly file?: string;
   /** The text of /etc/keepalived/notify.sh. */
   readonly notify?: string;
+  /** The text of /opt/nginx.sh. */
+  readonly other?: string;
   readonly weight?: string;
   /** Further settings of the instance, and further blocks. */
   readonly settings?: string;
@@ -30,9 +32,10 @@ interface Outcome {
 function imported(script: string, pair: Pair = {}): Outcome {
   const { file, notify, weight = '', settings = '', blocks = '', services } = pair;
   const given = Object.entries({ 'check.sh': file, 'notify.sh': notify });
-  const scripts = new Map(
+  const scripts = new Map<string, string>(
     given.flatMap(([name, text]) => (text ? [[`/etc/keepalived/${name}`, text] as const] : [])),
   );
+  if (pair.other !== undefined) scripts.set('/opt/nginx.sh', pair.other);
   const files = Object.entries({ alpha: 110, bravo: 100 }).map(([node, priority]) => {
     const text = `vrrp_script chk {\n script "${script}"\n interval 2\n ${weight}\n}\n${blocks}
 vrrp_instance VI {\n interface eth0\n priority ${priority}\n ${settings}
@@ -57,8 +60,8 @@ describe('a test of a well-known server becomes that server as a warm standby', 
     ['pkill -0 nginx', 'nginx', 'pkill -0 nginx'],
     ['pidof varnishd', 'varnish', 'pidof varnishd'],
     ['pgrep -x named >/dev/null 2>&1', 'named', 'pgrep -x named'],
-    ['pgrep -f /usr/sbin/nginx', 'nginx', 'pgrep nginx'],
-    ["/bin/sh -c 'ps aux | grep [n]ginx'", 'nginx', 'pgrep nginx'],
+    ['pgrep -f /usr/sbin/nginx', 'nginx', 'exec pgrep -f /usr/sbin/nginx'],
+    ["/bin/sh -c 'ps aux | grep [n]ginx'", 'nginx', 'ps aux | grep [n]ginx'],
     ['systemctl is-active --quiet dnsmasq.service', 'dnsmasq', undefined],
     ['/etc/init.d/apache2 status', 'apache2', undefined],
     ['pidof nginx && curl -sf http://127.0.0.1/', 'nginx', 'http'],
@@ -106,7 +109,7 @@ describe('a question to an unknown server stays, and the address gets it as `hea
     ['curl -sf -o /dev/null --max-time 1 http://127.0.0.1/', { check: 'http', timeout: '1s' }],
     ['curl -s 127.0.0.1:8404/up', { check: 'http://127.0.0.1:8404/up', status: '200-599' }],
     ['curl -fsk https://localhost/ping | grep -q pong', { text: 'pong', verify: false }],
-    ['wget -q -T3 -O - http://[::1]:8080/', { check: 'http://[::1]:8080/', timeout: '3s' }],
+    ["curl -f -m3 'http://[::1]:8080/'", { check: 'http://[::1]:8080/', timeout: '2s' }],
     ['nc -zw1 localhost 53', { check: 53, 'connect-only': true }],
     ['</dev/tcp/127.0.0.1/25', { check: '127.0.0.1:25', 'connect-only': true }],
   ])('%s', (script, health) => {
@@ -146,6 +149,11 @@ describe('the script stays as it is', () => {
     ['for two servers', 'pidof nginx && pidof haproxy', {}],
     ['for another host', 'curl -f http://192.0.2.1/', {}],
     ['for an option that changes the question', 'curl -f -H Host:a http://localhost/', {}],
+    ['for wget, which follows redirects', 'wget -q -O - http://localhost/', {}],
+    ['for a certificate that is verified', 'curl -f https://localhost/', {}],
+    ['for a test that finds its own script', '/opt/nginx.sh', { other: 'pgrep nginx' }],
+    ['for a test in the background', check, { file: '#!/bin/sh\npidof nginx &>/dev/null' }],
+    ['for a test whose result is lost', check, { file: 'pidof nginx\nexit 0' }],
     ['for the opposite test', '! pidof nginx', {}],
     ['for a reversed weight', 'pidof nginx', { weight: 'weight 20 reverse' }],
     ['for a weight that moves nothing', 'pidof nginx', { weight: 'weight -5' }],
@@ -174,6 +182,11 @@ describe('the script stays as it is', () => {
     const { text } = imported(check, { file: 'pidof mysqld || systemctl stop keepalived' });
     expect(text).toContain('ends keepalived, which no longer moves the address');
   });
+});
+
+test('a line with signs of the shell gets a note, because keepalived has run it without one', () => {
+  expect(imported('test -e /a || test -e /b').text).toContain('here a shell reads them');
+  expect(imported("sh -c 'test -e /a || test -e /b'").text).not.toContain('here a shell');
 });
 
 test('files that were read on the nodes are included without a look at this disk', () => {

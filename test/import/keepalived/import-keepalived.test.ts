@@ -136,7 +136,7 @@ test('a password is never repeated', () => {
   expect(JSON.stringify(importSample('pair'))).not.toContain('s3cret');
 });
 
-test('an instance is the same on two nodes by its name, or else by its router id', () => {
+test('an instance with another name is the same on two nodes by its router id', () => {
   const [alpha, bravo] = ['first', 'second'].map((name, i) => ({
     ...textFile(instance(`virtual_router_id 5\npriority ${200 - i}`).replace('VI_1', name), name),
     node: name,

@@ -56,7 +56,7 @@ export function farmBodies(
     const other = ports.map((port) => taken.get(port)).find(Boolean);
     const problem = other ? `the farm ${other} listens there too` : problemOf(name, body);
     if (problem !== undefined) {
-      remarks.decide([], server.at, `${origin}: ${problem}`, 'left-out');
+      for (const { value } of on) remarks.decide([], value.at, `${origin}: ${problem}`, 'left-out');
       continue;
     }
     for (const port of ports) taken.set(port, name);

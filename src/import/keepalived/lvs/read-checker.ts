@@ -101,7 +101,7 @@ function mailQuestion(checker: Settings, from: CheckerFrom): Plain | undefined {
   return { smtp: checker.values('helo_name')?.[0] ?? 'localhost', ...portOf(checker, from) };
 }
 
-/** A script that only asks its back end with curl, wget or nc. */
+/** A script that only asks its back end with curl or nc. */
 function scriptQuestion(checker: Settings, from: CheckerFrom): Plain | undefined {
   const command = checker.values('misc_path')?.join(' ') ?? '';
   const { isComplete, services, probes } = scriptMeaning(command, from.scriptFiles);

@@ -18,6 +18,7 @@ export function readListeners(
   const [first = '', ...values] = server.values;
   const group = groups.find((it) => first === 'group' && it.values[0] === values[0]);
   const entries = group?.block ?? [{ ...server, name: first, values }];
+  remarks.use(entries);
   return entries.flatMap(({ name, values: [port = ''], at }) => {
     const hosts = name.includes('/') ? [] : readAddressList(name);
     const found = (typeof hosts === 'string' ? [] : hosts).flatMap(

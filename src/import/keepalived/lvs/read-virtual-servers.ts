@@ -103,6 +103,8 @@ function farmOf(settings: Settings, listen: readonly string[], around: Around): 
   const servers = all
     .filter((server, i) => all.findIndex(({ address }) => address === server.address) === i)
     .toSorted((a, b) => (scheduler === 'fo' ? b.weight - a.weight : 0));
+  for (const { block } of all.filter((it) => !servers.includes(it)))
+    remarks.without(path, block, 'the first one with this address counts');
   const weighted = unweighted.includes(scheduler) ? [] : servers.filter(({ weight }) => weight > 1);
   // Only with NAT do the answers pass the balancer.
   const keepsClient = isUdp && servers.every(({ isNat }) => isNat);

@@ -33,6 +33,7 @@ export class Settings {
   readonly block: Statement;
   readonly #outer: Settings | undefined;
   readonly #asked = new Set<string>();
+  readonly #used: Statement[] = [];
   readonly #inner: Settings[] = [];
 
   constructor(block: Statement, outer?: Settings) {
@@ -44,7 +45,9 @@ export class Settings {
   values(...names: readonly string[]): readonly string[] | undefined {
     for (const name of names) this.#asked.add(name);
     const outer = this.#outer?.values(...names);
-    return this.block.block.findLast(({ name }) => names.includes(name))?.values ?? outer;
+    const found = this.block.block.findLast(({ name }) => names.includes(name));
+    if (found !== undefined) this.#used.push(found);
+    return found?.values ?? outer;
   }
 
   /** A number within limits; `usual` if it is missing or no number. */
@@ -56,7 +59,10 @@ export class Settings {
   /** The blocks inside whose names match. */
   blocks(pattern: RegExp): readonly Statement[] {
     const found = this.block.block.filter(({ name }) => pattern.test(name));
-    for (const { name } of found) this.#asked.add(name);
+    for (const statement of found) {
+      this.#asked.add(statement.name);
+      this.#used.push(statement);
+    }
     return found;
   }
 
@@ -68,6 +74,7 @@ export class Settings {
   }
 
   noteRest(path: readonly string[], remarks: Remarks): void {
+    remarks.use(this.#used);
     for (const statement of this.block.block) {
       if (this.#asked.has(statement.name)) continue;
       const found = reasons.find(([, names]) => names.split(/\s+/).includes(statement.name));

@@ -24,7 +24,8 @@ export function ownProbe(
 
 /** `health:` with the question and the times of a script. */
 export function probeHealth(probe: NetworkProbe, check: Check, fall: number): Plain {
-  const { scheme, host, port, path, status, text, timeoutMs = check.timeoutMs } = probe;
+  const { scheme, host, port, path, status, text } = probe;
+  const timeoutMs = Math.min(probe.timeoutMs ?? check.timeoutMs, check.timeoutMs);
   // Other nodes can only ask what is open at the floating address. A page such as /nginx_status rarely is.
   const isOpen = isLocal(host) && clientPorts.includes(port) && path.length <= 1;
   const at = isOpen ? '' : host.includes(':') ? `[${host}]` : host;
@@ -37,7 +38,7 @@ export function probeHealth(probe: NetworkProbe, check: Check, fall: number): Pl
     ...unless('host', isOpen && scheme !== 'tcp' && host === 'localhost' ? host : '', ''),
     ...unless('status', status, undefined),
     ...unless('text', text, undefined),
-    ...(scheme === 'https' && probe.acceptsAnyCertificate ? { verify: false } : {}),
+    ...(scheme === 'https' ? { verify: false } : {}),
     ...(scheme === 'tcp' ? { 'connect-only': true } : {}),
   };
 }

@@ -1,5 +1,5 @@
 import { readHealthForm } from '../../../model/health/health-form.ts';
-import type { Pipeline, Words } from './pipelines.ts';
+import { splitWords } from '../../../model/words.ts';
 
 /** A question over the network, in the terms of `health:`. */
 export interface NetworkProbe {
@@ -11,7 +11,6 @@ export interface NetworkProbe {
   /** Undefined: 200 to 399. */
   readonly status?: string | undefined;
   readonly text?: string | undefined;
-  readonly acceptsAnyCertificate?: boolean | undefined;
   readonly timeoutMs?: number | undefined;
 }
 
@@ -21,85 +20,87 @@ interface Syntax {
   readonly plain: string;
 }
 
+/** Not `-L` and `-I`: `health` follows no redirect, and asks with GET. For the same reason wget is missing. */
 const curl: Syntax = {
   valued: '-m -o -w --max-time --connect-timeout --output --write-out --noproxy',
-  plain: '-s -S -f -k -I -L -q -4 --silent --show-error --fail --insecure --head --location',
+  plain: '-s -S -f -k -q --silent --show-error --fail --insecure',
 };
-const wget: Syntax = {
-  valued: '-O -T -t --timeout --tries --output-document',
-  plain: '-q --quiet --spider --no-check-certificate --no-verbose --no-proxy',
-};
-const netcat: Syntax = { valued: '-w', plain: '-z -v -n -4' };
+const netcat: Syntax = { valued: '-w', plain: '-z -v' };
 const grep: Syntax = { valued: '', plain: '-q -c -F -s --quiet' };
 
 const ANY_STATUS = '200-599';
 
-/**
- * What `curl`, `wget`, `nc -z` or bash's `/dev/tcp` asks. Undefined: it is another command, or `health:` cannot ask the same.
- * @param compared the HTTP statuses with which the script compares a result
- */
-export function networkProbe(
-  program: string,
-  [command = [], ...filters]: Pipeline,
-  compared: readonly string[],
-): NetworkProbe | undefined {
-  const [, host, port] = /^\/dev\/tcp\/([^/]+)\/(\d+)$/.exec(command[0] ?? '') ?? [];
-  if (port !== undefined) return probeOf(`tcp://${host}:${port}`);
-  if (program === 'curl') return curlProbe(command, filters, compared);
-  if (program === 'wget') return wgetProbe(command, filters);
-  if (!['nc', 'ncat', 'netcat'].includes(program)) return undefined;
-  const line = readOptions(command, netcat);
-  if (line?.options.has('-z') !== true || line.others.length !== 2) return undefined;
-  const probe = probeOf(`tcp://${line.others.join(':')}`);
-  return probe && { ...probe, timeoutMs: timeOf(line, '-w') };
-}
-
-function curlProbe(
-  command: Words,
-  filters: Pipeline,
-  compared: readonly string[],
-): NetworkProbe | undefined {
-  const line = readOptions(command, curl);
-  const probe = line && urlProbe(line);
-  if (line === undefined || probe === undefined) return undefined;
-  const has = (...names: Words): boolean => names.some((name) => line.options.has(name));
-  const asked = {
-    ...probe,
-    acceptsAnyCertificate: has('-k', '--insecure'),
-    timeoutMs: timeOf(line, '-m') ?? timeOf(line, '--max-time'),
-  };
-  if (has('-w', '--write-out') || (has('-I', '--head') && filters.length > 0)) {
-    const isKnown = compared.length > 0 && !has('-L', '--location');
-    return isKnown ? { ...asked, status: compared.join(', ') } : undefined;
+/** The question with the same result as this line of `curl`, `nc -z` or bash's `/dev/tcp`; undefined: there is none. */
+export function networkProbe(line: string, isBash: boolean): NetworkProbe | undefined {
+  const [, seconds, limited] = /^timeout ([1-9]\d*)s? (?!timeout)(.*)$/.exec(line) ?? [];
+  if (limited !== undefined) {
+    const probe = /^[<>:]/.test(limited) ? undefined : networkProbe(limited, false);
+    return (
+      probe && {
+        ...probe,
+        timeoutMs: Math.min(probe.timeoutMs ?? Infinity, Number(seconds) * 1000),
+      }
+    );
   }
-  return withText({ ...asked, status: has('-f', '--fail') ? undefined : ANY_STATUS }, filters);
+  const inBash = /^bash -c (["'])(.*)\1$/.exec(line)?.[2] ?? (isBash ? line : '');
+  const [, host, port] = /^(?:echo |: )?[<>] ?\/dev\/tcp\/([\w.]+)\/(\d+)$/.exec(inBash) ?? [];
+  if (port !== undefined) return probeOf(`tcp://${host}:${port}`);
+  const [first = '', filter, ...more] = line.split('|');
+  if (filter !== undefined) return more.length > 0 ? undefined : filteredProbe(first, filter);
+  const nc = readCommand(line, ['nc', 'ncat', 'netcat'], netcat);
+  if (nc?.options.has('-z') && nc.others.length === 2) {
+    const probe = probeOf(`tcp://${nc.others.join(':')}`);
+    return probe && { ...probe, timeoutMs: msOf(nc.options.get('-w')) };
+  }
+  return curlOf(line)?.probe;
 }
 
-function wgetProbe(command: Words, filters: Pipeline): NetworkProbe | undefined {
-  const line = readOptions(command, wget);
-  const probe = line && urlProbe(line);
-  if (line === undefined || probe === undefined) return undefined;
-  const acceptsAnyCertificate = line.options.has('--no-check-certificate');
-  const timeoutMs = timeOf(line, '-T') ?? timeOf(line, '--timeout');
-  return withText({ ...probe, acceptsAnyCertificate, timeoutMs }, filters);
+/** The question that passes if this line of curl prints exactly that status. */
+export function statusProbe(line: string, status: string): NetworkProbe | undefined {
+  const { probe, prints } = curlOf(line) ?? {};
+  return probe && prints === 'status' && /^[2-5]\d\d$/.test(status)
+    ? { ...probe, status }
+    : undefined;
 }
 
-/** `| grep WORDS`, perhaps with `| wc -l`. */
-function withText(probe: NetworkProbe, filters: Pipeline): NetworkProbe | undefined {
-  const [first, ...others] = filters;
-  if (first === undefined) return probe;
-  const [text = '', ...more] = (first[0] === 'grep' && readOptions(first, grep)?.others) || [];
-  const isPlain = /^[\w :=,"/-]+$/.test(text) && more.length === 0;
-  return isPlain && others.every(([name]) => name === 'wc') ? { ...probe, text } : undefined;
+/** `curl … | grep TEXT` */
+function filteredProbe(line: string, filter: string): NetworkProbe | undefined {
+  const [text = '', ...more] = readCommand(filter, ['grep'], grep)?.others ?? [];
+  if (!/^[\w :=,"/-]+$/.test(text) || more.length > 0) return undefined;
+  const { probe, prints } = curlOf(line) ?? {};
+  return probe && prints === 'body' ? { ...probe, text } : statusProbe(line, text);
 }
 
-function urlProbe({ others: [url = '', ...more] }: CommandLine): NetworkProbe | undefined {
-  return more.length > 0 ? undefined : probeOf(url.includes('://') ? url : `http://${url}`);
+interface Curl {
+  /** The question with the exit code of curl. */
+  readonly probe: NetworkProbe;
+  readonly prints: 'body' | 'status' | 'other';
+}
+
+function curlOf(line: string): Curl | undefined {
+  const { options, others: [url = '', ...more] = [] } = readCommand(line, ['curl'], curl) ?? {};
+  const value = (short: string, long: string): string | undefined =>
+    options?.get(short) ?? options?.get(long);
+  const isPlain =
+    /^(?:https?:\/\/)?(?:\[[\da-f:]+\])?[\w.:/?=&%-]+$/.test(url) && !url.includes('/.');
+  const asked = isPlain ? probeOf(url.includes('://') ? url : `http://${url}`) : undefined;
+  const output = value('-o', '--output');
+  const format = value('-w', '--write-out');
+  if (asked === undefined || more.length > 0 || (output ?? '/dev/null') !== '/dev/null') return;
+  // curl and `health` do not verify a certificate in the same way.
+  if (asked.scheme === 'https' && value('-k', '--insecure') === undefined) return;
+  const probe = {
+    ...asked,
+    status: value('-f', '--fail') === undefined ? ANY_STATUS : undefined,
+    timeoutMs: msOf(value('-m', '--max-time')),
+  };
+  if (output === undefined) return { probe, prints: format === undefined ? 'body' : 'other' };
+  return { probe, prints: /^%\{http_code\}(?:\\n)?$/.test(format ?? '') ? 'status' : 'other' };
 }
 
 function probeOf(url: string): NetworkProbe | undefined {
-  const form = url.includes('$') ? undefined : readHealthForm(url);
-  if (form === undefined || !('port' in form) || form.kind === 'dns') return undefined;
+  const form = readHealthForm(url);
+  if (!('port' in form) || form.kind === 'dns') return undefined;
   const { host = 'localhost', port } = form;
   if (form.kind === 'port') return { scheme: 'tcp', host, port, path: '' };
   return form.login === undefined ? { scheme: form.kind, host, port, path: form.path } : undefined;
@@ -107,16 +108,22 @@ function probeOf(url: string): NetworkProbe | undefined {
 
 interface CommandLine {
   readonly options: ReadonlyMap<string, string>;
-  readonly others: Words;
+  readonly others: readonly string[];
 }
 
-/** Reads `-sfm2`, `-m 2` and `--max-time=2`. Undefined: an option is not in the syntax. */
-function readOptions([, ...words]: Words, syntax: Syntax): CommandLine | undefined {
+/** Reads `-sfm2` and `-m 2`. Undefined: it is another program, has an option that is not in the syntax, or needs a shell. */
+function readCommand(
+  line: string,
+  programs: readonly string[],
+  syntax: Syntax,
+): CommandLine | undefined {
+  const [path = '', ...rest] = splitWords(line) ?? [];
+  const needsShell = /[$`&<>()]/.test(line.replaceAll(/'[^']*'|"[^"$`]*"/g, ''));
+  if (needsShell || !programs.includes(path.replace(/^(?:\/usr)?\/bin\//, ''))) return undefined;
   const options = new Map<string, string>();
   const others: string[] = [];
-  const rest = [...words];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    const [, long, short, tail = ''] = /^(?:(--[\w-]+)=?|(-\w))(.*)$/s.exec(word) ?? [];
+    const [, long, short, tail = ''] = /^(?:(--[\w-]+$)|(-\w))(.*)$/s.exec(word) ?? [];
     const name = long ?? short;
     if (name === undefined) others.push(word);
     else if (syntax.valued.split(' ').includes(name))
@@ -129,7 +136,6 @@ function readOptions([, ...words]: Words, syntax: Syntax): CommandLine | undefin
   return { options, others };
 }
 
-function timeOf({ options }: CommandLine, name: string): number | undefined {
-  const seconds = Number(options.get(name));
-  return seconds > 0 ? Math.round(seconds * 1000) : undefined;
+function msOf(seconds: string | undefined): number | undefined {
+  return Number(seconds) > 0 ? Math.round(Number(seconds) * 1000) : undefined;
 }

@@ -7,10 +7,10 @@ nodes:
   bravo: {}
 
 resources:
-  # left out: lvs_sync_daemon_interface: connections through a farm end when another balancer takes over
-  #  (lvs-alpha.conf, line 4)
+  # left out: lvs_sync_daemon_interface: connections through a farm end when another balancer takes over; also in
+  #  lvs-bravo.conf, line 4 (lvs-alpha.conf, line 4)
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
-  #  their own (lvs-alpha.conf, line 5)
+  #  their own; also in lvs-bravo.conf, line 5 (lvs-alpha.conf, line 5)
   balancer:
     agent: address
     with: { ip: 192.0.2.90/24, device: eth0 }
@@ -26,7 +26,7 @@ rules:
 farms:
   # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
   #  must listen at their own address, and their answers pass the balancer
-  #  (docs/coming-from-keepalived.md#virtual-servers) (lvs-alpha.conf, line 12)
+  #  (docs/coming-from-keepalived.md#virtual-servers); also in lvs-bravo.conf, line 12 (lvs-alpha.conf, line 12)
   lvs-192.0.2.90-80:
     on: [alpha, bravo]
     listen: [192.0.2.90:80]
@@ -38,7 +38,7 @@ farms:
     to: 192.0.2.91:80
   # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
   #  must listen at their own address, and their answers pass the balancer
-  #  (docs/coming-from-keepalived.md#virtual-servers) (lvs-alpha.conf, line 25)
+  #  (docs/coming-from-keepalived.md#virtual-servers); also in lvs-bravo.conf, line 25 (lvs-alpha.conf, line 25)
   lvs-192.0.2.90-443:
     on: [alpha, bravo]
     listen: [192.0.2.90:443]

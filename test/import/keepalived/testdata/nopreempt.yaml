@@ -8,7 +8,7 @@ nodes:
 
 resources:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
-  #  their own (nopreempt-alpha.conf, line 5)
+  #  their own; also in nopreempt-bravo.conf, line 5 (nopreempt-alpha.conf, line 5)
   database:
     agent: address
     with: { ip: 198.51.100.20/26, device: ens18, label: ens18:db, announce: 60s }

@@ -1,7 +1,8 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
 # left out: notification_email_from, smtp_server, smtp_connect_timeout: mail is sent by the local sendmail: set
-#  it there (sync-group-alpha.conf, lines 6, 7, 8)
-# left out: enable_script_security: an option of keepalived's own processes (sync-group-alpha.conf, line 10)
+#  it there; also in sync-group-bravo.conf, lines 6, 7, 8 (sync-group-alpha.conf, lines 6, 7, 8)
+# left out: enable_script_security: an option of keepalived's own processes; also in sync-group-bravo.conf, line
+#  10 (sync-group-alpha.conf, line 10)
 
 cluster: keepalived
 
@@ -58,7 +59,7 @@ resources:
 
 groups:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
-  #  their own (sync-group-alpha.conf, lines 28, 44)
+  #  their own; also in sync-group-bravo.conf, lines 28, 44 (sync-group-alpha.conf, lines 28, 44)
   gateway:
     members: [outside-ip, inside-ip, outside-routes]
     overlap: allowed

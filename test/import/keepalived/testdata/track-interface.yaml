@@ -8,7 +8,7 @@ nodes:
 
 resources:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
-  #  their own (track-interface-alpha.conf, line 4)
+  #  their own; also in track-interface-bravo.conf, line 4 (track-interface-alpha.conf, line 4)
   router:
     agent: address
     with: { ip: 192.0.2.30/24, device: eth0 }
