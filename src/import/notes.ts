@@ -41,20 +41,22 @@ interface Described {
   readonly comments?: readonly string[];
 }
 
-/** Collects notes; the same text about the same place is kept once. */
+/** Collects notes. The same text about the same place is kept once, with all its lines in that file. */
 export class Notes {
-  readonly #notes: Note[] = [];
-  readonly #seen = new Set<string>();
+  readonly #notes = new Map<string, { readonly first: Note; readonly lines: Set<number> }>();
 
   add(note: Note): void {
     const key = `${note.path.join('/')} ${note.text}`;
-    if (this.#seen.has(key)) return;
-    this.#seen.add(key);
-    this.#notes.push(note);
+    const { first, lines } = this.#notes.get(key) ?? { first: note, lines: new Set<number>() };
+    this.#notes.set(key, { first, lines });
+    if (note.line === undefined || note.file !== first.file || note.kind === 'comment') return;
+    for (const line of [note.line, ...(note.also ?? [])]) if (line !== first.line) lines.add(line);
   }
 
   list(): readonly Note[] {
-    return this.#notes;
+    return [...this.#notes.values()].map(({ first, lines }) =>
+      lines.size === 0 ? first : { ...first, also: [...lines] },
+    );
   }
 
   /** Notes about a place of the new configuration, which comes from this element. */
