@@ -17,7 +17,7 @@ import { childNamed, childrenNamed, type Element, indexById, STRAY_TEXT } from '
 import { featureImports } from './feature-import.ts';
 import { withFenceDelays } from './fence-delays.ts';
 import { withFencing } from './fencing-from.ts';
-import { cloneNames, conditionalMetaFrom, metaFrom, readMetas } from './meta-from.ts';
+import { cloneNames, conditionalMetaFrom, metaFrom, noteForeign, readMetas } from './meta-from.ts';
 import { nodeNamesById, nodesFrom } from './nodes-from.ts';
 import { onFailFrom, timeoutFrom } from './operations-from.ts';
 import { fenceActionFrom, optionsFrom } from './options-from.ts';
@@ -253,6 +253,7 @@ function defaultsFrom(configuration: Element | undefined, texts: Texts, source: 
   const section = childNamed(configuration, 'rsc_defaults');
   const place = source.notes.at(section, 'defaults', 'resources');
   const sets = readMetas(section, source, place);
+  noteForeign(sets, place, [...cloneNames]);
   const stickiness = texts['default-resource-stickiness'];
   const builtin = {
     ...(isFalse(texts['is-managed-default']) ? { managed: false } : {}),

@@ -27,16 +27,16 @@ const known = byPacemakerName(resourceSettings);
 /** Settings of clones, which also count as defaults for all clones. */
 export const cloneNames: ReadonlySet<string> = new Set(byPacemakerName(cloneSettings).keys());
 
-/** Settings that other readers take: those of clones, guests and containers. */
-const elsewhere: ReadonlySet<string> = new Set([
-  ...cloneNames,
+export const guestNames: readonly string[] = [
   'remote-node',
   'remote-addr',
   'remote-port',
   'remote-connect-timeout',
   'remote-allow-migrate',
-  'container',
-]);
+];
+
+/** Settings that other readers take: those of clones, guests and containers. */
+const elsewhere: ReadonlySet<string> = new Set([...cloneNames, ...guestNames, 'container']);
 
 /** Settings that mean something to Pacemaker or its agents, and have no word of their own here. */
 const handedOn: ReadonlySet<string> = new Set(['container-attribute-target', 'provides']);
@@ -70,6 +70,10 @@ export function readMetas(element: Element | undefined, source: Source, place: P
     sometimes: sets.sometimes.map(({ when, pairs }) => ({ when, pairs: today(pairs) })),
     lines: new Map([...sets.lines].map(([name, line]) => [nameOfToday(name), line])),
   };
+}
+
+export function isCloneSetting(name: string): boolean {
+  return cloneNames.has(nameOfToday(name));
 }
 
 function nameOfToday(name: string): string {
@@ -109,7 +113,20 @@ export function metaFrom(
   return { ...said, ...(Object.keys(more).length === 0 ? {} : { more }) };
 }
 
-/** The same for settings that hold under a condition, where other readers take none. */
+/** Notes the settings that `metaFrom` leaves to other readers, except those that the caller reads. */
+export function noteForeign(
+  { always, lines }: PairSets,
+  place: Place,
+  read: readonly string[],
+): void {
+  for (const [name, line] of lines) {
+    if (!elsewhere.has(name) || read.includes(name) || always[name] === undefined) continue;
+    const why = cloneNames.has(name) ? 'is a setting of clones only' : 'has no effect there';
+    place.line(line).leftOut(`${name}=${always[name]} ${why}`);
+  }
+}
+
+/** The same as `metaFrom` for settings that hold under a condition, where other readers take none. */
 export function conditionalMetaFrom(
   pairs: Texts,
   place: Place,

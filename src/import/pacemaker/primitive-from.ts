@@ -12,7 +12,14 @@ import { nodeId, resourceId } from '../../model/ids.ts';
 import type { Place } from '../notes.ts';
 import { agentFrom, parametersFrom } from './agent-from.ts';
 import type { Element } from './element.ts';
-import { cloneNames, conditionalMetaFrom, metaFrom, readMetas, truth } from './meta-from.ts';
+import {
+  conditionalMetaFrom,
+  guestNames,
+  metaFrom,
+  noteForeign,
+  readMetas,
+  truth,
+} from './meta-from.ts';
 import { amountsFrom } from './nodes-from.ts';
 import { operationsFrom, timeoutFrom } from './operations-from.ts';
 import { type PairSets, readPairSets, readPairsNow, type Texts } from './pairs.ts';
@@ -48,7 +55,7 @@ export function primitiveFrom(
     return undefined;
   }
   const metas = readMetas(whole, from, place);
-  noteForeign(metas, place);
+  noteForeign(metas, place, ['container', ...('remote-node' in metas.always ? guestNames : [])]);
   const own = readPairSets(whole, 'instance_attributes', { index, place });
   const parameters = mergeParameters([own, ...inherited]);
   const textsOf = (pairs: Texts): Texts =>
@@ -168,14 +175,4 @@ function guestFrom(
     ...(connectTimeoutMs === undefined ? {} : { connectTimeoutMs }),
     ...(migrate === undefined ? {} : { migrate }),
   };
-}
-
-/** Notes settings of clones at places where they have no effect. */
-export function noteForeign({ always, lines }: PairSets, place: Place): void {
-  for (const name of cloneNames) {
-    // Groups once had it as well.
-    if (name !== 'ordered' && always[name] !== undefined) {
-      place.line(lines.get(name)).leftOut(`${name}=${always[name]} is a setting of clones only`);
-    }
-  }
 }

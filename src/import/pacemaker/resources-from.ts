@@ -14,12 +14,11 @@ import { resourceId } from '../../model/ids.ts';
 import { isAddress } from '../../model/ip-address.ts';
 import type { Place } from '../notes.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
-import { metaFrom, readMetas } from './meta-from.ts';
+import { cloneNames, metaFrom, noteForeign, readMetas } from './meta-from.ts';
 import { type PairSets, readPairSets, type Texts } from './pairs.ts';
 import {
   baseFrom,
   metaVariants,
-  noteForeign,
   primitiveFrom,
   type ResourcesFrom,
   readCloneMetas,
@@ -86,7 +85,7 @@ function groupFrom(
     return undefined;
   }
   const metas = readMetas(element, from, place);
-  noteForeign(metas, place);
+  noteForeign(metas, place, ['ordered', 'container']);
   if (isFalse(metas.always.ordered)) {
     const text = 'ordered=false has no counterpart: members of a group start in their order';
     place.line(metas.lines.get('ordered')).leftOut(text);
@@ -125,6 +124,7 @@ function cloneFrom(element: Element, from: ResourcesFrom): CloneConfig | undefin
     place.from(other).leftOut(text);
   }
   const metas = readCloneMetas(element, from, place);
+  noteForeign(metas, place, [...cloneNames]);
   const { always } = metas;
   const variants = metaVariants(metas, place);
   const count = new Counts(always, metas.lines, place);
@@ -183,6 +183,7 @@ function bundleFrom(element: Element, from: ResourcesFrom): BundleConfig | undef
   }
   if (engine === 'rkt') place.adapted('rkt is no longer maintained: podman takes its place');
   const metas = readCloneMetas(element, from, place);
+  noteForeign(metas, place, ['promotable', 'promoted-max', 'interleave', 'notify']);
   const variants = metaVariants(metas, place);
   const count = new Counts(attributes, new Map(), place.from(container));
   const said = count.of('promoted-max') ?? count.of('masters') ?? 0;

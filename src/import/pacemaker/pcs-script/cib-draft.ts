@@ -17,15 +17,20 @@ export class CibDraft {
   /** The line of the present command. */
   line = 1;
   readonly #byId = new Map<string, Draft>();
-  readonly #remarks: Remark[] = [];
+  /** By line and text, because a loop repeats them. */
+  readonly #remarks = new Map<string, Remark>();
   readonly #configuration = this.make('configuration');
 
   get cib(): Element {
-    return { ...this.make('cib', {}, [this.#configuration]), remarks: this.#remarks };
+    return { ...this.make('cib', {}, [this.#configuration]), remarks: [...this.#remarks.values()] };
+  }
+
+  get isEmpty(): boolean {
+    return this.#configuration.children.length === 0;
   }
 
   remark(kind: Remark['kind'], text: string): void {
-    this.#remarks.push({ kind, text, line: this.line });
+    this.#remarks.set(`${this.line} ${text}`, { kind, text, line: this.line });
   }
 
   /** An element that is in no place yet. Its id must be free. */

@@ -1,5 +1,16 @@
 import type { CibDraft, Draft, PcsCommand } from './cib-draft.ts';
-import { clausesOf, isPair, type Pairs, pairsOf, required, wordsAfter } from './pcs-words.ts';
+import { corosyncOptions } from './pcs-options.ts';
+import {
+  clausesOf,
+  isPair,
+  type Pairs,
+  pairOf,
+  pairsOf,
+  Refused,
+  refuseSurplus,
+  required,
+  wordsAfter,
+} from './pcs-words.ts';
 import { ruleOf } from './rule-words.ts';
 
 function nodeNamed(draft: CibDraft, uname: string): Draft {
@@ -14,12 +25,26 @@ function setProperties(draft: CibDraft, pairs: Pairs): void {
 
 /** `NAME NODE [addr=…] … [transport …]`; before version 0.10: `--name NAME NODE[,ADDRESS] …`. */
 const setup: PcsCommand = (draft, words, { options }) => {
-  const [first] = clausesOf(words, ['transport', 'totem', 'quorum']);
+  const [first, ...settings] = clausesOf(words, ['transport', 'totem', 'quorum']);
   const names = (first?.words ?? []).filter((word) => !isPair(word));
   const name = options.get('--name') ?? required(names.shift(), 'the name of the cluster');
   setProperties(draft, { 'cluster-name': name });
-  for (const node of names) nodeNamed(draft, node.replace(/,.*/, ''));
+  addNodes(draft, names, first?.words ?? []);
+  const unread = [
+    ...settings.map(({ keyword }) => keyword),
+    ...[...options.keys()].filter((it) => corosyncOptions.has(it)),
+  ];
+  if (unread.length > 0) draft.remark('left-out', `settings of corosync: ${unread.join(', ')}`);
 };
+
+/** `words` also has their settings, such as `addr=…`. */
+function addNodes(draft: CibDraft, names: readonly string[], words: readonly string[]): void {
+  for (const node of names) nodeNamed(draft, node.replace(/,.*/, ''));
+  const keys = words.flatMap((it) => (isPair(it) ? pairOf(it)[0] : it.includes(',') ? 'addr' : []));
+  if (keys.length === 0) return;
+  const text = `${[...new Set(keys)].join(', ')} of nodes: a node gets its addresses when it joins`;
+  draft.remark('left-out', text);
+}
 
 function switchNodes(pairs: Pairs): PcsCommand {
   return (draft, names, { options }) => {
@@ -53,8 +78,8 @@ function defaultsCommands(command: string, section: string): Readonly<Record<str
       draft.setIn(set, pairsOf(wordsAfter(clauses, 'meta')));
       draft.put(draft.section(section), set);
     },
-    [`${command} set update`]: (draft, [id, , ...words]) =>
-      draft.setIn(draft.get(id, ['meta_attributes']), pairsOf(words)),
+    [`${command} set update`]: (draft, [id, ...words]) =>
+      draft.setIn(draft.get(id, ['meta_attributes']), pairsOf(words.filter((it) => it !== 'meta'))),
     [`${command} set delete`]: removing('meta_attributes'),
   };
 }
@@ -74,11 +99,22 @@ function targetOf(word: string): Pairs {
   return { 'target-attribute': name, 'target-value': value };
 }
 
-function removeLevels(draft: CibDraft, wanted: Pairs): void {
-  for (const level of draft.section('fencing-topology').children) {
-    const isMeant = Object.entries(wanted).every(([key, value]) => level.attributes[key] === value);
-    if (isMeant) draft.remove(level);
-  }
+/** `words`: `[target TARGET] [stonith DEVICE …]`, or the same without these keywords. */
+function removeLevels(draft: CibDraft, index: Pairs, words: readonly string[]): void {
+  const clauses = clausesOf(words, ['target', 'stonith']);
+  const [target, ...rest] = [...wordsAfter(clauses, ''), ...wordsAfter(clauses, 'target')];
+  const devices = [...rest, ...wordsAfter(clauses, 'stonith')].join(',');
+  const wanted = Object.entries({
+    ...index,
+    ...(target === undefined ? {} : targetOf(target)),
+    ...(devices === '' ? {} : { devices }),
+  });
+  const levels = draft
+    .section('fencing-topology')
+    .children.filter(({ attributes }) => wanted.every(([key, value]) => attributes[key] === value));
+  if (levels.length === 0 && words.length > 0)
+    throw new Refused('the script has made no such level');
+  for (const level of levels) draft.remove(level);
 }
 
 /** An alert or a recipient: its settings, then `options` and `meta`. */
@@ -98,9 +134,13 @@ function addWithOptions(
 
 export const clusterCommands: Readonly<Record<string, PcsCommand>> = {
   'cluster setup': setup,
-  'cluster node add': (draft, [name]) => void nodeNamed(draft, required(name, 'the node')),
-  'cluster node delete': (draft, [name]) =>
-    draft.remove(nodeNamed(draft, required(name, 'the node'))),
+  'cluster node add'(draft, words): void {
+    refuseSurplus(words.slice(1).filter((word) => !isPair(word)));
+    addNodes(draft, [required(words[0], 'the node')], words);
+  },
+  'cluster node delete'(draft, names): void {
+    for (const name of names) draft.remove(nodeNamed(draft, required(name, 'the node')));
+  },
   'cluster standby': switchNodes({ standby: 'on' }),
   'cluster unstandby': switchNodes({ standby: '' }),
   'node standby': switchNodes({ standby: 'on' }),
@@ -119,17 +159,16 @@ export const clusterCommands: Readonly<Record<string, PcsCommand>> = {
   ...defaultsCommands('resource op defaults', 'op_defaults'),
   'stonith level add'(draft, [index, target = '', ...words]): void {
     const devices = words.filter((word) => !isPair(word)).join(',');
-    const level = draft.make('fencing-level', { index, ...targetOf(target), devices });
+    const level = draft.make('fencing-level', {
+      ...pairsOf(words.filter(isPair)),
+      index,
+      ...targetOf(target),
+      devices,
+    });
     draft.put(draft.section('fencing-topology'), level);
   },
-  'stonith level delete'(draft, [index = '', ...words]): void {
-    const [target] = words.filter((word) => word !== 'target');
-    removeLevels(draft, { index, ...(target === undefined ? {} : targetOf(target)) });
-  },
-  'stonith level clear'(draft, words): void {
-    const [target] = words.filter((word) => word !== 'target');
-    removeLevels(draft, target === undefined ? {} : targetOf(target));
-  },
+  'stonith level delete': (draft, [index = '', ...words]) => removeLevels(draft, { index }, words),
+  'stonith level clear': (draft, words) => removeLevels(draft, {}, words),
   'tag create'(draft, [id, ...names]): void {
     const members = names.map((name) => draft.make('obj_ref', { id: name }));
     draft.put(draft.section('tags'), draft.make('tag', { id }, members));

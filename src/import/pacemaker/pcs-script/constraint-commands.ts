@@ -5,6 +5,7 @@ import {
   type Pairs,
   pairsOf,
   Refused,
+  refuseSurplus,
   required,
   wordsAfter,
 } from './pcs-words.ts';
@@ -75,7 +76,8 @@ const location: PcsCommand = (draft, [subject, verb, ...words]) => {
   if (verb !== 'prefers' && verb !== 'avoids')
     throw new Refused('prefers, avoids or rule is missing');
   for (const word of words) {
-    const [node, amount = 'INFINITY'] = word.split('=');
+    const [node, amount = 'INFINITY', ...rest] = word.split('=');
+    refuseSurplus(rest);
     const score = verb === 'prefers' ? amount : `-${amount}`.replace(/^--|(?<=^-)\+/, '');
     const id = `location-${name}-${node}-${score}`.replaceAll(/[^\w.-]/g, '');
     addPlace(draft, { id, ...is, node, score });
@@ -167,9 +169,12 @@ function placing(verb: 'ban' | 'prefer'): PcsCommand {
   return (draft, [resource, ...words], { options }) => {
     const rsc = known(draft, resource);
     const node = required(words[0], 'the node, which only a running cluster knows,');
-    if (words.length > 1) throw new Refused('its lifetime counts from the time at which it ran');
+    if (words[1]?.startsWith('lifetime=')) {
+      throw new Refused('its lifetime counts from the time at which it ran');
+    }
+    refuseSurplus(words.slice(1));
     const id = verb === 'ban' ? `cli-ban-${rsc}-on-${node}` : `cli-prefer-${rsc}`;
-    const role = options.has('--promoted') ? 'Promoted' : 'Started';
+    const role = options.has('--promoted') || options.has('--master') ? 'Promoted' : 'Started';
     const opposite = verb === 'ban' ? [] : [`cli-ban-${rsc}-on-${node}`];
     removeAll(draft, 'rsc_location', (other) => [id, ...opposite].includes(other.id ?? ''));
     const score = verb === 'ban' ? '-INFINITY' : 'INFINITY';
@@ -236,26 +241,32 @@ export const constraintCommands: Readonly<Record<string, PcsCommand>> = {
   'constraint rule delete': removeByIds,
   'constraint colocation add': addColocation,
   'constraint colocation set': withSets('colocation'),
-  'constraint colocation delete': (draft, pair) =>
+  'constraint colocation delete'(draft, pair): void {
+    refuseSurplus(pair.slice(2));
     removeAll(draft, 'rsc_colocation', ({ rsc = '', 'with-rsc': other = '' }) =>
       [rsc, other].every((id) => pair.includes(id)),
-    ),
+    );
+  },
   'constraint order': order,
   'constraint order set': withSets('order'),
   'constraint order delete'(draft, ids): void {
-    for (const id of ids) leaveConstraints(draft, id, /^rsc_order$/);
+    for (const id of ids) leaveConstraints(draft, known(draft, id), /^rsc_order$/);
   },
   'constraint ticket add': addTicket,
   'constraint ticket set': withSets('ticket'),
-  'constraint ticket delete': (draft, [ticket, rsc]) =>
-    removeAll(draft, 'rsc_ticket', (it) => it.ticket === ticket && it.rsc === rsc),
+  'constraint ticket delete'(draft, [ticket, rsc, ...rest]): void {
+    refuseSurplus(rest);
+    removeAll(draft, 'rsc_ticket', (it) => it.ticket === ticket && it.rsc === rsc);
+  },
   'constraint delete': removeByIds,
   'resource ban': placing('ban'),
   'resource move-with-constraint': placing('prefer'),
-  'resource clear': (draft, [rsc, node]) =>
+  'resource clear'(draft, [rsc, node, ...rest]): void {
+    refuseSurplus(rest);
     removeAll(
       draft,
       'rsc_location',
       (it) => /^cli-/.test(it.id ?? '') && it.rsc === rsc && (node ?? it.node) === it.node,
-    ),
+    );
+  },
 };

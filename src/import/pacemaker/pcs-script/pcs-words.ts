@@ -3,30 +3,7 @@ export type Pairs = Readonly<Record<string, string>>;
 /** pcs would refuse the command, and the script would continue without it. */
 export class Refused extends Error {}
 
-/** Options of pcs that take a value. */
-const valued = /^(?:-[fpu]|--(?:name|group|node|after|before|request-timeout|corosync_conf))$/;
-
-/** The words of a command without its options, and those. A negative number or `-INFINITY` is a word. */
-export function splitOptions(all: readonly string[]): {
-  readonly words: readonly string[];
-  readonly options: ReadonlyMap<string, string>;
-} {
-  const words: string[] = [];
-  const options = new Map<string, string>();
-  const rest = [...all];
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (word === '--') words.push(...rest.splice(0));
-    // Before version 0.10 these were options, with the settings of the clone after them.
-    else if (word === '--clone' || word === '--master') words.push(word.slice(2));
-    else if (word === '--cloneopt') words.push('clone');
-    else if (valued.test(word)) options.set(word, rest.shift() ?? '');
-    else if (/^-(?:-|[fhpu])/.test(word)) options.set(...pairOf(word));
-    else words.push(word);
-  }
-  return { words, options };
-}
-
-function pairOf(word: string): [name: string, value: string] {
+export function pairOf(word: string): [name: string, value: string] {
   const at = word.indexOf('=');
   return at < 0 ? [word, ''] : [word.slice(0, at), word.slice(at + 1)];
 }
@@ -72,4 +49,9 @@ export function wordsAfter(clauses: readonly Clause[], keyword: string): readonl
 export function required(word: string | undefined, what: string): string {
   if (word === undefined || isPair(word)) throw new Refused(`${what} is missing`);
   return word;
+}
+
+/** Refuses the words after the last one that a command reads. */
+export function refuseSurplus(words: readonly string[]): void {
+  if (words.length > 0) throw new Refused('it has more words than are read');
 }

@@ -3,21 +3,34 @@ import { NotCib } from '../not-cib.ts';
 import { CibDraft, type MetadataOf, type PcsCommand } from './cib-draft.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import { constraintCommands } from './constraint-commands.ts';
-import { Refused, splitOptions } from './pcs-words.ts';
+import {
+  meaningfulWords,
+  refuseUnreadOptions,
+  type SplitWords,
+  splitOptions,
+} from './pcs-options.ts';
+import { Refused } from './pcs-words.ts';
 import { resourceCommands } from './resource-commands.ts';
-import { commandsOf, type ShellCommand } from './shell-commands.ts';
+import { cibHint, mistakeAt } from './script-mistake.ts';
+import { followScript, type PcsCall } from './shell-commands.ts';
+import { UNKNOWN } from './shell-variables.ts';
 
 const commands: ReadonlyMap<string, PcsCommand> = new Map(
   Object.entries({ ...resourceCommands, ...constraintCommands, ...clusterCommands }),
 );
 const NAME_WORDS_MAX = 5;
+const SCRIPT_CHARS_MAX = 1_000_000;
+const CALLS_MAX = 10_000;
 
 /** Commands that show something, or act on a running cluster, and leave its configuration as it is. */
 const withoutEffect = [
-  /^(?:status|config|host|client|pcsd|help|)(?: |$)/,
-  /^cluster (?:cib|cib-push|cib-upgrade|auth|start|stop|enable|disable|status|sync|verify|destroy|report|reload|corosync|pcsd-status)(?: |$)/,
+  /^(?:status|host|client|pcsd|help|)(?: |$)/,
+  /^config (?:backup|export|checkpoint$|checkpoint (?:view|diff))/,
+  /^cluster (?:cib|cib-push|cib-upgrade|auth|config$|config show|start|stop|enable|disable|status|sync|verify|destroy|report|reload|corosync|pcsd-status)(?: |$)/,
   /^(?:resource|stonith) (?:cleanup|refresh|restart|failcount|debug-\w+|standards|providers|agents|relations|fence|confirm|history)(?: |$)/,
-  /^\w+(?: (?:location|colocation|order|ticket|group|level|(?:op )?defaults))?(?: (?:show|list|config|status|describe|help|ref|verify)(?: |$)|$)/,
+  /^\w+(?: (?:location|colocation|order|ticket|group|level|(?:op )?defaults))?$/,
+  // After `constraint order`, such a word may be the name of a resource.
+  /^(?!cluster config |constraint \w+ \w+ (?:then|prefers|avoids|rule) )\w+(?: (?:location|colocation|order|ticket|group|level|(?:op )?defaults))? (?:show|list|config|status|describe|help|ref|verify)(?: |$)/,
 ];
 
 /** Commands without a counterpart in the configuration, and what replaces them. */
@@ -32,58 +45,86 @@ const replaced: readonly (readonly [RegExp, string])[] = [
 
 /**
  * Reads a shell script of pcs commands as the configuration that they make. All of them change the same one, whichever
- * file `-f` names. Other programs in the script are ignored.
+ * file `-f` names.
  */
 export function readScript(text: string, metadataOf: MetadataOf): Element {
-  const draft = new CibDraft();
-  let count = 0;
-  for (const command of commandsOf(text)) {
-    draft.line = command.line;
-    const [program = ''] = command.words;
-    const at = command.words.findIndex((word) => /^(?:\S*\/)?pcs$/.test(word));
-    if (at === 0 || (at > 0 && /^(?:sudo|env|exec|command|timeout)$/.test(program))) {
-      count += 1;
-      carryOut(draft, { ...command, words: command.words.slice(at + 1) }, metadataOf);
-    } else if (hidesConfiguration(command.words)) {
-      const name = program === '?' ? command.unknown : program;
-      draft.remark(
-        'left-out',
-        `${name} may change the configuration: only direct calls of pcs are read`,
-      );
-    }
+  if (text.length > SCRIPT_CHARS_MAX) {
+    throw new NotCib(`a script may have ${SCRIPT_CHARS_MAX} characters; ${cibHint}`, true);
   }
-  if (count === 0) throw new NotCib('the script calls pcs nowhere directly', true);
+  const draft = new CibDraft();
+  const files = new Set<string | undefined>();
+  let count = 0;
+  followScript(text, {
+    remark({ kind, text: words, line }): void {
+      draft.line = line;
+      draft.remark(kind, words);
+    },
+    call(call): boolean {
+      count += 1;
+      if (count > CALLS_MAX) {
+        throw mistakeAt(call.line, `a script may call pcs ${CALLS_MAX} times; ${cibHint}`);
+      }
+      draft.line = call.line;
+      const split = splitOptions(call.words);
+      files.add(split.options.get('-f'));
+      noteReplacement(draft, split.words, files);
+      return carryOut(draft, call, split, metadataOf);
+    },
+  });
+  if (count === 0) throw new NotCib(`the script calls pcs nowhere directly; ${cibHint}`, true);
   return draft.cib;
 }
 
-/** Whether a command runs pcs indirectly, or is another tool that changes the configuration. */
-function hidesConfiguration([program = '', ...words]: readonly string[]): boolean {
-  if (/^(?:\S*\/)?(?:crm|cibadmin|crm_attribute|crm_resource)$/.test(program)) return true;
-  const line = `${program === '?' ? 'pcs' : ''} ${words.join(' ')}`;
-  const isCall = /\bpcs (?:-f \S+ )?(?:resource|stonith|constraint|property) /.test(line);
-  return isCall && program !== 'echo' && program !== 'printf';
+/** Two commands replace all that the script has made. `files`: those that `-f` has named. */
+function noteReplacement(
+  draft: CibDraft,
+  [noun, verb, file]: readonly string[],
+  files: ReadonlySet<string | undefined>,
+): void {
+  if (noun !== 'cluster') return;
+  if (verb === 'cib-push' && !files.has(file)) {
+    draft.remark(
+      'left-out',
+      'pcs cluster cib-push: no `pcs -f` has made its file; import that file',
+    );
+  }
+  if (verb === 'destroy' && !draft.isEmpty) {
+    draft.remark('left-out', 'pcs cluster destroy: the configuration before it is kept');
+  }
 }
 
-function carryOut(draft: CibDraft, call: ShellCommand, metadataOf: MetadataOf): void {
-  const { words, options } = splitOptions(call.words);
+/** Returns whether the command has changed the configuration. */
+function carryOut(
+  draft: CibDraft,
+  call: PcsCall,
+  { words, options }: SplitWords,
+  metadataOf: MetadataOf,
+): boolean {
   // `remove` and `delete` are the same everywhere.
   const names = words.slice(0, NAME_WORDS_MAX).map((word) => (word === 'remove' ? 'delete' : word));
   const line = names.join(' ');
-  if (options.has('--help') || options.has('-h')) return;
-  if (withoutEffect.some((pattern) => pattern.test(line))) return;
+  if (options.has('--help') || options.has('-h')) return false;
+  if (withoutEffect.some((pattern) => pattern.test(line))) return false;
   const length = names.findLastIndex((_, i) => commands.has(names.slice(0, i + 1).join(' '))) + 1;
-  const command = commands.get(names.slice(0, length).join(' '));
+  const key = names.slice(0, length).join(' ');
+  const command = commands.get(key);
   const name = `pcs ${words.slice(0, length || 2).join(' ')}`;
+  refuseUnknown(call, command === undefined ? [name] : [...words, ...meaningfulWords(options)]);
   if (command === undefined) {
     const [, instead = 'this command is not read'] = replaced.find(([it]) => it.test(line)) ?? [];
-    return draft.remark('left-out', `${name}: ${instead}`);
+    draft.remark('left-out', `${name}: ${instead}`);
+    return false;
   }
-  refuseUnreadable(call, words);
+  if (words.some((word) => /(?:^|=)[“”‘’]|^[–—]/.test(word))) {
+    throw mistakeAt(call.line, 'typographic quotes or dashes; type them again');
+  }
   try {
+    refuseUnreadOptions(key, options);
     command(draft, words.slice(length), { options, metadataOf });
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    return draft.remark('left-out', `${name}: ${error.message}`);
+    draft.remark('left-out', `${name}: ${error.message}`);
+    return false;
   }
   if (call.isConditional) {
     draft.remark(
@@ -91,14 +132,13 @@ function carryOut(draft: CibDraft, call: ShellCommand, metadataOf: MetadataOf): 
       `${name} in line ${call.line} depends on a condition, and was read as if that held`,
     );
   }
+  return true;
 }
 
-function refuseUnreadable({ line, unknown }: ShellCommand, words: readonly string[]): void {
-  if (unknown !== undefined && words.some((word) => word.includes('?'))) {
-    const fix = 'write the value into the script, or import the output of `pcs cluster cib`';
-    throw new NotCib(`line ${line}: the value of ${unknown} is not known; ${fix}`, true);
-  }
-  if (words.some((word) => /(?:^|=)[“”‘’]|^[–—]/.test(word))) {
-    throw new NotCib(`line ${line}: typographic quotes or dashes; type them again`, true);
-  }
+/** `needed`: the words, or parts of words, on which the result depends. */
+function refuseUnknown({ line, words, causes }: PcsCall, needed: readonly string[]): void {
+  if (!needed.some((word) => word.includes(UNKNOWN))) return;
+  const cause = causes.find((it, i) => it !== undefined && words[i - 1] !== '-f');
+  const fix = `write the value into the script, or ${cibHint}`;
+  throw mistakeAt(line, `the value of ${cause?.slice(0, 60)} is not known; ${fix}`);
 }

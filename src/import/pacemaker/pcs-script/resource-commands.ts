@@ -1,4 +1,4 @@
-import { cloneNames } from '../meta-from.ts';
+import { isCloneSetting } from '../meta-from.ts';
 import type { Around, CibDraft, Draft, PcsCommand } from './cib-draft.ts';
 import { forgetResource } from './constraint-commands.ts';
 import {
@@ -15,6 +15,7 @@ import {
   type Pairs,
   pairsOf,
   Refused,
+  refuseSurplus,
   required,
   wordsAfter,
 } from './pcs-words.ts';
@@ -57,7 +58,10 @@ function create(
   const own = inner.filter((part) => part !== cloned).flatMap((part) => part.clauses);
   const named = (word: string): string | undefined =>
     options.get(`--${word}`) ?? wordsAfter(parts, word)[0];
+  refuseUnclearPlace(inner, named);
   const [parameters, meta] = [pairsOf(own[0]?.words ?? []), pairsOf(wordsAfter(own, 'meta'))];
+  const isForClone = options.has('--master') || options.has('--clone');
+  const ofClone = Object.keys(meta).filter((name) => isForClone && isCloneSetting(name));
   const resource = draft.make('primitive', { id, ...agent });
   const operations = operationsIn(clauses);
   const bundle = named('bundle');
@@ -72,8 +76,35 @@ function create(
   const group = named('group');
   if (group !== undefined) addToGroup(draft, group, [resource], named('before'), named('after'));
   const top = cloned && cloneCreated(draft, resource, cloned.keyword, cloned.clauses);
+  if (top !== undefined && ofClone.length > 0) {
+    draft.setPairs(resource, META, Object.fromEntries(ofClone.map((name) => [name, ''])));
+    draft.setPairs(top, META, Object.fromEntries(ofClone.map((name) => [name, meta[name] ?? ''])));
+    const text = `${ofClone.join(', ')} after \`meta\` is for the clone, as up to pcs 0.9.155; later versions set it on the resource`;
+    draft.remark('adapted', text);
+  }
   if (options.has('--disabled'))
     draft.setPairs(top ?? resource, META, { 'target-role': 'Stopped' });
+}
+
+/** A new resource has one place, and `group`, `bundle`, `before` and `after` have one word each. */
+function refuseUnclearPlace(
+  parts: readonly { readonly keyword: string; readonly clauses: readonly Clause[] }[],
+  named: (word: string) => string | undefined,
+): void {
+  const clones = parts.filter(({ keyword }) => cloneWords.includes(keyword));
+  const others = parts.slice(1).filter((part) => !clones.includes(part));
+  for (const { keyword, clauses } of others) {
+    const [first, ...rest] = clauses[0]?.words ?? [];
+    if (named(keyword) !== required(first, `the name after ${keyword}`)) refuseSurplus([keyword]);
+    refuseSurplus(rest);
+  }
+  const count = (...words: readonly string[]): number =>
+    words.filter((word) => named(word) !== undefined).length;
+  if (clones.length + count('group', 'bundle') > 1 || count('before', 'after') > count('group')) {
+    throw new Refused(
+      'one clone, bundle or group is expected, and `before` or `after` only in a group',
+    );
+  }
 }
 
 /** The clone that `resource create … clone` makes. Versions of pcs differ about `meta` after that word. */
@@ -84,7 +115,7 @@ function cloneCreated(
   clauses: readonly Clause[],
 ): Draft {
   const later = wordsAfter(clauses, 'meta');
-  const names = Object.keys(pairsOf(later)).filter((name) => cloneNames.has(name));
+  const names = Object.keys(pairsOf(later)).filter(isCloneSetting);
   if (names.length > 0) {
     const text = `${names.join(', ')} after \`${word} meta\` is for the clone, as in pcs 0.12; older versions ignored it there`;
     draft.remark('adapted', text);
@@ -114,6 +145,7 @@ function addToGroup(
   before: string | undefined,
   after: string | undefined,
 ): void {
+  if (before !== undefined && after !== undefined) refuseSurplus([after]);
   const beside = before ?? after;
   let last = beside === undefined ? undefined : draft.get(beside, ['primitive']);
   const group =
@@ -201,6 +233,7 @@ function withRelatives(resource: Draft): readonly Draft[] {
 
 const createBundle: PcsCommand = (draft, [id, ...words], { options }) => {
   const clauses = clausesOf(words, ['container', 'network', 'port-map', 'storage-map', 'meta']);
+  refuseSurplus(wordsAfter(clauses, ''));
   const container = [...wordsAfter(clauses, 'container')];
   const engine = isPair(container[0]) ? 'docker' : required(container.shift(), 'the container');
   const each = (keyword: string, name: string): readonly Draft[] =>
@@ -255,7 +288,8 @@ export const resourceCommands: Readonly<Record<string, PcsCommand>> = {
     if (second === undefined || isPair(second)) clone(draft, draft.get(first), 'master', words);
     else clone(draft, draft.get(second), 'master', [first, ...rest]);
   },
-  'resource unclone'(draft, [id]): void {
+  'resource unclone'(draft, [id, ...rest]): void {
+    refuseSurplus(rest);
     const holder = withRelatives(draft.get(id)).find(({ name }) => name === 'clone');
     if (holder === undefined) throw new Refused(`${id} is no clone`);
     release(draft, holder, innerOf(holder));

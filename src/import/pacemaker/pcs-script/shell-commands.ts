@@ -1,187 +1,312 @@
-import { NotCib } from '../not-cib.ts';
-import { type Piece, type Token, tokensOf, type Word } from './shell-tokens.ts';
+import { DEPTH_MAX, grownText, TextBudget } from '../../limits.ts';
+import type { Remark } from '../element.ts';
+import { withoutPrompts } from './pasted-text.ts';
+import { isPcs, mentionsPcs, onlyNamesPrograms, runsScript, unwrapped } from './pcs-mentions.ts';
+import { cibHint, mistakeAt } from './script-mistake.ts';
+import { type Body, type Statement, statementsOf } from './shell-syntax.ts';
+import { tokensOf, type Word } from './shell-tokens.ts';
+import { type Expanded, ShellVariables, UNKNOWN, type Value } from './shell-variables.ts';
 
-/** One command of a script, as the program would get it. */
-export interface ShellCommand {
-  readonly words: readonly string[];
+/** One call of pcs, with the arguments that it would get. */
+export interface PcsCall extends Expanded {
   readonly line: number;
-  /** The first variable or substitution in it whose value the script does not have. */
-  readonly unknown: string | undefined;
-  /** It is inside `if`, `case` or `while`, or after `||`. */
-  readonly isConditional: boolean;
 }
 
-interface Expanded {
-  readonly words: readonly string[];
-  readonly unknown: string | undefined;
+export interface ScriptListener {
+  /** Returns whether the call changes the configuration, and so counts as a success. */
+  call(call: PcsCall): boolean;
+  remark(remark: Remark): void;
 }
 
-/** Loops and functions that call themselves must not keep the import busy. */
-const TOKENS_MAX = 2_000_000;
-const DEPTH_MAX = 50;
+/** A statement counts as this much text, so that empty loops are limited too. */
+const STATEMENT_CHARS = 50;
 
-const openers = new Set(['if', 'while', 'until', 'case', 'select']);
-const closers = new Set(['fi', 'done', 'esac']);
-const fillers = new Set(['then', 'elif', 'else', 'do', '{', '}', '!', 'time']);
-const declarations = new Set(['export', 'local', 'readonly', 'declare']);
+const assignment = /^([A-Za-z_]\w*)(\+?=|\[)/;
+const declarations = new Set(['export', 'readonly', 'local', 'declare', 'typeset']);
+/** They change the variables that they name, in ways that are not followed. */
+const setters = new Set(['read', 'mapfile', 'readarray', 'getopts', 'let', 'unset', 'eval']);
+const certain = new Set(['echo', 'true', ':', 'sleep']);
+const parameters = [...'123456789'];
 
-/** The commands of a script, with its variables, `for` loops and functions. Nothing is executed, so no condition is decided. */
-export function commandsOf(script: string): readonly ShellCommand[] {
-  const reader = new ScriptReader();
-  reader.read(tokensOf(script), false, 0);
-  return reader.commands;
+/**
+ * Follows a script, and reports its calls of pcs. Nothing is executed, so no condition is decided. Each other word `pcs`
+ * outside a comment gets a remark, except as the value of a variable or the name of a package.
+ */
+export function followScript(script: string, listener: ScriptListener): void {
+  const tokens = tokensOf(withoutPrompts(script));
+  const reader = new ScriptReader(listener);
+  reader.read(statementsOf(tokens), false);
+  reader.noteUnreached(tokens.filter((token) => 'raw' in token));
 }
 
+/** Its methods return whether a statement is known to succeed. */
 class ScriptReader {
-  readonly commands: ShellCommand[] = [];
-  /** Undefined as a value: only a shell can compute it. */
-  readonly #variables = new Map<string, string | undefined>();
-  readonly #functions = new Map<string, readonly Token[]>();
-  #count = 0;
+  readonly #listener: ScriptListener;
+  readonly #budget = new TextBudget();
+  readonly #variables = new ShellVariables((chars) => this.#spend(chars));
+  #functions = new Map<string, { readonly text: string; readonly body: Body }>();
+  /** For each running function, the outer values of its local variables. */
+  #frames: Map<string, Value | undefined>[] = [];
+  readonly #reached = new Set<Word>();
+  /** The `return`, `break` and `continue` that may have skipped the present statement. */
+  #jumps = new Set<string>();
+  /** The lines of each `exit` under a condition since the last change. */
+  readonly #exits = new Set<number>();
+  #hasEnded = false;
+  #line = 1;
+  #depth = 0;
 
-  read(tokens: readonly Token[], isConditional: boolean, depth: number): void {
-    this.#count += tokens.length + 1;
-    if (this.#count > TOKENS_MAX || depth > DEPTH_MAX) {
-      throw new NotCib(`line ${tokens[0]?.line ?? 1}: loops or functions repeat too often`, true);
+  constructor(listener: ScriptListener) {
+    this.#listener = listener;
+  }
+
+  read(body: Body, isConditional: boolean): boolean {
+    this.#depth += 1;
+    if (this.#depth > 4 * DEPTH_MAX) throw mistakeAt(this.#line, 'its functions repeat too often');
+    let succeeds = true;
+    for (const { joint, statement } of body) {
+      if (this.#hasEnded) break;
+      if (joint === '||' && succeeds) continue;
+      const isUnsure: boolean = (joint !== ';' && !succeeds) || this.#jumps.size > 0;
+      succeeds = this.#statement(statement, isConditional || isUnsure) && !isUnsure;
     }
-    let open = 0;
-    for (let at = 0; at < tokens.length; ) {
-      const first = rawOf(tokens[at]);
-      const isUnsure = isConditional || open > 0;
-      if (first === 'for') at = this.#loop(tokens, at, isUnsure, depth);
-      else if (first === 'function' || isDefinition(tokens, at)) at = this.#define(tokens, at);
-      else if (first === '' || fillers.has(first) || openers.has(first) || closers.has(first)) {
-        open += Number(openers.has(first)) - Number(closers.has(first));
-        at += 1;
-      } else {
-        const words = wordsAt(tokens, at);
-        this.#command(words, isUnsure || operatorOf(tokens[at - 1]) === '||', depth);
-        at += words.length;
+    this.#depth -= 1;
+    return succeeds && !this.#hasEnded;
+  }
+
+  noteUnreached(words: readonly Word[]): void {
+    for (const word of words.filter((it) => !this.#reached.has(it))) {
+      this.#line = word.line;
+      if (!this.#functions.has(word.raw) && this.#mentions(word.raw)) {
+        this.#leaveOut('pcs in a part of the script that does not run');
       }
     }
   }
 
-  /** Returns the position after the loop. */
-  #loop(tokens: readonly Token[], at: number, isConditional: boolean, depth: number): number {
-    const [, name, word, ...list] = wordsAt(tokens, at);
-    const { body, end } = blockAt(tokens, at, 'do', 'done');
-    const { words, unknown } = this.#expand(list);
-    const isKnown = word?.raw === 'in' && unknown === undefined;
-    for (const value of isKnown ? words : [undefined]) {
-      this.#variables.set(name?.raw ?? '', value);
-      this.read(body, isConditional, depth + 1);
-    }
-    return end;
-  }
-
-  #define(tokens: readonly Token[], at: number): number {
-    const name = rawOf(tokens[rawOf(tokens[at]) === 'function' ? at + 1 : at]);
-    const { body, end } = blockAt(tokens, at, '{', '}');
-    this.#functions.set(name, body);
-    return end;
-  }
-
-  #command(all: readonly Word[], isConditional: boolean, depth: number): void {
-    const written = declarations.has(rawOf(all[0])) ? all.slice(1) : all;
-    const start = written.findIndex(({ raw }) => !/^[A-Za-z_]\w*=/.test(raw));
-    if (start < 0) return this.#assign(written, isConditional);
-    const { words, unknown } = this.#expand(written.slice(start));
-    const [program = '', ...rest] = words;
-    const body = this.#functions.get(program);
-    if (program === 'read') for (const name of rest) this.#variables.set(name, undefined);
-    if (body === undefined) {
-      this.commands.push({ words, unknown, isConditional, line: all[0]?.line ?? 1 });
-      return;
-    }
-    const names = [...'123456789'];
-    const outer = names.map((name) => this.#variables.get(name));
-    for (const [i, name] of names.entries()) {
-      this.#variables.set(name, unknown === undefined ? (rest[i] ?? '') : undefined);
-    }
-    this.read(body, isConditional, depth + 1);
-    for (const [i, name] of names.entries()) this.#variables.set(name, outer[i]);
-  }
-
-  #assign(assignments: readonly Word[], isConditional: boolean): void {
-    for (const word of assignments) {
-      const { words, unknown } = this.#expand([word], false);
-      const [, name = '', value] = /^(\w+)=([\s\S]*)$/.exec(words[0] ?? '') ?? [];
-      // Of two values under conditions, either may be the right one.
-      const isOneOfTwo =
-        isConditional && this.#variables.has(name) && this.#variables.get(name) !== value;
-      this.#variables.set(name, unknown === undefined && !isOneOfTwo ? value : undefined);
+  #statement(statement: Statement, isConditional: boolean): boolean {
+    const { words, line } = statement;
+    this.#line = line;
+    this.#spend(STATEMENT_CHARS);
+    if (statement.kind === 'command') return this.#command(words, isConditional);
+    this.#expand(words, isConditional);
+    const { body } = statement;
+    switch (statement.kind) {
+      case 'block':
+        return this.read(body, isConditional);
+      case 'subshell':
+        return this.#apart(body, isConditional);
+      case 'function':
+        this.#define(statement, isConditional);
+        return true;
+      case 'loop':
+        this.#loop(statement, isConditional);
+        return false;
+      default:
+        this.read(body, isConditional || statement.kind === 'maybe');
+        return false;
     }
   }
 
-  #expand(written: readonly Word[], splits = true): Expanded {
-    const words: string[] = [];
-    let unknown: string | undefined;
-    for (const { pieces } of written) {
-      let word: string | undefined;
-      for (const piece of pieces) {
-        const value = this.#valueOf(piece);
-        if (value === undefined) unknown ??= 'name' in piece ? `$${piece.name}` : piece.text;
-        const isSplit = splits && piece.kind === 'variable' && !piece.isQuoted;
-        const parts = isSplit ? (value ?? '?').split(/\s+/) : [value ?? '?'];
-        for (const [i, part] of parts.entries()) {
-          if (i > 0 && word !== undefined) words.push(word);
-          if (i > 0) word = undefined;
-          if (!isSplit || part !== '') word = (word ?? '') + part;
-        }
+  #apart(body: Body, isConditional: boolean): boolean {
+    const [functions, frames] = [this.#functions, this.#frames];
+    this.#spend(functions.size);
+    [this.#functions, this.#frames] = [new Map(functions), []];
+    const succeeds = this.#variables.apart(() => this.read(body, isConditional));
+    [this.#functions, this.#frames, this.#hasEnded] = [functions, frames, false];
+    return succeeds;
+  }
+
+  #define(
+    { name, text, body, line }: Statement & { kind: 'function' },
+    isConditional: boolean,
+  ): void {
+    // A call of it then depends on that condition.
+    const maybe: Body = [{ joint: ';', statement: { kind: 'maybe', line, words: [], body } }];
+    if (isConditional && this.#functions.has(name)) {
+      throw mistakeAt(line, `the function ${name} has two definitions; ${cibHint}`);
+    }
+    this.#functions.set(name, { text, body: isConditional ? maybe : body });
+  }
+
+  #loop({ name, list, body }: Statement & { kind: 'loop' }, isConditional: boolean): void {
+    const { words, isConditional: isListUnsure } = this.#expand(list ?? [], isConditional);
+    // A pattern stands for files.
+    const isOpen = words.some((it) => it.includes(UNKNOWN) || /[*?[]/.test(it));
+    const isKnown = list !== undefined && !isOpen && !(isListUnsure && words.length === 0);
+    const isUnsure = isConditional || isListUnsure || !isKnown;
+    this.#catching(['break', 'continue'], () => {
+      for (const text of isKnown ? words : [UNKNOWN]) {
+        if (this.#hasEnded) break;
+        this.#spend(STATEMENT_CHARS);
+        this.#jumps.delete('continue');
+        this.#variables.set(name, { text, isConditional: isUnsure || this.#jumps.size > 0 });
+        this.read(body, isUnsure);
       }
-      if (word !== undefined) words.push(word);
+    });
+  }
+
+  /** Runs a loop or a function, at whose end these jumps arrive. */
+  #catching<T>(jumps: readonly string[], run: () => T): T {
+    const outer = this.#jumps;
+    this.#jumps = new Set();
+    const result = run();
+    this.#jumps = outer.union(this.#jumps.difference(new Set(jumps)));
+    return result;
+  }
+
+  #command(all: readonly Word[], isConditional: boolean): boolean {
+    const written = all.filter(({ isRedirection }) => !isRedirection);
+    const start = written.findIndex(({ raw }) => !assignment.test(raw));
+    const prefixes = start < 0 ? [] : written.slice(0, start);
+    this.#expand([...prefixes, ...all.filter((it) => it.isRedirection)], isConditional);
+    if (start < 0) return written.map((it) => this.#assign(it, isConditional)()).every(Boolean);
+    const [first, ...rest] = written.slice(start);
+    if (first !== undefined && declarations.has(first.raw)) {
+      return this.#declare(first.raw, rest, isConditional);
     }
-    return { words, unknown };
+    const found = this.#expand(written.slice(start), isConditional);
+    const command = { ...found, isConditional: isConditional || found.isConditional };
+    const body = this.#functions.get(found.words[0] ?? '')?.body;
+    if (body === undefined) return this.#program(command);
+    this.#variables.forget(prefixes.flatMap(({ raw }) => assignment.exec(raw)?.[1] ?? []));
+    return this.#call(body, command);
   }
 
-  #valueOf(piece: Piece): string | undefined {
-    if (piece.kind !== 'variable') return piece.kind === 'text' ? piece.text : undefined;
-    const value = this.#variables.get(piece.name);
-    const isUnset = value === '' || !this.#variables.has(piece.name);
-    return isUnset ? (piece.otherwise ?? value) : value;
+  /** Expands the word now, and returns how to assign it. */
+  #assign(word: Word, isConditional: boolean): () => boolean {
+    const [, name = '', sign] = assignment.exec(word.raw) ?? [];
+    const {
+      words: [whole = ''],
+      ...found
+    } = this.#expand([word], isConditional, false);
+    const text = sign === '=' ? whole.slice(name.length + 1) : UNKNOWN;
+    if (sign !== '=' && this.#mentions(word.raw)) this.#leaveOut(hidden('a variable'));
+    return () => {
+      this.#variables.assign(name, { text, isConditional: isConditional || found.isConditional });
+      return !text.includes(UNKNOWN);
+    };
   }
-}
 
-function rawOf(token: Token | undefined): string {
-  return token !== undefined && 'raw' in token ? token.raw : '';
-}
-
-function operatorOf(token: Token | undefined): string | undefined {
-  return token !== undefined && 'operator' in token ? token.operator : undefined;
-}
-
-function isDefinition(tokens: readonly Token[], at: number): boolean {
-  const hasBrackets = operatorOf(tokens[at + 1]) === '(' && operatorOf(tokens[at + 2]) === ')';
-  return hasBrackets && /^[\w-]+$/.test(rawOf(tokens[at]));
-}
-
-/** The words up to the next operator. */
-function wordsAt(tokens: readonly Token[], from: number): readonly Word[] {
-  const words: Word[] = [];
-  for (let token = tokens[from]; token !== undefined && 'raw' in token; ) {
-    words.push(token);
-    token = tokens[from + words.length];
-  }
-  return words;
-}
-
-/** The tokens between the next `opener` and its `closer`, and the position after that. */
-function blockAt(
-  tokens: readonly Token[],
-  from: number,
-  opener: string,
-  closer: string,
-): { readonly body: readonly Token[]; readonly end: number } {
-  let [start, depth] = [from, 0];
-  for (let at = from + 1; at < tokens.length; at += 1) {
-    const raw = rawOf(tokens[at]);
-    if (raw === opener && (raw === '{' || rawOf(tokens[at - 1]) === '')) {
-      if (depth === 0) start = at + 1;
-      depth += 1;
-    } else if (raw === closer && rawOf(tokens[at - 1]) === '') {
-      depth -= 1;
-      if (depth === 0) return { body: tokens.slice(start, at), end: at + 1 };
+  #declare(program: string, words: readonly Word[], isConditional: boolean): boolean {
+    const assignments = words.filter(({ raw }) => assignment.test(raw));
+    const others = this.#expand(
+      words.filter(({ raw }) => !assignment.test(raw)),
+      isConditional,
+    ).words;
+    if (others.some((it) => !/^(?:-[rxaAif]+|\w+)$/.test(it))) {
+      throw mistakeAt(this.#line, `this form of \`${program}\` is not read; ${cibHint}`);
     }
+    const assigns = assignments.map((word) => this.#assign(word, isConditional));
+    const names = [...others, ...assignments.flatMap(({ raw }) => assignment.exec(raw)?.[1] ?? [])];
+    const frame = /^(?:export|readonly)$/.test(program) ? undefined : this.#frames.at(-1);
+    for (const name of names) {
+      if (frame === undefined || frame.has(name)) continue;
+      const outer = this.#variables.get(name);
+      frame.set(name, outer && { ...outer, isConditional: isConditional || outer.isConditional });
+      this.#variables.set(name, undefined);
+    }
+    for (const assign of assigns) assign();
+    // Arrays and integers.
+    if (others.some((it) => /^-.*[aAi]/.test(it))) this.#variables.forget(names);
+    return true;
   }
-  throw new NotCib(`line ${tokens[from]?.line}: \`${closer}\` is missing`, true);
+
+  #call(body: Body, { words: [name = '', ...words], isConditional }: Expanded): boolean {
+    if (this.#mentions(words.join(' '))) this.#leaveOut(hidden(name));
+    const frame = new Map(parameters.map((it) => [it, this.#variables.get(it)]));
+    // An unknown value may be any number of words.
+    const known = words.findIndex((word) => word.includes(UNKNOWN));
+    for (const [i, parameter] of parameters.entries()) {
+      const text = known >= 0 && i >= known ? UNKNOWN : (words[i] ?? '');
+      this.#variables.set(parameter, { text, isConditional: false });
+    }
+    this.#frames.push(frame);
+    const succeeds = this.#catching(['return'], () => this.read(body, isConditional));
+    for (const [local, value] of this.#frames.pop() ?? []) this.#variables.set(local, value);
+    return succeeds;
+  }
+
+  #program(command: Expanded): boolean {
+    const [program = '', ...words] = unwrapped(command.words);
+    const isLast = program === 'exit' || (command.words[0] === 'exec' && program !== '');
+    const causes = command.causes.slice(command.words.length - words.length);
+    const succeeds = isPcs(program)
+      ? this.#pcs({ ...command, words, causes, line: this.#line })
+      : this.#other(program, words, command.causes[command.words.length - words.length - 1]);
+    if (isLast && command.isConditional) this.#exits.add(this.#line);
+    else if (isLast) this.#hasEnded = true;
+    return succeeds;
+  }
+
+  #pcs(call: PcsCall): boolean {
+    if (!this.#listener.call(call)) return false;
+    const text =
+      'the end of the script depends on a condition, and was read as if that did not hold';
+    for (const line of this.#exits) this.#listener.remark({ kind: 'adapted', text, line });
+    this.#exits.clear();
+    return true;
+  }
+
+  #other(program: string, words: readonly string[], cause: string | undefined): boolean {
+    const variables = this.#variables;
+    if (program === 'builtin' || program === 'coproc') {
+      throw mistakeAt(this.#line, `\`${program}\` is not read; ${cibHint}`);
+    }
+    if (setters.has(program) || (program === 'printf' && words[0] === '-v')) {
+      variables.forget(words.flatMap((word) => word.match(/[A-Za-z_]\w*/g) ?? []));
+    }
+    const isOption = (word: string, i: number): boolean =>
+      /^[-+]\w+$/.test(word) || /^[-+]\w*o$/.test(words[i - 1] ?? '');
+    if (program === 'shift' || (program === 'set' && !words.every(isOption))) {
+      variables.forget(parameters);
+    }
+    if (program === 'return' || program === 'break' || program === 'continue') {
+      // `break 2` skips at most as much as `return`.
+      this.#jumps.add(words.length === 0 ? program : 'return');
+    }
+    if (program === '.' || program === 'source' || program === 'eval') {
+      variables.hasStrangers = true;
+      this.#leaveOut(`\`${program}\` may set variables or call pcs: its commands are not read`);
+    } else if (program.startsWith(UNKNOWN) || runsScript(program)) {
+      this.#leaveOut(hidden(cause ?? program));
+    } else if (!onlyNamesPrograms(program) && this.#mentions([program, ...words].join(' '))) {
+      this.#leaveOut(/^(?:echo|printf)$/.test(program) ? inText : hidden(cause ?? program));
+    }
+    return certain.has(program);
+  }
+
+  #expand(words: readonly Word[], isConditional: boolean, splits = true): Expanded {
+    for (const word of words) {
+      this.#reached.add(word);
+      this.#spend(word.raw.length);
+      const isHidden = word.pieces.some((it) => it.kind === 'computed' && this.#mentions(it.text));
+      if (isHidden)
+        this.#leaveOut(hidden(word.isRedirection ? 'the input of a program' : 'a substitution'));
+    }
+    return this.#variables.expand(words, isConditional, splits);
+  }
+
+  #mentions(text: string): boolean {
+    return mentionsPcs(text, (name) => {
+      const found = name.startsWith('$')
+        ? this.#variables.get(name.slice(1))
+        : this.#functions.get(name);
+      this.#spend(name.length + (found?.text.length ?? 0));
+      return found?.text;
+    });
+  }
+
+  #leaveOut(text: string): void {
+    this.#listener.remark({ kind: 'left-out', text, line: this.#line });
+  }
+
+  #spend(chars: number): void {
+    if (!this.#budget.take(chars)) throw mistakeAt(this.#line, `${grownText}; ${cibHint}`);
+  }
+}
+
+const inText = 'pcs in a printed text is not read as a command';
+
+function hidden(what: string): string {
+  return `${what.slice(0, 40)} may change the configuration: only direct calls of pcs are read`;
 }

@@ -1,14 +1,20 @@
 import { NotCib } from '../not-cib.ts';
+import { mistakeAt } from './script-mistake.ts';
+
+/** `$NAME`, `${NAME}`, or `${NAME:-otherwise}` with one of the signs `:-`, `-`, `:=` and `=`. */
+export interface Variable {
+  readonly kind: 'variable';
+  readonly name: string;
+  readonly sign: string | undefined;
+  /** As it is written, with its quotes. */
+  readonly otherwise: string;
+  readonly isQuoted: boolean;
+}
 
 /** Text, the value of a variable, or something that only a shell can compute, such as `$(hostname)`. */
 export type Piece =
   | { readonly kind: 'text'; readonly text: string; readonly isQuoted: boolean }
-  | {
-      readonly kind: 'variable';
-      readonly name: string;
-      readonly otherwise: string | undefined;
-      readonly isQuoted: boolean;
-    }
+  | Variable
   | { readonly kind: 'computed'; readonly text: string };
 
 export interface Word {
@@ -16,29 +22,32 @@ export interface Word {
   /** As it is written, with its quotes. */
   readonly raw: string;
   readonly line: number;
+  /** It is no argument: the file of a redirection, or the text of a here document. */
+  readonly isRedirection: boolean;
 }
 
 /** A word, or an operator such as `;`, `&&` or a line break. */
 export type Token = Word | { readonly operator: string; readonly line: number };
 
-/** The prompt before a command that was copied from a terminal. A bare `#` begins a comment. */
-const prompt = /^[ \t]*(?:\[[^\]\n]*\] ?[#$]|[\w.-]+[@:][^\s#$]* ?[#$]|\$)(?= )/gm;
-const blank = /(?:[^\S\n]|\\\n)+|#.*/y;
-const redirection = /(?:\d*(?:<<-?(?!<)|<<<|>>|>&|<&|>\||[<>])|&>>?)[ \t]*/y;
-const operator = /\n|&&|\|\||;;|[;&|()]/y;
-const variable = /\$(?:([A-Za-z_]\w*|\d)|\{(\w+)(?::?[-=]([^}$`]*))?\})/y;
+const blank = /(?:[^\S\n]|\\\n)+|#[^\n]*/y;
+/** `<address>`, as manuals write it. */
+const placeholder = /<[\w.-]+(?: [\w.-]+)*>/y;
+const redirection = /(?:\d*(?:<<-?(?!<)|<<<|>>|>&|<&|>\||<>|[<>](?!\())|&>>?)[ \t]*/y;
+const operator = /\n|&&|\|\||;;&?|;&|\|&|[;&|)]|\([ \t]*\)/y;
+const variable =
+  /\$(?:([A-Za-z_]\w*|\d)|\{([A-Za-z_]\w*|\d)(?:(:?[-=])([^}$`'"\\~]*|"[^}$`"\\]*"|'[^}$`'"\\]*'))?\})/y;
+const beforeCommand = /^(?:if|then|elif|else|while|until|do|in|time|[{!])$/;
 
-/** Splits a shell script into words and operators, without its comments, redirections and here documents. */
+/** Splits a shell script into words and operators. Only its comments are dropped. */
 export function tokensOf(script: string): readonly Token[] {
-  const text = script
-    .replaceAll(/\r\n?/g, '\n')
-    .replaceAll(/\\[ \t]+$/gm, '\\')
-    .replaceAll(prompt, '');
-  return new Scanner(text).tokens();
+  return new Scanner(script).tokens();
 }
 
 class Scanner {
   readonly #text: string;
+  readonly #tokens: Token[] = [];
+  /** The here documents that begin in the next line, and the places of their words. */
+  readonly #documents: { readonly end: string; readonly at: number; readonly line: number }[] = [];
   #at = 0;
   #line = 1;
 
@@ -47,23 +56,49 @@ class Scanner {
   }
 
   tokens(): readonly Token[] {
-    const tokens: Token[] = [];
-    const documentEnds: string[] = [];
     while (this.#at < this.#text.length) {
-      if (this.#take(blank) !== undefined) continue;
-      const line = this.#line;
-      const redirected = this.#take(redirection)?.[0];
-      const found = redirected === undefined ? this.#take(operator)?.[0] : undefined;
-      if (found !== undefined) {
-        tokens.push({ operator: found, line });
-        if (found === '\n') for (const end of documentEnds.splice(0)) this.#skipDocument(end);
-        continue;
-      }
-      const word = this.#word();
-      if (redirected === undefined) tokens.push(word);
-      else if (/^\d*<<-?\s*$/.test(redirected)) documentEnds.push(word.raw.replace(/['"\\]/g, ''));
+      if (this.#take(blank) === undefined) this.#token();
     }
-    return tokens;
+    return this.#tokens;
+  }
+
+  #token(): void {
+    const line = this.#line;
+    const redirected = this.#sees(placeholder) ? undefined : this.#take(redirection)?.[0].trim();
+    const found = redirected === undefined ? this.#operator() : undefined;
+    if (found !== undefined) {
+      this.#tokens.push({ operator: found, line });
+      if (found === '\n') this.#readDocuments();
+      return;
+    }
+    const word = this.#word(redirected !== undefined);
+    if (/^\d*<<-?$/.test(redirected ?? '')) {
+      this.#documents.push({ end: word.raw.replace(/['"\\]/g, ''), at: this.#tokens.length, line });
+    }
+    this.#tokens.push(redirected?.endsWith('<<<') ? inputWord(word.raw, line) : word);
+  }
+
+  /** Only where a command may begin does a bracket open a subshell. */
+  #operator(): string | undefined {
+    const last = this.#tokens.at(-1);
+    const isStart = last === undefined || 'operator' in last || beforeCommand.test(last.raw);
+    const found = this.#take(operator) ?? (isStart ? this.#take(/\((?!\()/y) : undefined);
+    return found?.[0].replace(/[ \t]+/, '');
+  }
+
+  #readDocuments(): void {
+    for (const { end, at, line } of this.#documents.splice(0)) {
+      const from = this.#at;
+      let row = this.#take(/[^\n]*\n?/y);
+      while (this.#at < this.#text.length && row?.[0].trim() !== end)
+        row = this.#take(/[^\n]*\n?/y);
+      this.#tokens[at] = inputWord(this.#text.slice(from, this.#at), line);
+    }
+  }
+
+  #sees(pattern: RegExp): boolean {
+    pattern.lastIndex = this.#at;
+    return pattern.test(this.#text);
   }
 
   #take(pattern: RegExp): RegExpExecArray | undefined {
@@ -75,17 +110,23 @@ class Scanner {
     return match;
   }
 
-  #skipDocument(end: string): void {
-    for (let row = this.#take(/.*\n|.+/y); row !== undefined; row = this.#take(/.*\n|.+/y)) {
-      if (row[0].trim() === end) return;
+  #word(isRedirection: boolean): Word {
+    const [from, line] = [this.#at, this.#line];
+    const pieces: Piece[] = [...this.#test()];
+    for (let more = this.#pieces(); more !== undefined; more = this.#pieces()) {
+      for (const piece of more) pieces.push(piece);
     }
+    const raw = this.#text.slice(from, this.#at);
+    return { pieces: [...pieces, ...shorthandsIn(pieces)], raw, line, isRedirection };
   }
 
-  #word(): Word {
-    const [from, line] = [this.#at, this.#line];
-    const pieces: Piece[] = [];
-    for (let more = this.#pieces(); more !== undefined; more = this.#pieces()) pieces.push(...more);
-    return { pieces, raw: this.#text.slice(from, this.#at), line };
+  /** `[[ … ]]` and `(( … ))` have operators of their own, so each is one word. */
+  #test(): readonly Piece[] {
+    if (!this.#sees(/\[\[\s|\(\(/y)) return [];
+    const isArithmetic = this.#sees(/\(/y);
+    const text = isArithmetic ? this.#inBrackets() : this.#take(/.*?\s\]\]/sy)?.[0];
+    if (text === undefined) throw this.#unclosed(this.#line);
+    return [quoted(text.slice(0, 2)), { kind: 'computed', text }];
   }
 
   /** The next part of a word; undefined at its end. */
@@ -94,27 +135,33 @@ class Scanner {
     if (this.#text[this.#at] === '\\' && this.#at === this.#text.length - 1) {
       throw new NotCib('it is cut off: its last line ends with a backslash', true);
     }
-    const quoted = this.#take(/'([^']*)'|\\(.)/y);
-    if (quoted !== undefined) {
-      return [{ kind: 'text', text: quoted[1] ?? quoted[2] ?? '', isQuoted: true }];
-    }
+    const literal = this.#take(/'([^']*)'|\\(.)/sy);
+    if (literal !== undefined) return [quoted(literal[1] ?? literal[2] ?? '')];
     if (this.#text[this.#at] === "'") throw this.#unclosed(this.#line);
     if (this.#take(/"/y) !== undefined) return this.#inQuotes();
+    // As in the usual `IFS=$'\n\t'`.
+    const blanks = this.#take(/\$'((?:\\[nt]| )*)'/y)?.[1];
+    if (blanks !== undefined)
+      return [quoted(blanks.replaceAll('\\n', '\n').replaceAll('\\t', '\t'))];
+    const other = this.#take(placeholder) ?? this.#take(/\$'(?:[^'\\]|\\.)*'|\$(?=")/sy);
+    if (other !== undefined) return [{ kind: 'computed', text: other[0] }];
+    if (this.#sees(/[<>]?\((?![ \t]*\))|(?<==)\(/y)) {
+      return [{ kind: 'computed', text: this.#inBrackets() }];
+    }
     const piece = this.#expansion(false);
     if (piece !== undefined) return [piece];
-    const text = this.#take(/[^\s'"\\$`;&|()<>]+|\$/y)?.[0];
+    const text = this.#take(/[^\s'"\\$`;&|()<>]+|\$|[<>](?=\()/y)?.[0];
     return text === undefined ? undefined : [{ kind: 'text', text, isQuoted: false }];
   }
 
   #inQuotes(): readonly Piece[] {
     const line = this.#line;
-    const pieces: Piece[] = [{ kind: 'text', text: '', isQuoted: true }];
+    const pieces: Piece[] = [quoted('')];
     while (this.#take(/"/y) === undefined) {
       const piece = this.#expansion(true);
       const match = piece ?? this.#take(/\\\n|\\(["\\$`])|([^"\\$`]+|[\\$])/y);
       if (match === undefined) throw this.#unclosed(line);
-      if ('kind' in match) pieces.push(match);
-      else pieces.push({ kind: 'text', text: match[1] ?? match[2] ?? '', isQuoted: true });
+      pieces.push('kind' in match ? match : quoted(match[1] ?? match[2] ?? ''));
     }
     return pieces;
   }
@@ -122,24 +169,48 @@ class Scanner {
   #expansion(isQuoted: boolean): Piece | undefined {
     const named = this.#take(variable);
     if (named !== undefined) {
-      const otherwise = named[3]?.replace(/^(["'])(.*)\1$/, '$2');
-      return { kind: 'variable', name: named[1] ?? named[2] ?? '', otherwise, isQuoted };
+      const [, plain, braced, sign, otherwise = ''] = named;
+      return { kind: 'variable', name: plain ?? braced ?? '', sign, otherwise, isQuoted };
     }
+    if (this.#sees(/\$[({[]/y)) return { kind: 'computed', text: this.#inBrackets() };
+    const text = this.#take(/`(?:[^`\\]|\\.)*`|\$[-@*#?$!]/sy)?.[0];
+    if (text === undefined && this.#text[this.#at] === '`') throw this.#unclosed(this.#line);
+    return text === undefined ? undefined : { kind: 'computed', text };
+  }
+
+  /** The text up to the end of the bracket that opens next. */
+  #inBrackets(): string {
     const [from, line] = [this.#at, this.#line];
-    if (this.#take(/\$\(/y) !== undefined) {
-      for (let depth = 1; depth > 0; ) {
-        const bracket = this.#take(/[^()]*([()])/y)?.[1];
-        if (bracket === undefined) throw this.#unclosed(line);
-        depth += bracket === '(' ? 1 : -1;
-      }
-    } else if (this.#take(/`[^`]*`|\$\{[^}]*\}|\$[@*#?$!]/y) === undefined) {
-      if (this.#text[this.#at] === '`') throw this.#unclosed(line);
-      return undefined;
+    const opener = this.#take(/[$<>]?([({[])/y)?.[1] ?? '(';
+    const closer = ')}]'['({['.indexOf(opener)];
+    for (let depth = 1; depth > 0; ) {
+      const part = this.#take(/'[^']*'|"(?:[^"\\]|\\.)*"|\\.|[^'"\\(){}[\]]+|./sy)?.[0];
+      if (part === undefined) throw this.#unclosed(line);
+      depth += Number(part === opener) - Number(part === closer);
     }
-    return { kind: 'computed', text: this.#text.slice(from, this.#at) };
+    return this.#text.slice(from, this.#at);
   }
 
   #unclosed(line: number): NotCib {
-    return new NotCib(`line ${line}: a quote or a bracket has no end`, true);
+    return mistakeAt(line, 'a quote or a bracket has no end');
   }
+}
+
+function quoted(text: string): Piece {
+  return { kind: 'text', text, isQuoted: true };
+}
+
+/** The input of a program, which may be a shell. */
+function inputWord(text: string, line: number): Word {
+  return { pieces: [{ kind: 'computed', text }], raw: text, line, isRedirection: true };
+}
+
+/** `{a,b}`, `{1..3}` and `~` make the value of their word unknown. */
+function shorthandsIn(pieces: readonly Piece[]): readonly Piece[] {
+  const plain = pieces.map((it) => (it.kind === 'text' && !it.isQuoted ? it.text : '…')).join('');
+  const braces = plain.includes('{')
+    ? plain.slice(plain.indexOf('{'), plain.lastIndexOf('}') + 1)
+    : '';
+  if (/,|\.\./.test(braces)) return [{ kind: 'computed', text: braces }];
+  return /(?:^|[=:])~[\w+-]*(?:[/:]|$)/.test(plain) ? [{ kind: 'computed', text: '~' }] : [];
 }
