@@ -9,7 +9,7 @@ export interface Element {
   readonly comments?: readonly string[];
   /** Parts of the original that this form of it does not show. */
   readonly lacks?: string;
-  /** Of the root: what the reader of a script has to say about single commands. */
+  /** Of the root: what the reader of a text has to say about single lines. */
   readonly remarks?: readonly Remark[] | undefined;
 }
 

@@ -122,3 +122,48 @@ function describeAt(way: readonly number[]): string {
 test('the sample has every section', () => {
   expect(childNamed(cib, 'configuration')?.children).toHaveLength(10);
 });
+
+test.each([
+  ['primitive a Dummy meta', 'ordered=true'],
+  ['primitive a Dummy meta', 'remote-port=3121'],
+  ['primitive a Dummy\ngroup g a meta', 'remote-node=guest'],
+  ['primitive a Dummy\nclone c a meta', 'container=a'],
+  ['bundle b podman image=x meta', 'clone-max=2'],
+  ['primitive a Dummy\nrsc_defaults', 'remote-addr=guest'],
+])('%j with %s, which belongs elsewhere, is named', (holder, setting) => {
+  const { notes } = importConfig(parseCib(`${holder} ${setting}`), 0, 'cluster');
+  expect(notes.filter(({ text }) => text.startsWith(setting))).toMatchObject([
+    { kind: 'left-out', line: holder.split('\n').length },
+  ]);
+});
+
+describe.each(['0.10', '0.11', '0.12'])('of the output of pcs config %s', (version) => {
+  const text = readFileSync(
+    join(import.meta.dirname, `testdata/everything.pcs-${version}`),
+    'utf8',
+  );
+
+  test('each word is read', () => {
+    expect(parseCib(text).remarks).toEqual([]);
+  });
+
+  test('a line that nobody knows is named wherever it stands', () => {
+    const lines = text.split('\n');
+    const lost = lines.filter((line, i) => {
+      const isOfCorosync = lines.slice(Math.max(0, i - 1), i + 1).includes('Corosync Nodes:');
+      if (line === '' || isOfCorosync) return false;
+      const more = `${' '.repeat(line.search(/\S/) + 6)}Novelty: yes`;
+      const root = parseCib(lines.toSpliced(i + 1, 0, more).join('\n'));
+      const isNamed = root.remarks?.some((remark) => remark.line === i + 2);
+      return !isNamed && !/novelty/i.test(JSON.stringify(root));
+    });
+    expect(lost).toEqual([]);
+  });
+});
+
+test.each([
+  ['primitive a Dummy\nxml <rsc_order id="o" first="a" then="a"/> more', 'line 2: there is text'],
+  ['primitive a Dummy\ngroup g a c\nclone c g', 'line 1: a is in a circle'],
+])('%j of crmsh is refused', (text, words) => {
+  expect(() => parseCib(text)).toThrow(words);
+});

@@ -163,6 +163,7 @@ function readAccess(reader: WordReader): Element {
 
 /** Parts for which crmsh has no words are printed as XML. */
 function readXml({ text, line }: Statement): Element {
+  if (!text.endsWith('>')) throw new NotCib(`line ${line}: there is text after its XML`, true);
   try {
     return { ...parseXml(text.replace(/^xml\s+/i, '')), line };
   } catch (cause) {
@@ -212,7 +213,13 @@ function resolved(resources: readonly Element[]): readonly Element[] {
       children.flatMap(({ name, attributes }) => (name === REFERENCE ? [attributes.id] : [])),
     ),
   );
-  return own.filter(({ attributes }) => !parts.has(attributes.id)).map(fill);
+  const filled = own.filter(({ attributes }) => !parts.has(attributes.id)).map(fill);
+  const lost = own.find(({ attributes: { id } }) => parts.has(id) && !used.has(id));
+  if (lost === undefined) return filled;
+  throw new NotCib(
+    `line ${lost.line}: ${lost.attributes.id} is in a circle of groups or clones`,
+    true,
+  );
 }
 
 function isResource(name: string): boolean {

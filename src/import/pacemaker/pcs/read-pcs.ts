@@ -3,6 +3,7 @@ import { elementOf, operationOf } from '../written-elements.ts';
 import { readColocations, readLocations, readOrders, readTickets } from './constraints.ts';
 import { attributesOf, type Line, labelOf, outlineOf, pairsOf, sentenceOf } from './outline.ts';
 import { readRule } from './rules.ts';
+import { unreadLines } from './unread-lines.ts';
 
 const kinds = new Map([
   ['Resource', 'primitive'],
@@ -27,7 +28,8 @@ export function readPcs(text: string): Element {
   const put = (name: string, elements: readonly Element[]): void => {
     sections.set(name, [...(sections.get(name) ?? []), ...elements]);
   };
-  for (const heading of outlineOf(text)) {
+  const outline = outlineOf(text);
+  for (const heading of outline) {
     const found = readSection(heading);
     if (found === undefined)
       put('', [elementOf(heading, labelOf(heading).label || heading.text, {})]);
@@ -40,7 +42,8 @@ export function readPcs(text: string): Element {
     return name === '' ? elements : [elementOf(first, name, {}, elements)];
   });
   const configuration = elementOf(top, 'configuration', {}, children);
-  return { ...elementOf(top, 'cib', {}, [configuration]), lacks: lacksOf(text) };
+  const remarks = unreadLines(outline, configuration);
+  return { ...elementOf(top, 'cib', {}, [configuration]), lacks: lacksOf(text), remarks };
 }
 
 /** Parts that no version prints, and parts that some do not. */

@@ -115,6 +115,7 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
       : [[names.another(`${project.name}-ip`), { agent: 'address', with: { ip } }]];
   const resources = [...address, ...containers];
   const groups = { [project.name]: { members: resources.map(([id]) => id) } };
+  for (const service of services) service.noteUnread(placeOf(service));
   noteProject(project, services, notes);
   const plain = stringify(
     { cluster: project.name, resources: Object.fromEntries(resources), groups, rules },
@@ -260,7 +261,11 @@ function noteProject({ root, name }: Project, services: readonly Value[], notes:
         `of the network ${network.key}; to have it, create the network ${name} on each node with podman network create`,
     );
   }
-  // These count where a service uses them, and Compose itself ignores the version.
-  for (const key of ['volumes', 'secrets', 'configs', 'version']) root.take(key);
+  for (const key of ['volumes', 'secrets', 'configs']) {
+    root.take(key)?.noteRest(notes.at(undefined), () => `no service uses this entry of ${key}`);
+    root.take(key)?.noteUnread(notes.at(undefined));
+  }
+  // Compose itself ignores it.
+  root.take('version');
   root.noteRest(notes.at(undefined));
 }

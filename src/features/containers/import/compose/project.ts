@@ -31,10 +31,9 @@ export interface Project {
 
 /** The definition of a volume, secret or config, which a service names. */
 export function definitionOf({ root }: Project, section: string, name: string, user: Value): Value {
-  const found = root
-    .take(section)
-    ?.entries()
-    .find(({ key }) => key === name);
+  const definitions = root.take(section);
+  definitions?.take(name);
+  const found = definitions?.entries().find(({ key }) => key === name);
   if (found === undefined)
     throw user.mistake(`has '${name}', which is not defined under ${section}:`);
   return found;

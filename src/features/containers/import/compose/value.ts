@@ -40,6 +40,7 @@ export class Value {
   readonly #content: Content;
   readonly #expand: Expand;
   readonly #taken = new Set<string>();
+  #isNoted = false;
 
   constructor(
     key: string,
@@ -128,12 +129,24 @@ export class Value {
 
   /** Names each key that was not taken, except extensions. One without a known reason needs a decision. */
   noteRest(place: Place, reasonOf: (key: string) => string | undefined = () => undefined): void {
+    this.#isNoted = true;
     for (const entry of this.entries()) {
       const { key } = entry;
       if (this.#taken.has(key) || key.startsWith('x-')) continue;
       const why = reasonOf(key);
       if (why !== undefined) place.from(entry).leftOut(`${key}: ${why}`);
       else place.from(entry).decide(`${key} of ${this.key}: it has no counterpart`, 'left-out');
+    }
+  }
+
+  /** The last step: `noteRest` for each map in it from which keys were taken, unless its reader has done that. */
+  noteUnread(place: Place): void {
+    if (this.kind === 'list') for (const item of this.items()) item.noteUnread(place);
+    if (this.kind !== 'map') return;
+    const isStructure = this.#isNoted || this.#taken.size > 0;
+    if (isStructure && !this.#isNoted) this.noteRest(place);
+    for (const entry of this.entries()) {
+      if (!isStructure || this.#taken.has(entry.key)) entry.noteUnread(place);
     }
   }
 
