@@ -5,13 +5,9 @@ import { safeText } from '../screen/safe-text.ts';
 const linesShown = 12;
 
 /** A summary of the changes and omissions of an import. The comments in the text have the details. */
-export function noteLines(notes: readonly Note[], problems: number): readonly string[] {
+export function noteLines(notes: readonly Note[]): readonly string[] {
   const of = (kind: Note['kind']): readonly Note[] => notes.filter((note) => note.kind === kind);
-  const lines = [
-    ...placesOf('adapted', of('adapted')),
-    ...placesOf('left out', of('left-out')),
-    ...(problems === 0 ? [] : [`to be corrected: ${problems}; see holdfast config check`]),
-  ];
+  const lines = [...placesOf('adapted', of('adapted')), ...placesOf('left out', of('left-out'))];
   return lines.map((line) => safeText(line));
 }
 

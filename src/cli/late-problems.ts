@@ -6,7 +6,7 @@ import type { ClusterConfig } from '../model/config.ts';
 import { addressProblems, type NodeAddresses } from '../model/config-file/check-addresses.ts';
 import { masksForSecrets } from '../model/config-file/masks-for-secrets.ts';
 import { unusableParameters } from '../model/config-file/native-parameters.ts';
-import { problemsAt } from '../model/config-file/problem-at.ts';
+import { type LateProblem, problemsAt } from '../model/config-file/problem-at.ts';
 import { unitProblems } from '../model/shared-units.ts';
 import { invalidConfig } from './config-input.ts';
 import { commandLine, invoker } from './invoker.ts';
@@ -30,18 +30,24 @@ export async function refuseLateProblems(
   { text, config }: { readonly text: string; readonly config: ClusterConfig },
   present: PresentCluster | undefined,
 ): Promise<void> {
+  const found = await lateProblems(config, present);
+  if (found.length > 0) throw invalidConfig(name, problemsAt(text, found, name));
+}
+
+export async function lateProblems(
+  config: ClusterConfig,
+  present: PresentCluster | undefined,
+): Promise<readonly LateProblem[]> {
   // Without the right to see secrets all of them are masks.
   const seesSecrets = mayAsk('GET', '/v1/config/revisions/1');
   const { zoneProblems } = await import('../host/zone-problems.ts');
-  const found = [
+  return [
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),
     ...unitProblems(config, present?.config),
     ...unusableParameters(config, present?.config),
     ...zoneProblems(config),
   ];
-  if (found.length === 0) return;
-  throw invalidConfig(name, problemsAt(text, found, name));
 }
 
 /** The cluster with the name in a configuration, if this host is one of its nodes and its agent answers. */

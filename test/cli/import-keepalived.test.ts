@@ -25,7 +25,7 @@ test('import keepalived needs no cluster, and sums up what is different', async 
   expect(out).toContain('  - prefer: { resource: VI_WEB, node: alpha, score: 500 }');
   const { out: json } = await run(`alpha=${pair}-alpha.conf`, `bravo=${pair}-bravo.conf`, '--json');
   const { notes } = JSON.parse(json) as { readonly notes: readonly Note[] };
-  expect(noteLines(notes, 0)).toEqual([
+  expect(noteLines(notes)).toEqual([
     'left out: 2 (pair-alpha.conf: 3, 9, 11, 12); see the comments',
   ]);
 });

@@ -10,6 +10,7 @@ import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { readBytes } from '../../config-input.ts';
 import { switchFlag } from '../../flags.ts';
+import { checkImport, problemLines } from '../../import-check.ts';
 import { noteLines } from '../../import-notes.ts';
 import { UserError } from '../../user-error.ts';
 
@@ -41,7 +42,8 @@ export default class ImportKeepalived extends ClusterCommand {
     const { importKeepalived } = await import('../../../import/keepalived/import-keepalived.ts');
     const { KeepalivedMistake } = await import('../../../import/keepalived/mistake.ts');
     try {
-      const result = importKeepalived(files);
+      const imported = importKeepalived(files);
+      const result = { ...imported, problems: await checkImport(imported.text) };
       this.log(result.text.trimEnd());
       if (!this.jsonEnabled())
         for (const line of summaryOf(result)) process.stderr.write(`${line}\n`);
@@ -95,5 +97,5 @@ function summaryOf({
   const decisions = notes
     .filter(({ needsDecision }) => needsDecision)
     .map(({ text }) => safeText(`warning: ${text}`));
-  return [`imported: ${counts}`, ...noteLines(notes, problems.length), ...decisions];
+  return [`imported: ${counts}`, ...noteLines(notes), ...decisions, ...problemLines(problems)];
 }

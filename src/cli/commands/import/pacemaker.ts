@@ -4,6 +4,7 @@ import type { ImportedCib } from '../../../import/pacemaker/import-cib.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
+import { checkImport, problemLines } from '../../import-check.ts';
 import { noteLines } from '../../import-notes.ts';
 import { readPacemaker } from '../../pacemaker-input.ts';
 
@@ -26,7 +27,8 @@ export default class ImportPacemaker extends ClusterCommand {
 
   async run(): Promise<ImportedCib> {
     const { args } = await this.parse(ImportPacemaker);
-    const result = await readPacemaker(args.file, await importer());
+    const imported = await readPacemaker(args.file, await importer());
+    const result = { ...imported, problems: await checkImport(imported.text) };
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled())
       for (const line of remarks(result, args.file)) process.stderr.write(`${line}\n`);
@@ -61,13 +63,13 @@ function remarks(result: ImportedCib, file: string): readonly string[] {
       : [counted(result.fenceDevices, 'fence device', 'fence devices')]),
     ...(result.alerts === 0 ? [] : [counted(result.alerts, 'alert', 'alerts')]),
   ].join(', ');
-  const lines = noteLines(notes, problems.length);
-  const isWhole = notes.every(({ kind }) => kind === 'comment');
+  const lines = noteLines(notes);
+  const isWhole = problems.length === 0 && notes.every(({ kind }) => kind === 'comment');
   return [
     safeText(`imported: ${parts}${isWhole ? ', all with a counterpart' : ''}`),
     ...notes.flatMap(({ needsDecision, text }) => (needsDecision ? [safeText(`! ${text}`)] : [])),
     ...lines,
-    safeText(triedText(result, file)),
+    ...(problems.length === 0 ? [safeText(triedText(result, file))] : problemLines(problems)),
   ];
 }
 

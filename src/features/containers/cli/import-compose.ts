@@ -7,6 +7,7 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { readBytes, readInput } from '../../../cli/config-input.ts';
 import { commandFeatures } from '../../../cli/feature-commands.ts';
 import { switchFlag } from '../../../cli/flags.ts';
+import { checkImport } from '../../../cli/import-check.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { isName } from '../../../model/ids.ts';
 import { isAddress } from '../../../model/ip-address.ts';
@@ -77,7 +78,7 @@ export default class ImportCompose extends ClusterCommand {
     const { ComposeMistake } = await import('../import/compose/mistake.ts');
     try {
       const storesSecrets = flags['store-secrets'];
-      const { secrets, ...result } = importCompose({
+      const { secrets, ...imported } = importCompose({
         text,
         directory,
         environment: process.env,
@@ -88,6 +89,7 @@ export default class ImportCompose extends ClusterCommand {
         address,
         part,
       });
+      const result = { ...imported, problems: await checkImport(imported.text) };
       if (storesSecrets) await this.#store(secrets);
       this.log(result.text.trimEnd());
       const unstored = storesSecrets ? 0 : secrets.size;

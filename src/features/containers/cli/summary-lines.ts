@@ -1,3 +1,4 @@
+import { problemLines } from '../../../cli/import-check.ts';
 import { noteLines } from '../../../cli/import-notes.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -27,7 +28,8 @@ export function summaryLines(
     ...(all.length === 0 ? [] : ['decide or do before you apply it:']),
     ...shown.map((text) => `  ${safeText(text)}`),
     `imported: ${counted(containers, 'container', 'containers')}`,
-    ...noteLines(notes, problems.length),
+    ...noteLines(notes),
     ...(isPart ? [] : ['as a whole file it replaces all other resources; --part NAME keeps them']),
+    ...problemLines(problems),
   ];
 }

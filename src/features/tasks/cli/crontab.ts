@@ -3,6 +3,7 @@ import { boolean, string as textFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { readInput } from '../../../cli/config-input.ts';
+import { checkImport, problemLines } from '../../../cli/import-check.ts';
 import { noteLines } from '../../../cli/import-notes.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { counted } from '../../../model/reason-text.ts';
@@ -75,10 +76,14 @@ export default class ImportCrontab extends ClusterCommand {
       }
       throw new UserError('invalid-config', `${name} contains no cron jobs`, 'man 5 crontab');
     }
+    // It is added to a file that has the name of the cluster.
+    const problems = await checkImport(`${result.text}\ncluster: any\n`);
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled()) {
       const counts = `imported: ${counted(result.tasks, 'task', 'tasks')}`;
-      process.stderr.write(`${[counts, ...noteLines(result.notes, 0)].join('\n')}\n`);
+      process.stderr.write(
+        `${[counts, ...noteLines(result.notes), ...problemLines(problems)].join('\n')}\n`,
+      );
     }
     return result;
   }
