@@ -35,12 +35,13 @@ function text(parts: TemplateStringsArray, ...holes: readonly Text[]): Text {
   return fc.tuple(...holes).map((values) => String.raw({ raw: parts }, ...values));
 }
 
+function shares(...choices: readonly (readonly [share: number, Text])[]): Text {
+  return fc.oneof(...choices.flatMap(([share, choice]) => Array<Text>(share).fill(choice)));
+}
+
 /** Mostly what the manual lists, and now and then what it does not. */
 function mostly(listed: readonly Text[], others: readonly Text[]): Text {
-  return fc.oneof(
-    { weight: 20, arbitrary: fc.oneof(...listed) },
-    { weight: 1, arbitrary: fc.oneof(...others) },
-  );
+  return shares([20, fc.oneof(...listed)], [1, fc.oneof(...others)]);
 }
 
 const name = fc.constantFrom('A', 'B', 'C');
@@ -136,22 +137,19 @@ function bodyOf(depth: number, callable: readonly string[]): Text {
   );
   const inner = depth === 0 ? undefined : bodyOf(depth - 1, callable);
   const compound = (body: Text): Text =>
-    fc.oneof(
-      { weight: 4, arbitrary: text`for ${name} in ${words}; do ${body}; done` },
-      {
-        weight: 3,
-        arbitrary: fc.oneof(text`{ ${body}; }`, text`( ${body} )`, text`{ ${body}; } | cat`),
-      },
-      { weight: 2, arbitrary: text`${simple} ${fc.constantFrom('&&', '||', '&&\n')} ${simple}` },
-      {
-        weight: 2,
-        arbitrary: fc.oneof(
+    shares(
+      [4, text`for ${name} in ${words}; do ${body}; done`],
+      [3, fc.oneof(text`{ ${body}; }`, text`( ${body} )`, text`{ ${body}; } | cat`)],
+      [2, text`${simple} ${fc.constantFrom('&&', '||', '&&\n')} ${simple}`],
+      [
+        2,
+        fc.oneof(
           text`${condition} ${fc.constantFrom('&&', '||')} ${fc.oneof(jump, assignment)}`,
           text`if ${condition}; then ${assignment}; else ${body}; fi`,
           text`case $A in a|b) ${assignment};; (*) ${body};; esac`,
           text`while ${condition}; do ${assignment}; break; done`,
         ),
-      },
+      ],
     );
   const statement = inner === undefined ? simple : fc.oneof(simple, simple, compound(inner));
   return fc.array(statement, { minLength: 1, maxLength: 3 }).map((all) => all.join('\n'));
