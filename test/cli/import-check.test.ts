@@ -14,17 +14,12 @@ function run(text: string, ...words: readonly string[]): Promise<CommandEnd> {
   return runCommand(join(directory, 'no.sock'), ...words, file);
 }
 
-const instance = (name: string, id: number): string =>
-  `vrrp_instance ${name} {\ninterface eth0\nvirtual_router_id ${id}\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n`;
+const instance = 'vrrp_instance A {\nnotify_master ***\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n';
 
 test.each([
   ['pacemaker', 'primitive a systemd:nginx\nprimitive b systemd:nginx\n', 'is also the unit'],
-  ['keepalived', `${instance('A', 1)}${instance('B', 2)}`, 'is also the address'],
-  [
-    'compose',
-    'services:\n  a: { image: a:1, environment: { PASSWORD: "***" }, user: "***", command: "***" }\n',
-    'in place of the secret',
-  ],
+  ['keepalived', instance, 'in place of the secret'],
+  ['compose', 'services:\n  a: { image: a:1, command: "***" }\n', 'in place of the secret'],
 ])(
   'import %s does not succeed with a text that config check refuses',
   async (kind, text, words) => {
