@@ -14,6 +14,9 @@ export interface Unit {
   readonly members: readonly SharedInstance[];
 }
 
+/** The id of a rule begins with this name and is cut at 64 characters, so the rest must still tell the rules apart. */
+const NAME_MAX = 48;
+
 export function unitsOf(nodes: readonly NodeSettings[], remarks: Remarks): readonly Unit[] {
   const shared = sharedInstances(nodes, remarks);
   const membersOf = ({ node, value }: OfNode<SyncGroup>): readonly SharedInstance[] =>
@@ -48,7 +51,8 @@ export function unitsOf(nodes: readonly NodeSettings[], remarks: Remarks): reado
   );
   const seen = new Set<string>();
   return all.map((unit) => {
-    const name = seen.has(unit.name) ? names.another(unit.name) : unit.name;
+    const isFree = !seen.has(unit.name) && unit.name.length <= NAME_MAX;
+    const name = isFree ? unit.name : names.another(unit.name.slice(0, NAME_MAX));
     seen.add(name);
     return { ...unit, name };
   });

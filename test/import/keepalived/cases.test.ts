@@ -193,3 +193,9 @@ test('a file with more than 1000 instances is refused', () => {
     /bravo.conf, line 2013: .* more than 1000 /,
   );
 });
+
+test('an instance with a very long name has rules with different ids', () => {
+  const edit: Edit = (text) =>
+    text.replace('site', 'x'.repeat(80)).replace('check.sh', 'check.sh\nweight 60');
+  expect(imported(both('status', edit)).rules).toHaveLength(2);
+});

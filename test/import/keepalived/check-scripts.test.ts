@@ -154,6 +154,11 @@ describe('the script stays as it is', () => {
     ['for a test that finds its own script', '/opt/nginx.sh', { other: 'pgrep nginx' }],
     ['for a test in the background', check, { file: '#!/bin/sh\npidof nginx &>/dev/null' }],
     ['for a test whose result is lost', check, { file: 'pidof nginx\nexit 0' }],
+    [
+      'for a restart that never fails',
+      check,
+      { file: 'if ! pidof nginx; then service nginx start; fi; exit 0' },
+    ],
     ['for the opposite test', '! pidof nginx', {}],
     ['for a reversed weight', 'pidof nginx', { weight: 'weight 20 reverse' }],
     ['for a weight that moves nothing', 'pidof nginx', { weight: 'weight -5' }],

@@ -21,7 +21,8 @@ const passes = '(?:say )*pass ';
 const fails = '(?:say )*(?:fail |end (?:say )*(?:fail |pass )?)';
 const oneFails = `(?:fail |end |\\{ ${fails}\\} )`;
 const demand = `(?:${up}\\|\\| ${oneFails}|${ifDown}${fails}fi )`;
-const restart = `${ifDown}(?:say )*start (?:(?:say |sleep )*(?:${demand}|down && ${oneFails}))?fi `;
+const starts = `${ifDown}(?:say )*start `;
+const restart = `${starts}(?:say |sleep )*(?:${demand}|down && ${oneFails})fi `;
 const last = [
   passes,
   `${up}(?:exit-last )?`,
@@ -29,9 +30,10 @@ const last = [
   `${up}\\|\\| start `,
   `${ifUp}${passes}(?:else ${fails}fi |fi ${fails})`,
   `${ifDown}${fails}else ${passes}fi `,
-  restart,
+  `${starts}fi `,
+  `${restart}(?:pass )?`,
 ];
-const step = `(?:say )*(?:${demand}|${restart}(?=pass )|if owner then up \\|\\| fail fi )`;
+const step = `(?:say )*(?:${demand}|if owner then up \\|\\| fail fi )`;
 const form = new RegExp(`^(?:${step})*(?:(?:say )*(?:${last.join('|')}))?$`);
 
 const keywords: readonly string[] = ['if', 'then', 'else', 'fi', '{', '}', '&&', '||', '!'];
