@@ -40,6 +40,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/view-role.test.ts',
   'test/cli/wait-for-result.test.ts',
   'test/cli/without-failover.test.ts',
+  'test/compatibility/recorded.test.ts',
   'test/compatibility/released.test.ts',
   'test/core/membership/loss-schedule.test.ts',
   'test/core/membership/promise-schedule.test.ts',

@@ -11,7 +11,7 @@ import { missingFrom, type Shape, schemaKeys, shapeOf } from './surface.ts';
 
 /*
  * Programs that were written for the first release (commit cb7a3c4) keep working. The files in testdata/ were made from
- * that commit and never change; a later release gets files of its own beside them.
+ * that commit and never change. What later releases have added is in recorded.test.ts.
  */
 function released<T>(name: string): T {
   return JSON.parse(readFileSync(join(import.meta.dirname, 'testdata', name), 'utf8')) as T;

@@ -33,7 +33,14 @@ export function missingFrom(older: Shape, now: Shape | undefined, path = '$'): r
 /** The keys of a JSON schema, one a line, each value of an enumeration as a line of its own. */
 export function schemaKeys(schema: unknown, path = ''): readonly string[] {
   if (typeof schema !== 'object' || schema === null) return [];
-  const { properties, additionalProperties, items, anyOf, enum: values } = schema as JsonSchema;
+  const {
+    properties,
+    additionalProperties,
+    items,
+    anyOf,
+    enum: values,
+    const: only,
+  } = schema as JsonSchema;
   return [
     ...new Set([
       ...Object.entries(properties ?? {}).flatMap(([key, inner]) => [
@@ -43,7 +50,9 @@ export function schemaKeys(schema: unknown, path = ''): readonly string[] {
       ...schemaKeys(additionalProperties, `${path}.*`),
       ...schemaKeys(items, `${path}[]`),
       ...(anyOf ?? []).flatMap((inner) => schemaKeys(inner, path)),
-      ...(values ?? []).map((value) => `${path} = ${String(value)}`),
+      ...(values ?? (only === undefined ? [] : [only])).map(
+        (value) => `${path} = ${String(value)}`,
+      ),
     ]),
   ];
 }
@@ -53,6 +62,7 @@ interface JsonSchema {
   readonly additionalProperties?: unknown;
   readonly items?: unknown;
   readonly anyOf?: readonly unknown[];
+  readonly const?: unknown;
   readonly enum?: readonly unknown[];
 }
 
