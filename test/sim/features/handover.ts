@@ -60,6 +60,8 @@ export class HandoverKernel implements SimulatedPort<HostPlan> {
     const duty = this.duties.find((it) => it.id === id);
     if (duty === undefined || !('round' in duty)) return;
     const left = this.connections ?? Number(rounds > 0);
+    if (duty.kind === 'close' && this.connections === undefined && rounds < -1)
+      return this.#answer({ kind: 'deserted', id });
     this.#answer({ kind: 'counted', id, round: duty.round, left });
     this.#after(left === 0 ? 10 : COUNT_MS, id, () => this.#count(id, rounds - 1));
   }

@@ -17,6 +17,7 @@ export class DutyCounts {
   readonly #withForwarded: () => boolean;
   readonly #answer: (answer: HostAnswer) => void;
   #counted: readonly Counted[] = [];
+  readonly #deserted = new Set<number>();
   #timer: NodeJS.Timeout | undefined;
   #isCounting = false;
 
@@ -28,12 +29,15 @@ export class DutyCounts {
   /** Counts these from now on, beginning immediately. */
   follow(counted: readonly Counted[]): void {
     this.#counted = counted;
+    for (const id of this.#deserted)
+      if (counted.every(({ duty }) => duty.id !== id)) this.#deserted.delete(id);
     clearTimeout(this.#timer);
     if (!this.#isCounting) void this.#count();
   }
 
   async #count(): Promise<void> {
-    const counted = this.#counted;
+    const given = this.#counted;
+    const counted = given.filter(({ duty }) => !this.#deserted.has(duty.id));
     if (counted.length === 0) return;
     const beganMs = performance.now();
     this.#isCounting = true;
@@ -46,20 +50,24 @@ export class DutyCounts {
       ? everyMs.close
       : everyMs.keep;
     const pauseMs = Math.max(leastMs, (performance.now() - beganMs) / SHARE);
-    this.#timer = setTimeout(() => void this.#count(), counted === this.#counted ? pauseMs : 0);
+    this.#timer = setTimeout(() => void this.#count(), given === this.#counted ? pauseMs : 0);
     this.#timer.unref();
   }
 
   /** Without `quietMs`, idle connections count too. */
   async #countAlike(quietMs: number | undefined, counted: readonly Counted[]): Promise<void> {
     const all = counted.flatMap(({ addresses }) => addresses);
-    const found = await (quietMs === undefined
-      ? openConnections(all, this.#withForwarded())
-      : busyConnections(all, this.#withForwarded(), quietMs));
+    const { found, hasIdle } =
+      quietMs === undefined
+        ? { found: await openConnections(all, this.#withForwarded()), hasIdle: false }
+        : await busyConnections(all, this.#withForwarded(), quietMs);
     for (const { duty, addresses } of found === undefined ? [] : counted) {
       const own = addresses.flatMap((address) => [...(found?.get(address) ?? [])]);
       const left = own.filter((it) => !duty.ignored.includes(endsOf(it).peer)).length;
-      this.#answer({ kind: 'counted', id: duty.id, round: duty.round, left });
+      const { id, round } = duty;
+      const isDeserted = duty.kind === 'close' && left === 0 && !hasIdle;
+      if (isDeserted) this.#deserted.add(id);
+      this.#answer(isDeserted ? { kind: 'deserted', id } : { kind: 'counted', id, round, left });
     }
   }
 }

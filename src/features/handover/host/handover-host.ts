@@ -42,6 +42,7 @@ export class HandoverHost {
   readonly #active = new Map<number, Active>();
   readonly #resets = new Set<number>();
   #duties: readonly Duty[] = [];
+  #isExpecting = false;
   #programs: { readonly rules: DutyRules; readonly ip: IpBatch } | undefined;
   #last: Promise<void> = Promise.resolve();
 
@@ -51,8 +52,9 @@ export class HandoverHost {
   }
 
   /** Settles when the kernel follows that plan, or a later one. */
-  follow({ duties, resets }: HostPlan): Promise<void> {
+  follow({ duties, resets, isExpecting = false }: HostPlan): Promise<void> {
     this.#duties = duties;
+    this.#isExpecting = isExpecting;
     for (const id of resets) this.#resets.add(id);
     return this.#inTurn(() => this.#change());
   }
@@ -64,7 +66,7 @@ export class HandoverHost {
 
   async #change(): Promise<void> {
     const duties = this.#duties;
-    if (duties.length + this.#active.size === 0) return;
+    if (duties.length === 0 && !this.#isExpecting && this.#programs === undefined) return;
     const { rules, ip } = this.#started();
     const gone = [...this.#active.values()].filter(
       ({ duty }) => !duties.some(({ id }) => id === duty.id),
@@ -84,7 +86,7 @@ export class HandoverHost {
     for (const { duty, place } of begun)
       this.#options.answer({ kind: 'ready', id: duty.id, mac: place.mac });
     this.#counts.follow([...this.#active.values()].flatMap(countedOf));
-    if (this.#active.size === 0) await this.#close();
+    if (this.#active.size === 0 && !this.#isExpecting) await this.#close();
   }
 
   #started(): { readonly rules: DutyRules; readonly ip: IpBatch } {
@@ -97,6 +99,7 @@ export class HandoverHost {
         }),
     );
     this.#programs = { rules, ip: new IpBatch() };
+    this.#programs.ip.start();
     return this.#programs;
   }
 
@@ -158,6 +161,7 @@ export class HandoverHost {
   async #fail(reason: string): Promise<void> {
     const duties = this.#duties;
     this.#duties = [];
+    this.#isExpecting = false;
     const names = [...new Set(duties.map(({ resource }) => resource))].join(', ');
     if (names !== '') journal('warning', `agent: ${names} moves without a handover: ${reason}`);
     for (const { id } of duties) this.#options.answer({ kind: 'failed', id });

@@ -13,14 +13,23 @@ export function openConnections(
   return listConnections(addresses, withForwarded, { moreStates });
 }
 
-/** Those with a request in progress. Of a connection to a container the host cannot know that, so all of those count. */
-export function busyConnections(
+/**
+ * Those with a request in progress. Of a connection to a container the host cannot know that, so all of those count.
+ * `hasIdle`: there are also other ones.
+ */
+export async function busyConnections(
   addresses: readonly string[],
   withForwarded: boolean,
   quietMs: number,
-): Promise<Connections | undefined> {
-  const isMeant = (line: string): boolean => isBusy(line, quietMs);
-  return listConnections(addresses, withForwarded, { moreStates, isMeant });
+): Promise<{ readonly found: Connections | undefined; readonly hasIdle: boolean }> {
+  let hasIdle = false;
+  const isMeant = (line: string): boolean => {
+    if (isBusy(line, quietMs)) return true;
+    hasIdle = true;
+    return false;
+  };
+  const found = await listConnections(addresses, withForwarded, { moreStates, isMeant });
+  return { found, hasIdle };
 }
 
 /** `line`: of `ss --info --oneline`, which leaves out times of 0. */

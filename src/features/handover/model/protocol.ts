@@ -50,6 +50,8 @@ export interface HostPlan {
   readonly duties: readonly Duty[];
   /** Duties that have just ended, and whose remaining connections are reset. */
   readonly resets: readonly number[];
+  /** Clients of another node wait for a move that may end here, so the host starts its programs in advance. */
+  readonly isExpecting?: boolean;
 }
 
 export type HostAnswer =
@@ -58,6 +60,8 @@ export type HostAnswer =
   | { readonly kind: 'failed'; readonly id: number }
   /** For `keep` the open connections, for `close` those with a request in progress. */
   | { readonly kind: 'counted'; readonly id: number; readonly round: number; readonly left: number }
+  /** `close` has no connection at all, and lets no new one in. No count follows. */
+  | { readonly kind: 'deserted'; readonly id: number }
   | { readonly kind: 'checked'; readonly trouble: string | undefined };
 
 export const handoverProtocol: PortProtocol<HostPlan, HostAnswer> = new PortProtocol('handover');

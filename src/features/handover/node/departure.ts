@@ -56,7 +56,7 @@ export abstract class Departure extends Side {
   }
 
   protected get isEmpty(): boolean {
-    return this.#count?.round === this.round && this.#count.left === 0;
+    return this.#count?.left === 0 && this.#count.round >= this.round;
   }
 
   protected get isLogged(): boolean {

@@ -11,7 +11,7 @@ import { type HandedAddress, handedAddresses } from '../model/handed-addresses.t
 import { isPlannedMove } from '../model/planned-move.ts';
 import { handoverProtocol } from '../model/protocol.ts';
 import { HANDOVER_LEVEL, type Handover, troubleAttribute } from '../model.ts';
-import { handovers } from '../state.ts';
+import { handovers, liveHandovers } from '../state.ts';
 import { type Arrival, lacksServer, Opening, Passing } from './arrival.ts';
 import { Closing, type Departure, Drain } from './departure.ts';
 import { HandoverLog } from './handover-log.ts';
@@ -19,6 +19,8 @@ import type { Side } from './side.ts';
 import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
 
 type Around = Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>;
+
+const NOTHING = canonicalJson([[], false]);
 
 /**
  * Both ends of the planned moves of addresses (docs/dev/adr/0147). The orders are the usual ones: this part only delays them, and
@@ -32,7 +34,7 @@ export class HandoverPart implements NodePart {
   /** The newest order that has begun a side, for each address. An order begins only one. */
   readonly #begun = new Map<ResourceId, number>();
   #resets: number[] = [];
-  #sent = '[]';
+  #sent = NOTHING;
   #check: { readonly trouble: string | undefined } | undefined;
 
   constructor(around: Around) {
@@ -54,9 +56,10 @@ export class HandoverPart implements NodePart {
     if (answer === undefined) return;
     if (answer.kind === 'checked') {
       this.#check = answer;
-    } else if (answer.kind === 'counted') {
+    } else if (answer.kind === 'counted' || answer.kind === 'deserted') {
       const departure = [...this.#departures.values()].find(({ id }) => id === answer.id);
-      departure?.counted(answer.round, answer.left);
+      if (answer.kind === 'counted') departure?.counted(answer.round, answer.left);
+      else departure?.counted(Number.POSITIVE_INFINITY, 0);
     } else {
       const side = this.#sides.find(({ id }) => id === answer.id);
       if (side !== undefined && answer.kind === 'ready') side.mac = answer.mac;
@@ -77,13 +80,21 @@ export class HandoverPart implements NodePart {
     if (isMember && this.#check !== undefined && state.level >= HANDOVER_LEVEL)
       this.#around.attributes.setOwn(troubleAttribute, this.#check.trouble, context);
     this.#follow(context);
-    if (this.#sent === '[]' && this.#departures.size + this.#arrivals.size === 0) return;
+    const isExpecting = isMember && this.#isExpecting(context);
+    const hasSides = this.#departures.size + this.#arrivals.size > 0;
+    if (this.#sent === NOTHING && !hasSides && !isExpecting) return;
     const records = [...this.#departures.values()].flatMap((it) => it.record(context) ?? []);
     this.#log.follow(records, context);
     const duties = this.#sides.flatMap(({ duty }) => duty ?? []);
-    const text = canonicalJson(duties);
-    if (text !== this.#sent) context.emit(handoverProtocol.call({ duties, resets: this.#resets }));
+    const text = canonicalJson([duties, isExpecting]);
+    if (text !== this.#sent)
+      context.emit(handoverProtocol.call({ duties, resets: this.#resets, isExpecting }));
     [this.#sent, this.#resets] = [text, []];
+  }
+
+  #isExpecting({ state, self }: NodeContext): boolean {
+    if (state.sections.of(handovers).size === 0 || this.#check?.trouble !== undefined) return false;
+    return liveHandovers(state).some(({ mode, node }) => mode === 'hold' && node !== self);
   }
 
   #follow(context: NodeContext): void {
