@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
+import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
 import { filesBelow } from './tree.ts';
 
@@ -89,6 +90,7 @@ function controlFile(options: DebOptions, installed: number): string {
     ['Maintainer', maintainer],
     ['Installed-Size', String(installed)],
     ['Depends', 'libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9), iproute2, systemd (>= 247)'],
+    ['Provides', `holdfast-feature-level (= ${FEATURE_LEVEL})`],
     ['Recommends', 'iputils-arping, iputils-ping, ndisc6, nftables'],
     // The agents bring dozens of packages, so they are installed only for a configuration that uses them. As suggestions
     // they survive `apt-get autoremove` where an earlier version has recommended them. Ubuntu has split them in two.

@@ -8,6 +8,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
+import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
 import { description, summary } from './archives.ts';
 
@@ -15,7 +16,7 @@ const template: string = join(import.meta.dirname, '../../packaging/rpm/holdfast
 
 /** Files of the tree that only Debian reads. The unit makes the state directory, which may be a link to another disk. */
 const leftOut =
-  /^(?:etc\/(?:apt|network|ufw)|usr\/share\/lintian|var\/lib)(?:\/|$)|(?:check-downgrade|changelog\.Debian\.gz)$/;
+  /^(?:etc\/(?:apt|network|ufw)|usr\/share\/lintian|var\/lib)(?:\/|$)|changelog\.Debian\.gz$/;
 
 export interface RpmOptions {
   /** What is installed; it is not changed. */
@@ -50,6 +51,7 @@ export async function makeRpm(options: RpmOptions): Promise<void> {
       holdfast_version: options.version,
       holdfast_release: String(options.release),
       holdfast_summary: summary,
+      holdfast_level: String(FEATURE_LEVEL),
     };
     const defines = Object.entries(macros).flatMap((macro) => ['--define', macro.join(' ')]);
     const argv = ['rpmbuild', '-bb', '--quiet', '--target', `${options.machine}-linux`];

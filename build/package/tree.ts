@@ -88,6 +88,7 @@ const programs: Readonly<Record<string, string>> = {
   'bin/holdfast': `${library}/bin/holdfast`,
   'bin/status-screen': `${library}/bin/status-screen`,
   'packaging/check-downgrade': `${library}/check-downgrade`,
+  'packaging/rpm/dnf-plugin.py': `${library}/dnf-plugin.py`,
   'packaging/after-install': `${library}/after-install`,
   'packaging/before-remove': `${library}/before-remove`,
   'packaging/drbd-fence-peer': `${library}/drbd-fence-peer`,

@@ -17,6 +17,7 @@ Release: %{holdfast_release}
 Summary: %{holdfast_summary}
 License: Apache-2.0 AND MIT
 AutoReqProv: no
+Provides: holdfast-feature-level = %{holdfast_level}
 # By names that RHEL and SUSE share.
 Requires: libc.so.6(GLIBC_2.28)(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
 Requires: (iproute or iproute2), systemd >= 247, gawk, util-linux
@@ -42,6 +43,12 @@ fi
 systemd-sysusers holdfast.conf
 # It does nothing on a host that belongs to no cluster yet.
 if [ "$1" -eq 1 ]; then systemctl --no-reload --quiet enable holdfast.service || true; fi
+# The directory of the plugins of dnf has the version of its Python in its name.
+for dnf in /usr/lib/python3*/*-packages/dnf; do
+  [ -d "$dnf" ] || continue
+  mkdir -p "$dnf-plugins"
+  ln -sf /usr/lib/holdfast/dnf-plugin.py "$dnf-plugins/holdfast.py"
+done
 /usr/lib/holdfast/after-install systemctl
 
 %preun
@@ -51,6 +58,8 @@ if [ "$1" -eq 0 ]; then
 fi
 
 %postun
+# A former version does not have the plugin either.
+[ -e /usr/lib/holdfast/dnf-plugin.py ] || rm -f /usr/lib/python3*/*-packages/dnf-plugins/holdfast.py
 if [ "$1" -eq 0 ] && [ -d /run/systemd/system ]; then
   # The cluster no longer manages these units.
   rm -f /run/systemd/system/*.d/50-holdfast.conf

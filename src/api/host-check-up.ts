@@ -10,6 +10,8 @@ export interface HostCheckUp {
   /** The hardware vendor or cloud provider: `Amazon EC2`. */
   readonly vendor?: string | undefined;
   readonly program: string;
+  /** The lowest feature level of a program that can open its log. Older versions do not report it. */
+  readonly storedLevel?: number | undefined;
   /** Versions of packages: `holdfast` (`none` if it was installed from the tarball), and packages with resource agents. */
   readonly packages: Readonly<Record<string, string>>;
   /** `apt`, `dnf` or `zypper`. Older versions report neither this nor the architecture. */

@@ -2,6 +2,7 @@ import { causeOf } from '../api/progress-report.ts';
 import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
+import { compareVersions } from '../model/condition-holds.ts';
 import type { NodeId } from '../model/ids.ts';
 
 /**
@@ -32,7 +33,7 @@ export function upgradeObstacle(
   problems: readonly StatusProblem[],
   node: NodeId,
 ): string | undefined {
-  const { facts, peers, raft, self } = status;
+  const { facts } = status;
   if (quorumState(status) !== 'quorate') return 'no quorum';
   const away = facts.members.find(({ presence }) => presence === 'lost' || presence === 'down');
   if (away !== undefined) {
@@ -40,7 +41,18 @@ export function upgradeObstacle(
   }
   if (facts.halt !== undefined) return 'the cluster is stopped: upgrade each node by its package';
   const critical = problems.find(({ severity }) => severity === 'critical');
-  if (critical !== undefined) return critical.text;
+  return critical?.text ?? quorumObstacle(status, node);
+}
+
+/** Whether a version is older than that of the node. The newer one may be the cause of a problem, so only the quorum forbids it. */
+export function isDowngrade({ facts }: StatusReport, node: NodeId, version: string): boolean {
+  return facts.members.some((it) => it.node === node && compareVersions(version, it.version) < 0);
+}
+
+/** Why the cluster would have no quorum while the node restarts. */
+export function quorumObstacle(status: StatusReport, node: NodeId): string | undefined {
+  const { facts, peers, raft, self } = status;
+  if (quorumState(status) !== 'quorate') return 'no quorum';
   const isHeard = (voter: NodeId): boolean =>
     voter === self || peers.some((peer) => peer.node === voter && peer.heard && peer.agent);
   const behind = facts.members

@@ -4,12 +4,14 @@ import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { NodeId } from '../model/ids.ts';
 import { installedPackage } from './installed-package.ts';
-import { goneSince, upgradeObstacle } from './upgrade-plan.ts';
+import { goneSince, isDowngrade, quorumObstacle, upgradeObstacle } from './upgrade-plan.ts';
 import { UserError } from './user-error.ts';
 
 const POLL_MS = 300;
 /** Time for the cluster to settle before the next node. */
 const CALM_MS = 60_000;
+/** The same in a downgrade, which then goes on. */
+const DOWNGRADE_CALM_MS = 10_000;
 
 export interface UpgradeStep {
   readonly node: NodeId;
@@ -48,7 +50,8 @@ export async function upgradeNode(client: Client, step: UpgradeStep): Promise<vo
     if (status !== undefined) step.look(status);
     const member = status?.facts.members.find((item) => item.node === node);
     const isThere = member?.version === version && member.presence === 'joined';
-    if (isBuilt && isThere && status?.settled === true) return;
+    const isCalm = status?.settled === true || isDowngrade(before, node, version);
+    if (isBuilt && isThere && isCalm) return;
     await refuseFailed(client, node, before.self);
     if (performance.now() > endsAt) {
       const message = `${node} does not run ${build ?? version} after ${timeoutMs / 1000} s`;
@@ -61,9 +64,9 @@ export async function upgradeNode(client: Client, step: UpgradeStep): Promise<vo
 /** Waits until the node can be upgraded safely. */
 async function calmBefore(
   client: Client,
-  { node, begun, look, say }: UpgradeStep,
+  { node, version, begun, look, say }: UpgradeStep,
 ): Promise<StatusReport> {
-  const endsAt = performance.now() + CALM_MS;
+  const beganAt = performance.now();
   for (let isFirst = true; ; isFirst = false) {
     const status = await answered(client);
     if (status !== undefined) look(status);
@@ -74,9 +77,14 @@ async function calmBefore(
           (begun && goneSince(begun, status)) ??
           (status.settled ? undefined : 'the cluster has not settled'));
     if (status !== undefined && obstacle === undefined) return status;
-    if (isFirst) say?.(`waits for up to ${CALM_MS / 1000} s, because ${obstacle}`);
-    if (performance.now() > endsAt) {
-      const message = `${node} is not upgraded now: ${obstacle}`;
+    const waitedMs = performance.now() - beganAt;
+    const isBack = status !== undefined && isDowngrade(status, node, version);
+    const binding = isBack ? quorumObstacle(status, node) : obstacle;
+    const limitMs = binding === undefined ? DOWNGRADE_CALM_MS : CALM_MS;
+    if (isFirst) say?.(`waits for up to ${limitMs / 1000} s, because ${binding ?? obstacle}`);
+    if (waitedMs > limitMs) {
+      if (isBack && binding === undefined) return status;
+      const message = `${node} is not upgraded now: ${binding}`;
       throw new UserError('unsafe', message, 'repair that, then run the same command again');
     }
     await pause();

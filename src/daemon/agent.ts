@@ -21,6 +21,7 @@ import { sharedWitnessesIn } from '../model/shared-witness.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { DecisionKeeper } from '../runtime/decisions/decision-keeper.ts';
 import { damageText } from '../runtime/disk/damaged-log.ts';
+import { LevelFile } from '../runtime/disk/level-file.ts';
 import type { LogStore } from '../runtime/disk/log-store.ts';
 import { writeCheckPath } from '../runtime/disk/log-store.ts';
 import { WriteCheck } from '../runtime/disk/write-check.ts';
@@ -57,6 +58,7 @@ import { GuardUnits } from './guard-units.ts';
 import { clearHalt, markHalt } from './halt-mark.ts';
 import { HeartPort } from './heart-port.ts';
 import { lookUp } from './look-up.ts';
+import { lowerLevel } from './lower-level.ts';
 import { machineStart } from './machine-start.ts';
 import { nodeNoteText } from './node-note-text.ts';
 import { openLog } from './open-log.ts';
@@ -72,6 +74,7 @@ import { RemnantSweeper, resourceRemnants } from './remnants.ts';
 import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
 import { writeStandIns } from './stand-ins.ts';
+import { StoredLevel } from './stored-level.ts';
 import { UpdatePreparer } from './update-preparer.ts';
 import { WatchdogTrials } from './watchdog-trials.ts';
 
@@ -96,6 +99,7 @@ export class Agent {
   readonly #wall = new WallWatch(this.#clock.clock);
   readonly #file: OwnFile;
   readonly #log: LogStore;
+  readonly #storedLevel: StoredLevel;
   readonly #streams: Streams;
   readonly #peerGate: PeerGate;
   readonly #pairs: PairSecrets;
@@ -135,10 +139,11 @@ export class Agent {
   #endLooks: (() => void) | undefined;
   #isEnding = false;
 
-  private constructor(options: AgentOptions, log: LogStore) {
+  private constructor(options: AgentOptions, log: LogStore, levelFile: LevelFile) {
     const { node, directories } = options;
     this.#options = options;
     this.#log = log;
+    this.#storedLevel = new StoredLevel(levelFile, log.state.snapshot?.index ?? 0);
     this.#copied = new CopiedNodes(node.node, () => this.#clock.now());
     this.#file = new OwnFile(directories, node);
     this.#membership = { peers: node.seeds, secrets: node.secrets };
@@ -332,17 +337,22 @@ export class Agent {
       if (agent === undefined) early.push(() => agent !== undefined && act(agent));
       else act(agent);
     };
+    const levelFile = new LevelFile(logDirectory(directories));
+    levelFile.refuseNewer();
     const log = await openLog(node, {
       directory: logDirectory(directories),
       identity: { clusterUuid: node.clusterId, node: node.node },
       failedSyncMark: failedSyncMark(directories),
       onWritten: (ticket) =>
-        whenReady((ready) => ready.#driver.feed({ kind: 'persisted', ticket })),
+        whenReady((ready) => {
+          ready.#storedLevel.written(ticket);
+          ready.#driver.feed({ kind: 'persisted', ticket });
+        }),
       onTrouble: (error, final) => whenReady((ready) => ready.#diskTrouble(error, final)),
       onRecovered: () =>
         whenReady((ready) => ready.#driver.feed({ kind: 'disk-trouble', reason: undefined })),
     });
-    agent = new Agent(options, log);
+    agent = new Agent(options, log, levelFile);
     for (const act of early) act();
     await agent.#begin();
     return agent;
@@ -359,6 +369,7 @@ export class Agent {
       this.#load.look();
       // The state of a log that is not whole may be empty or old: secrets and services of this host must not follow it.
       if (this.#machine.raft.condition !== 'whole') return;
+      this.#storedLevel.look(this.#machine, this.#options.node.node);
       this.#peerRequests.look();
       this.#ports.look();
       this.#fenceDevices.look();
@@ -480,6 +491,7 @@ export class Agent {
           .then((error) => this.#driver.feed({ kind: 'disk-checked', error }));
         return;
       case 'persist':
+        this.#storedLevel.writes(effect.ticket, effect.write.raft?.snapshot?.index);
         return this.#log.write(effect.ticket, effect.write);
       case 'heart':
         this.#prepareResume(effect.message);
@@ -632,8 +644,10 @@ export class Agent {
 
   #clientRequest(request: ApiRequest, respond: (response: ApiResponse) => void): void {
     const ask = (asked: ApiRequest) => this.#ask(asked);
-    if (request.kind !== 'raise-level') this.#request(request, respond);
-    else void raiseLevel(request, this.#machine.state, ask).then(respond);
+    if (request.kind === 'raise-level')
+      void raiseLevel(request, this.#machine.state, ask).then(respond);
+    else if (request.kind === 'lower-level') void lowerLevel(request, ask).then(respond);
+    else this.#request(request, respond);
   }
 
   #request(request: ApiRequest, respond: (response: ApiResponse) => void): void {

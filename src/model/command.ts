@@ -137,8 +137,10 @@ type CoreCommand =
     }
   /** A member reports that it is a shared witness. Since feature level 11 (`SHARED_WITNESS_LEVEL`). */
   | { readonly kind: 'shared-witness'; readonly node: NodeId }
-  /** All programs know this feature level: it counts from now on, and there is no way back. */
+  /** All programs know this feature level: it counts from now on. */
   | { readonly kind: 'raise-level'; readonly level: number; readonly by: string }
+  /** `ifVersion`: the configuration that the programs of this level can read. Since `LOWERING_LEVEL`. */
+  | { readonly kind: 'lower-level'; readonly level: number; readonly ifVersion: number }
   | { readonly kind: 'leave'; readonly node: NodeId; readonly incarnation: number }
   /** Asks for everything to move away before the node leaves, or takes that back. */
   | {

@@ -44,6 +44,7 @@ export function shownCommand(command: Command, digest: Digest): Command | undefi
     case 'behind':
     case 'shared-witness':
     case 'raise-level':
+    case 'lower-level':
     case 'leaving':
     case 'leave':
     case 'halt':

@@ -36,6 +36,8 @@ export interface Section<
    * few others always do (`core/store/clock-set.ts`).
    */
   readonly timeKeys?: readonly string[] | undefined;
+  /** Why the feature level cannot be lowered below that of the section while it has items. */
+  readonly againstLowering?: Objection;
   /** This is for the sections of the first release alone. */
   readonly released?: ReleasedForm;
 

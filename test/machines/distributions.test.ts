@@ -240,6 +240,22 @@ groups: { site: { members: [ip, web, cache] } }
     longMs,
   );
 
+  test(
+    'keeps dnf from installing a version that cannot read the log',
+    async () => {
+      await repository.small(at('older'), 'holdfast', '0.2.2007', {});
+      const rpm = readdirSync(at('older')).find((name) => name.endsWith('.rpm')) ?? '';
+      await lab.host('gamma').copyIn(join(at('older'), rpm), '/srv/older.rpm');
+      const before = await builds(['gamma']);
+      const { exitCode, stderr } = await lab
+        .host('gamma')
+        .exec(['dnf', '-y', 'install', '/srv/older.rpm']);
+      expect(stderr).toContain('holdfast 0.2.2007 cannot read the log on this machine');
+      expect([exitCode, await builds(['gamma'])]).toEqual([1, before]);
+    },
+    longMs,
+  );
+
   test.each(['alpha', 'beta', 'gamma'])(
     'moves the site when %s loses its power',
     async (node) => {

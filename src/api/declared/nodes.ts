@@ -1,5 +1,6 @@
 import type { Reader, Values } from '../../model/arguments/argument.ts';
 import { readers } from '../../model/arguments/read-arguments.ts';
+import { LOWEST_LEVEL } from '../../model/former-levels.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 /** Requests about nodes and about the cluster as a whole. */
@@ -132,7 +133,32 @@ export const nodeRequests = {
     text: (): string => 'raise the feature level',
     means: '`done`: the feature level is the highest that all nodes support',
   },
+  'lower-level': {
+    route: 'POST /v1/level/lower',
+    role: 'admin',
+    args: {
+      level: { whole: [LOWEST_LEVEL, 1000] },
+      dryRun: { type: 'flag', default: false },
+    },
+    text: ({ level, dryRun }: Values): string | undefined =>
+      dryRun === true ? undefined : `lower the feature level to ${level}`,
+    request: (args: Pick<LowerLevel, 'level' | 'dryRun'>, by: string): LowerLevel => ({
+      kind: 'lower-level',
+      ...args,
+      by,
+    }),
+    means: '`done`: the cluster has [that level](operations.md#going-back), and no past events',
+  },
 } as const;
+
+interface LowerLevel {
+  readonly kind: 'lower-level';
+  readonly level: number;
+  readonly dryRun: boolean;
+  /** The version of the configuration that the agent has checked. */
+  readonly ifVersion?: number;
+  readonly by: string;
+}
 
 interface RemoveNode {
   readonly kind: 'remove-node';

@@ -30,6 +30,11 @@ export const levelChanges: readonly LevelChanges[] = [
           'Earlier imports of keepalived could turn a check script into a `health` with another meaning. Now only [known forms](coming-from-keepalived.md#known-forms) are converted',
         remedy: 'compare each imported `health` with its script, or import again',
       },
+      {
+        change:
+          '`cluster upgrade` goes on to an older version despite a failing service or a lost node, as long as the quorum holds',
+        remedy: 'let a script run `holdfast check` first',
+      },
     ],
   },
   {

@@ -131,6 +131,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return this.#parts.commits.isOutdated(this.#now);
   }
 
+  /** As in `AppliedLog`. */
+  get newerEntry(): number {
+    return this.#parts.log.newerEntry;
+  }
+
   get incarnation(): number {
     return this.#parts.membership.incarnation;
   }

@@ -49,6 +49,7 @@ import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
 import { degraded, finished, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
+import { lowerLevel } from './lower-level.ts';
 import type { MemberMarks } from './member-table.ts';
 import {
   addNode,
@@ -510,6 +511,8 @@ export class ClusterState {
         return sharedWitness(state, command);
       case 'raise-level':
         return raiseLevel(state, command);
+      case 'lower-level':
+        return lowerLevel(state, command);
       case 'halt':
         return halt(state, command);
       case 'disarm':

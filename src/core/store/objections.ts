@@ -9,17 +9,20 @@ import type { Objection } from '../../model/outcome.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { againstLowering } from './lower-level.ts';
 
 type Checked =
   | { readonly kind: 'remove-node'; readonly node: NodeId }
   | { readonly kind: 'configure'; readonly config: ClusterConfig }
-  | { readonly kind: Exclude<Command['kind'], 'remove-node' | 'configure'> };
+  | { readonly kind: 'lower-level'; readonly level: number }
+  | { readonly kind: Exclude<Command['kind'], 'remove-node' | 'configure' | 'lower-level'> };
 
 /** Why a command could give a service a second owner. The leader and dry runs ask this at every feature level. */
 export function objectionTo(state: ClusterState, command: Checked): Objection | undefined {
   const { config, disarmed, sections } = state;
   if (config === undefined) return undefined;
   if (command.kind === 'remove-node') return againstRemoval(state, config, command.node);
+  if (command.kind === 'lower-level') return againstLowering(state, command.level);
   if (command.kind === 'disarm') return sections.needLease(config);
   if (command.kind !== 'configure' || disarmed === undefined) return undefined;
   const need = sections.needLease(config) ? undefined : sections.needLease(command.config);
@@ -29,7 +32,7 @@ export function objectionTo(state: ClusterState, command: Checked): Objection | 
 
 /**
  * The same when the entry is applied, because others may have been committed since the leader's check. A shared witness knows
- * no runs, and must reach the same members and configuration. Beside one, these two entries have only the leader's check.
+ * no runs, and must reach the same members and configuration. Beside one, these three entries have only the leader's check.
  */
 export function objectionAtEntry(state: ClusterState, command: Checked): Objection | undefined {
   const objection = state.level < RUNS_LEVEL ? undefined : objectionTo(state, command);

@@ -22,7 +22,7 @@ export function program(state: State, command: Of<'program'>): Outcome {
   return applied;
 }
 
-/** From here on the log may contain commands that programs of a lower level do not know; no such program may return. */
+/** From here on the log may contain commands that programs of a lower level do not know. */
 export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
   const { level, by, atMs } = command;
   if (level <= state.level) return unchanged;

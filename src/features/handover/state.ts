@@ -22,6 +22,7 @@ export type Handovers = Map<string, Handover>;
 export const handovers: Section<Handovers, HandoverCommand, Handover> = {
   name: 'handovers',
   level: HANDOVER_LEVEL,
+  againstLowering: { text: 'a node is finishing its connections after a move' },
   requests: {},
   timeKeys: ['untilMs'],
 

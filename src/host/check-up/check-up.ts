@@ -11,10 +11,12 @@ import { unitOf } from '../../model/kinds/kinds.ts';
 import { networkOf } from '../../model/networks.ts';
 import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
+import { LevelFile } from '../../runtime/disk/level-file.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
 import { hasGuard } from '../../runtime/gate/guard-record.ts';
 import { isRealTime } from '../../runtime/gate/proc.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
+import { logDirectory } from '../../runtime/identity/node-file.ts';
 import { lookAtDevices } from '../../runtime/resources/host-devices.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 import type { HostView } from '../host-view.ts';
@@ -68,6 +70,7 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
     kernel: release(),
     vendor: readText('/sys/class/dmi/id/sys_vendor'),
     program: view.version,
+    storedLevel: new LevelFile(logDirectory(directories)).level,
     packages,
     packageManager: localManager(readFileSync).name,
     architecture: architectureOf(process.arch),

@@ -23,6 +23,10 @@ const certificate =
 export const authority: Section<AuthorityState, AuthorityRecord, AuthorityRecord> = {
   name: 'authority',
   level: AUTHORITY_LEVEL,
+  againstLowering: {
+    text: 'the CA has been replaced, and the former release would trust the first one again',
+    hint: `go back to feature level ${AUTHORITY_LEVEL} at most`,
+  },
   requests: {
     announce: writeRequest({
       role: 'admin',

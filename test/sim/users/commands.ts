@@ -98,7 +98,8 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
     ...['alert-test', 'debug', 'power', 'measure-watchdog', 'run-command', 'upgrade-node'],
   ],
   'the simulated hosts have no certificates': ['replace-ca', 'authority.announce'],
-  'all simulated nodes have the newest level': ['raise-level', 'legacy.seen'],
+  'all simulated nodes have the newest level': ['legacy.seen'],
+  'scenarios/lower-level.test.ts draws these': ['raise-level', 'lower-level'],
   'the simulated hosts have no volumes and no DRBD': ['place-data', 'restore-data', 'drbd-ban'],
   'only commands hold the guard, and scenarios/last-copy.test.ts runs these': ['disruption'],
   'only a node without a quorum takes it, and scenarios/pair-storm.test.ts draws these': [

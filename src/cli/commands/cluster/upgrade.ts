@@ -1,19 +1,24 @@
-import { string as text } from '@oclif/core/flags';
+import { integer, string as text } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
+import { compareVersions } from '../../../model/condition-holds.ts';
+import { firstVersionOf, LOWEST_LEVEL, levelOfVersion } from '../../../model/former-levels.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
+import { VERSION } from '../../../model/version.ts';
 import { checkReconnect, reconnectObstacle } from '../../check-reconnect.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { upgradeFindings } from '../../doctor/upgrade-findings.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
 import { otherBuilds, otherKinds } from '../../installed-package.ts';
+import { changesBetween } from '../../levels/changes-between.ts';
+import { askLowering, refuseFormerLevel, untilConverted } from '../../lower-level.ts';
 import { readPackageFile, refuseFormerLog, type UpgradePackage } from '../../package-version.ts';
 import { repositoryVersion } from '../../repository-version.ts';
 import { sharedWitnesses } from '../../shared-witness.ts';
-import { upgradeObstacle, upgradeOrder } from '../../upgrade-plan.ts';
+import { isDowngrade, quorumObstacle, upgradeObstacle, upgradeOrder } from '../../upgrade-plan.ts';
 import { upgradeNode, watchAfter } from '../../upgrade-run.ts';
 import { UserError } from '../../user-error.ts';
 
@@ -29,6 +34,8 @@ interface UpgradeResult {
 }
 
 const NODE_TIMEOUT_MS = 300_000;
+const FINAL =
+  'and raise the feature level if that version has a higher one. Its changes apply from then on, and a downgrade costs the past events. With --keep-level you decide later';
 
 export default class ClusterUpgrade extends ClusterCommand {
   static override summary = 'Upgrade all nodes one after the other, without downtime.';
@@ -37,6 +44,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb',
     'cluster upgrade --package ./holdfast_0.2.1100-1_amd64.deb --pause-after bravo --keep-level',
     'cluster upgrade --finish',
+    'cluster upgrade --level 20',
   ];
   static override flags: FlagInput<{
     to: string | undefined;
@@ -44,6 +52,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     'pause-after': string | undefined;
     'keep-level': boolean;
     finish: boolean;
+    level: number | undefined;
     timeout: number | undefined;
     yes: boolean;
     'dry-run': boolean;
@@ -61,6 +70,11 @@ export default class ClusterUpgrade extends ClusterCommand {
       'do not raise the feature level, so that older versions can still join',
     ),
     finish: switchFlag('raise the feature level after an upgrade, and nothing else'),
+    level: integer({
+      description: 'lower the feature level for a downgrade, and nothing else',
+      helpValue: 'N',
+      min: LOWEST_LEVEL,
+    }),
     timeout: durationFlag('timeout', 'timeout for each node (5min)'),
     yes: yesFlag(),
     'dry-run': dryRunFlag(),
@@ -68,19 +82,19 @@ export default class ClusterUpgrade extends ClusterCommand {
 
   async run(): Promise<UpgradeResult> {
     const { flags } = await this.parse(ClusterUpgrade);
-    if (
-      [flags.to, flags.package, flags.finish || undefined].filter((it) => it !== undefined)
-        .length !== 1
-    ) {
+    const aims = [flags.to, flags.package, flags.finish || undefined, flags.level];
+    if (aims.filter((it) => it !== undefined).length !== 1) {
       throw new UserError(
         'bad-request',
-        'exactly one of --to VERSION, --package FILE and --finish is required',
+        'exactly one of --to VERSION, --package FILE, --finish and --level N is required',
       );
     }
+    if (flags.level !== undefined) return this.#lower(flags.level, flags);
     const found = await wantedPackage(flags.to, flags.package);
     if (found === undefined) return this.#finishAlone(undefined, flags);
     refuseFormerLog(found);
     const status = await this.client.status();
+    refuseFormerLevel(found.version, status);
     const rebuilt = await otherBuilds(this.client, status, found);
     const outdated = upgradeOrder(status, found.version, rebuilt);
     const shared = await sharedWitnesses(this.client, status, outdated);
@@ -109,7 +123,10 @@ export default class ClusterUpgrade extends ClusterCommand {
         dryRun: flags['dry-run'],
       };
     }
-    await confirm(`upgrade ${batch.join(', ')} to ${nameOf(found)}`, status.cluster, flags.yes);
+    const what = `upgrade ${batch.join(', ')} to ${nameOf(found)}`;
+    const mayRaise = !flags['keep-level'] && batch.length === nodes.length;
+    const final = mayRaise && mayKnowMore(found.version, status) ? `, ${FINAL}` : '';
+    await confirm(`${what}${final}`, status.cluster, flags.yes);
     const upgraded = await this.#upgrade(status, found, batch, rebuilt, flags.timeout);
     const left = nodes.filter((node) => !batch.includes(node));
     if (left.length === 0 && !flags['keep-level']) return this.#finish(upgraded, found.version);
@@ -153,7 +170,11 @@ export default class ClusterUpgrade extends ClusterCommand {
     else this.log(`to version ${name}, one after the other: ${nodes.join(', ')}`);
     const problems = problemsOf(status);
     const [first] = nodes;
-    const obstacle = first === undefined ? undefined : upgradeObstacle(status, problems, first);
+    const obstacle =
+      first &&
+      (isDowngrade(status, first, found.version)
+        ? quorumObstacle(status, first)
+        : upgradeObstacle(status, problems, first));
     if (obstacle !== undefined) this.log(`it cannot begin yet: ${obstacle}`);
     const away = status.facts.members.filter(({ presence }) => presence !== 'joined');
     for (const { node } of away) {
@@ -180,27 +201,55 @@ export default class ClusterUpgrade extends ClusterCommand {
       this.log(unchangedText(level));
       return result;
     }
-    const what = `raise the feature level from ${level} to ${next}: a downgrade is no longer possible then`;
+    const what = `raise the feature level from ${level} to ${next}: ${wayBack(level)}`;
     if (dryRun) this.log(`would ${what}`);
     const { config } = await this.client.config();
     const { facts, wallMs } = status;
+    for (const text of changesBetween(level, next)) this.log(`- ${text}`);
     for (const { text } of await upgradeFindings(config, { facts, wallMs }))
       this.log(`note: ${text}`);
-    this.log('the changes of each version: /usr/share/doc/holdfast/operations.md');
+    this.log('the remedies for these changes: /usr/share/doc/holdfast/operations.md');
     if (dryRun) return { ...result, changed: true };
     await confirm(what, status.cluster, false);
     return this.#finish([], version);
   }
 
+  async #lower(
+    level: number,
+    { yes, 'dry-run': dryRun }: { readonly yes: boolean; readonly 'dry-run': boolean },
+  ): Promise<UpgradeResult> {
+    const status = await this.client.status();
+    const from = status.facts.level ?? 1;
+    if (level > from) {
+      const message = `--level ${level}: the cluster has feature level ${from}`;
+      throw new UserError('bad-request', message, 'to raise it: holdfast cluster upgrade --finish');
+    }
+    const result = { ...this.#result(status, undefined, [], []), changed: level < from, dryRun };
+    const what = `lower the feature level from ${from} to ${level}: the later features and fixes end, and the past events are deleted`;
+    const say = (text: string): void => this.logToStderr(text);
+    if (level < from) await askLowering(this.client, { level, dryRun: true }, say);
+    if (dryRun) {
+      this.log(level < from ? `would ${what}` : `unchanged: the feature level is ${level}`);
+      return result;
+    }
+    if (level < from) {
+      await confirm(what, status.cluster, yes);
+      await askLowering(this.client, { level, dryRun }, say);
+    }
+    await untilConverted(this.client, status, level);
+    this.log(`the feature level is ${level}: versions from ${firstVersionOf(level)} can run`);
+    this.log('next: holdfast cluster upgrade --package FILE');
+    return { ...result, level };
+  }
+
   /** Raises the feature level to the highest one that all nodes support. */
   async #finish(upgraded: readonly string[], version: string | undefined): Promise<UpgradeResult> {
+    const { level: from = 1 } = (await this.client.status()).facts;
     const done = await this.client.ask('raise-level', {});
     const status = await this.client.status();
     const level = status.facts.level ?? 1;
     this.log(
-      done.changed
-        ? `the feature level is now ${level}: a downgrade is no longer possible`
-        : unchangedText(level),
+      done.changed ? `the feature level is now ${level}: ${wayBack(from)}` : unchangedText(level),
     );
     if (done.changed) this.log('holdfast doctor names the settings whose meaning has changed');
     const changed = done.changed || upgraded.length > 0;
@@ -216,6 +265,17 @@ export default class ClusterUpgrade extends ClusterCommand {
     const level = status.facts.level ?? 1;
     return { changed: upgraded.length > 0, dryRun: false, version, upgraded, left, level };
   }
+}
+
+function wayBack(from: number): string {
+  return from < LOWEST_LEVEL
+    ? 'a downgrade is no longer possible'
+    : `a downgrade needs "holdfast cluster upgrade --level ${from}" first, which deletes the past events`;
+}
+
+/** This program does not know the level of a newer version. */
+function mayKnowMore(version: string, { facts }: StatusReport): boolean {
+  return compareVersions(version, VERSION) > 0 || levelOfVersion(version) > (facts.level ?? 1);
 }
 
 function unchangedText(level: number): string {

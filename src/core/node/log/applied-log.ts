@@ -1,6 +1,7 @@
 import { assert } from '../../../base/assert.ts';
 import { addMs, type Instant } from '../../../base/instant.ts';
-import type { Command } from '../../../model/command.ts';
+import { type Command, isForSection } from '../../../model/command.ts';
+import { commandLevels } from '../../../model/former-levels.ts';
 import type { Outcome } from '../../../model/outcome.ts';
 import { isSealed, sealedLines } from '../../../model/witness-view.ts';
 import type { RaftInput } from '../../raft/contract.ts';
@@ -19,6 +20,7 @@ const SEALED_CHARACTERS_PER_ENTRY = 2000;
 export class AppliedLog {
   #state = new ClusterState();
   #sinceSnapshot = 0;
+  #newerEntry = 0;
   /** Entries after the last snapshot until a new one is made. */
   readonly #snapshotEvery: number;
   /** The snapshot that is being written, and when to continue with it. */
@@ -40,6 +42,11 @@ export class AppliedLog {
   /** A new object after a snapshot was received. */
   get state(): ClusterState {
     return this.#state;
+  }
+
+  /** The index of the last applied entry that a program of the cluster's level cannot apply. A snapshot replaces it immediately. */
+  get newerEntry(): number {
+    return this.#newerEntry;
   }
 
   /** A shared witness needs a snapshot from a node. The first one replaces what it has received in plain text. */
@@ -83,12 +90,26 @@ export class AppliedLog {
     if (isSealed(content)) this.#sealed ??= { since: [], dueAfter: 0 };
     this.#sealed?.since.push(entry);
     const command = isSealed(content) ? content.shown : (content as Command | undefined);
-    if (command !== undefined) return { command, outcome: this.#state.apply(command, entry.index) };
+    if (command !== undefined) {
+      const outcome = this.#state.apply(command, entry.index);
+      // A node may have proposed it before the level was lowered.
+      if (this.#levelOf(command) > this.#state.level) {
+        this.#newerEntry = entry.index;
+        this.#sinceSnapshot = this.#snapshotEvery;
+        this.#writing = undefined;
+      }
+      return { command, outcome };
+    }
     this.#state.skip(entry.index);
     if (entry.kind === 'configuration') {
       this.#state.votersChanged(entry.configuration.voters, entry.configuration.atMs);
     }
     return undefined;
+  }
+
+  #levelOf(command: Command): number {
+    if (isForSection(command)) return this.#state.sections.sectionOf(command).level;
+    return commandLevels[command.kind] ?? 1;
   }
 
   /** Continues with a snapshot that is due. Returns Raft's input once it is complete. */

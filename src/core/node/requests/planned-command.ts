@@ -100,6 +100,12 @@ export function plannedCommand(
       const levels = state.members().map((member) => member.level ?? 1);
       return append({ kind: 'raise-level', level: Math.min(...levels), by: request.by });
     }
+    case 'lower-level': {
+      const { kind, level, dryRun, ifVersion = state.configVersion } = request;
+      const isIdle = dryRun || level >= state.level;
+      const next = isIdle ? unchanged(state.index) : append({ kind, level, ifVersion });
+      return objected(state, request) ?? next;
+    }
     case 'halt':
       return append({ kind: 'halt', on: request.on, until: request.until, by: request.by });
     case 'disruption': {

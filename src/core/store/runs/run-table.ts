@@ -98,6 +98,13 @@ export class RunTable {
     this.#definitions.delete(key);
   }
 
+  /** Leaves what a state below `RUNS_LEVEL` has: the definitions of what may run. */
+  forgetRecords(): void {
+    for (const key of [...this.#ended.keys()]) this.delete(key);
+    for (const key of [...this.#runs.keys()]) this.#remove(key);
+    this.newcomers.clear();
+  }
+
   #remove(key: string): void {
     const run = this.#runs.get(key);
     this.#ended.delete(key);

@@ -1,0 +1,80 @@
+/** The return to a former feature level. Afterwards the state is one that the programs of that level could have made. */
+
+import type { Command } from '../../model/command.ts';
+import { gateLevelOf, LOWERING_LEVEL } from '../../model/former-levels.ts';
+import type { HealthStatus } from '../../model/health/health-status.ts';
+import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
+import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
+import type { MemberStatus } from '../../model/status.ts';
+import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
+import type { ClusterState } from './cluster-state.ts';
+import type { State } from './state.ts';
+
+/** Why the cluster cannot return to that level now. An objection without a hint passes by itself. */
+export function againstLowering(state: ClusterState, level: number): Objection | undefined {
+  if (level >= state.level) return undefined;
+  const { members, orders, updates = [], runs = [] } = state.facts();
+  const [ofMember] = members.flatMap((member) => againstMember(member, level) ?? []);
+  if (ofMember !== undefined) return ofMember;
+  for (const { section, state: held } of state.sections.all) {
+    if (section.level > level && section.save(held).length > 0)
+      return section.againstLowering ?? { text: `${section.name} needs level ${section.level}` };
+  }
+  const update = updates.find(({ preparation }) => level < PREPARATION_LEVEL && preparation);
+  if (update !== undefined) {
+    const hint = `wait for it, or take the change back: holdfast config rollback ${update.former}`;
+    return { text: `the update of ${update.resource} has not ended`, hint };
+  }
+  const restart = orders.find(({ restartOf }) => restartOf !== undefined);
+  if (restart !== undefined) return { text: `${restart.node} is restarting ${restart.instance}` };
+  // Below that level, only statuses and the present configuration say what may run.
+  const run = runs.find(
+    (it) => level < RUNS_LEVEL && (it.isUnprobed || it.former || it.successors),
+  );
+  return run && { text: `${run.instance} waits for a probe or a stop on ${run.node}` };
+}
+
+function againstMember(member: MemberStatus, level: number): Objection | undefined {
+  const { node, presence, isSilent, evicted, behind } = member;
+  if (presence !== 'joined' || isSilent || evicted || behind) {
+    const hint = `bring it back, or: holdfast node remove ${node}`;
+    return { text: `${node} does not work, and could not convert its data`, hint };
+  }
+  if ((member.level ?? 1) < LOWERING_LEVEL) {
+    const hint = 'install the version of the other nodes there first';
+    return { text: `${node} has version ${member.version}, which cannot lower the level`, hint };
+  }
+  if (gateLevelOf(member) <= level) return undefined;
+  const text = `the services of ${node} have outlasted a pause or a time alone, and the former release would not find them`;
+  return { text, hint: `holdfast node reboot ${node}` };
+}
+
+/** The caller has asked `againstLowering`. What it drops is either for screens, or is measured again. */
+export function lowerLevel(
+  state: State,
+  { level, ifVersion }: Extract<Command, { readonly kind: 'lower-level' }>,
+): Outcome {
+  if (level >= state.level) return unchanged;
+  if (ifVersion !== state.configVersion)
+    return refused('conflict', 'the configuration has changed meanwhile');
+  state.level = level;
+  // A former release cannot print events of a kind that it does not know.
+  state.events.length = 0;
+  state.earlierEvents = undefined;
+  state.costs = undefined;
+  state.disruption = undefined;
+  state.removed = undefined;
+  state.health = state.health?.map(formerHealth);
+  for (const { hiccups: _, ...member } of state.members.list)
+    state.members.set(member.node, member);
+  if (level < RUNS_LEVEL) state.runs.forgetRecords();
+  return applied;
+}
+
+function formerHealth({ standbys: _, incidents, avoided, ...rest }: HealthStatus): HealthStatus {
+  return {
+    ...rest,
+    incidents: incidents.filter(({ hold }) => hold !== 'patience' && hold !== 'last-copy'),
+    avoided: avoided.map(({ isClosed: __, ...it }) => it),
+  };
+}
