@@ -27,6 +27,8 @@ type Down = Extract<Command, { readonly kind: 'down' }>;
  * except resources that may overlap, from a lost or silent node.
  */
 export class TakeoverChecker extends Observer {
+  /** The index of the last join with a paused gate. */
+  #pausedJoin = 0;
   #simulation: Simulation | undefined;
   /** Losses and takeovers that were seen, so that a quiet run is not taken for a proof. */
   losses = 0;
@@ -86,6 +88,7 @@ export class TakeoverChecker extends Observer {
       command.previous === (this.#incarnation.get(command.node) ?? 0)
     ) {
       this.#joined(simulation, command.node, command.previous);
+      if (command.isPaused) this.#pausedJoin = entry.index;
       this.#lostNodes.delete(command.node);
       this.#incarnation.set(command.node, entry.index);
       this.#joinedAt.set(command.node, this.#lastPower(simulation, command.node));
@@ -100,7 +103,9 @@ export class TakeoverChecker extends Observer {
     }
     if (command.kind === 'order') {
       for (const order of command.orders) {
-        if (order.action === 'start' && isExclusive(order.instance)) {
+        // H7: the store refuses a takeover if the paused owner has joined since the decision. If it did not, there would be two owners.
+        const isOvertaken = order.takeover && this.#pausedJoin > command.decision;
+        if (order.action === 'start' && isExclusive(order.instance) && !isOvertaken) {
           this.#started(simulation, order.instance, order.node);
         }
         if (order.takeover) this.takeovers += 1;
