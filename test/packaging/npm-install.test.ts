@@ -44,7 +44,8 @@ describe('the package that `npm pack` makes, installed by npm', () => {
     await installWeb(host);
     const links = [0, 1].map((link) => `--link=${host.address(link)}`);
     const init = [project.command, 'cluster', 'init', 'lab', ...links, '--file=-'];
-    await host.execOrThrow(init, { input: webConfig('default') });
+    const advice = await host.execOrThrow(init, { input: webConfig('default') });
+    expect(advice).toContain('next: holdfast agent (for a trial: a server needs the package');
     const env = { HOLDFAST_RESET: '/run/lab/sysrq' };
     await host.startUnit({ name: 'holdfast', argv: [project.command, 'agent'], env });
     const query = [project.command, 'wait', '--timeout=60s'];

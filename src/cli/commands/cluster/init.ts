@@ -6,6 +6,7 @@ import { ClusterCommand } from '../../cluster-command.ts';
 import { readConfigFile } from '../../config-input.ts';
 import { type LocalFlags, localFlags, readLocalFlags } from '../../local-flags.ts';
 import { localProvision } from '../../local-provision.ts';
+import { startAdvice } from '../../start-advice.ts';
 import { UserError } from '../../user-error.ts';
 
 export default class ClusterInit extends ClusterCommand {
@@ -63,7 +64,7 @@ export default class ClusterInit extends ClusterCommand {
       report.changed ? `cluster ${report.cluster} is created` : 'unchanged: it exists already',
     );
     for (const warning of report.warnings) this.log(`note: ${warning}`);
-    this.log('next: systemctl enable --now holdfast, then holdfast cluster token for other nodes');
+    this.log(`next: ${startAdvice()}, then holdfast cluster token for other nodes`);
     return report;
   }
 }

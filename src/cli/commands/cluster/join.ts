@@ -9,6 +9,7 @@ import { readInput } from '../../config-input.ts';
 import { durationFlag } from '../../flags.ts';
 import { type LocalFlags, localFlags, readLocalFlags } from '../../local-flags.ts';
 import { localProvision } from '../../local-provision.ts';
+import { startAdvice } from '../../start-advice.ts';
 
 const JOIN_TIMEOUT_MS = 30_000;
 
@@ -46,7 +47,7 @@ export default class ClusterJoin extends ClusterCommand {
           `but tasks and rules with dates may follow a wrong clock: ${SYNCHRONIZE_CLOCK}\n`,
       );
     }
-    this.log('next: systemctl enable --now holdfast');
+    this.log(`next: ${startAdvice()}`);
     return report;
   }
 }
