@@ -89,8 +89,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^test\/chaos\/process-watch\.ts$/, text: /nginx: master / },
   // nginx: a directive.
   { file: /^test\/runtime\/checks\/real-servers\.ts$/, text: /master_process/ },
-  // What the first release offered.
-  { file: /^test\/compatibility\/testdata\//, text: /"stonith / },
+  // What releases have offered.
+  { file: /^test\/compatibility\/testdata\//, text: /(?:^|")stonith |weight|notify \.master/ },
   // Load balancers, DNS (SRV) and Consul: the share of the clients that an instance gets.
   {
     file: /^(?:src|test)\/.*(?:service|catalog|registration|discovery|farm)|^docs\/(?:services|farms|configuration|api|commands)\.md$/,

@@ -14,7 +14,7 @@ export interface Unit {
   readonly members: readonly SharedInstance[];
 }
 
-/** The id of a rule begins with this name and is cut at 64 characters, so the rest must still tell the rules apart. */
+/** The id of a rule begins with this name and is cut at 64 characters, which must leave room for the part that differs. */
 const NAME_MAX = 48;
 
 export function unitsOf(nodes: readonly NodeSettings[], remarks: Remarks): readonly Unit[] {
