@@ -58,7 +58,7 @@ export function concernedIn(
     disks: ids(config.fencing?.devices.filter(({ disks }) => disks !== undefined)),
     webhooks: ids(config.alerts?.filter(({ channel }) => channel.kind === 'webhook')),
     tasks: ids(config.tasks),
-    tickets: config.tickets?.map(({ name }) => name) ?? [],
+    tickets: ids(config.tickets),
     discovery: config.discovery === undefined ? [] : ['service discovery'],
     coordination: config.coordination === undefined ? [] : ['the coordination service'],
   };

@@ -95,3 +95,9 @@ test('a schedule is named exactly if its days have changed, and the proposed one
     }
   }
 });
+
+test('a row about tickets names them', async () => {
+  const sites = 'sites:\n  a: { at: [192.0.2.1] }\n  b: { at: [192.0.2.2] }\n';
+  const found = await fromLevel12(`cluster: a\n${sites}tickets:\n  shop: {}\n`, 12);
+  expect(found.join()).toMatch(/Tickets: .* This concerns shop /);
+});
