@@ -40,7 +40,7 @@ export function hostFindings(host: ExaminedHost, status?: StatusReport): readonl
     ...diskFindings(host, say),
     ...processorFindings(host, say, status),
     ...clockFindings(host, say),
-    ...unitFindings(host, say),
+    ...unitFindings(host, say, status),
     ...linkFindings(host, say),
     ...sourceFindings(host, say),
     ...neighbourFindings(host, say),
@@ -140,7 +140,11 @@ function clockFindings(
   return found;
 }
 
-function unitFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
+function unitFindings(
+  { checkUp }: ExaminedHost,
+  say: Say,
+  status?: StatusReport,
+): readonly Finding[] {
   const { startsAtBoot, enabledUnits, otherManagers } = checkUp;
   const found: Finding[] = [];
   if (startsAtBoot === false) {
@@ -152,6 +156,8 @@ function unitFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
       'the lease has no guard: if holdfast is killed and does not start again, its resources may run twice';
     found.push(say('note', 'units', text, 'journalctl -u holdfast -e'));
   }
+  // The manager that the cluster only watches must run, and may rely on those units.
+  if (status?.facts.disarmed?.manager !== undefined) return found;
   for (const unit of enabledUnits) {
     const text = `${unit} is enabled and starts at boot, although the cluster manages it`;
     found.push(say('warning', 'units', text, `systemctl disable ${unit}`));

@@ -126,6 +126,14 @@ describe('holdfast doctor', () => {
     expect(await findings()).toEqual([]);
   });
 
+  test('does not advise to disable the manager that the cluster watches, or its units', async () => {
+    spoil('alpha', { enabledUnits: ['nginx'], otherManagers: ['keepalived'] });
+    const since = { index: 1, by: 'root', sinceMs: 0, holding: [], unarmed: [] };
+    const disarmed = { phase: 'on', manager: 'keepalived', ...since } as const;
+    agent.status = { ...agent.status, facts: { ...agent.status.facts, disarmed } };
+    expect((await findings()).filter((text) => text.includes(' units '))).toEqual([]);
+  });
+
   test('measures what the cluster waits for', async () => {
     const { disk, processor, memory } = healthyHost('alpha');
     spoil('alpha', {
