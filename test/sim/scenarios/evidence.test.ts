@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { evidenceLines } from '../../../src/features/adopt/cli/evidence-lines.ts';
 import type { Evidence } from '../../../src/features/adopt/model.ts';
 import type { Host } from '../host.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
@@ -56,6 +57,20 @@ describe('the evidence of a cluster that watches', () => {
     bravo.powerOff();
     const tookMs = cluster.untilActive(['vip'], 5000);
     expect(Math.abs((would?.atMs ?? 0) - beganMs - tookMs)).toBeLessThan(400);
+  });
+
+  it('counts the resources of one power-off as one failover, and a later move as another', () => {
+    const cluster = watching();
+    failOver(cluster, cluster.host(0), cluster.host(1));
+    const lines = () => evidenceLines(evidenceOn(cluster, cluster.host(1)), 0).join('\n');
+    expect(lines()).toContain(': 1 failover, ');
+    expect(lines()).not.toContain('notice the fault');
+    cluster.stopByHand(cluster.host(1), ['db']);
+    cluster.run(1000);
+    cluster.startByHand(cluster.host(2), ['db']);
+    cluster.run(4000);
+    expect(lines()).toContain(': 2 failovers, ');
+    expect(lines()).toMatch(/stopped on bravo\n.* restarted it on bravo: .*\n.*notice the fault/);
   });
 
   it('has a move of a service, and no restart in place', () => {

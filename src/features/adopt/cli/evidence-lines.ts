@@ -1,6 +1,7 @@
 import { timeText } from '../../../cli/render/event-line.ts';
 import { durationText, spanText } from '../../../model/duration.ts';
 import { counted } from '../../../model/reason-text.ts';
+import { PROBES_APART_MS } from '../model/evidence.ts';
 import type { Evidence } from '../model.ts';
 
 type Failover = Evidence['failovers'][number];
@@ -11,8 +12,10 @@ export function evidenceLines(
   { manager = 'the other manager', sinceMs, isComplete, failovers, wrongLosses }: Evidence,
   nowMs: number,
 ): readonly string[] {
-  const seen =
-    failovers.length === 0 ? 'no failover' : counted(failovers.length, 'failover', 'failovers');
+  const count = failovers.filter(
+    (it, at) => !failovers.slice(0, at).some((other) => isSameEvent(it, other)),
+  ).length;
+  const seen = count === 0 ? 'no failover' : counted(count, 'failover', 'failovers');
   const wrong =
     wrongLosses.length === 0
       ? 'no false alarm'
@@ -22,10 +25,22 @@ export function evidenceLines(
     ...(failovers.length === 0
       ? []
       : ['', `Failovers of ${manager}:`, ...failovers.flatMap(failoverLines)]),
+    ...(failovers.some(({ cause }) => cause === 'stopped')
+      ? [
+          `  The time after a stop does not include the time that ${manager} needed to notice the fault.`,
+        ]
+      : []),
     ...(wrongLosses.length === 0
       ? []
       : ['', 'False alarms:', ...wrongLosses.flatMap(lossLines), ...remedy(wrongLosses)]),
   ];
+}
+
+/** Resources that have left one node for the same cause, and were under way at the same time. */
+function isSameEvent(a: Failover, b: Failover): boolean {
+  const overlap =
+    a.beganMs <= b.doneMs + PROBES_APART_MS && b.beganMs <= a.doneMs + PROBES_APART_MS;
+  return a.resource !== b.resource && a.from === b.from && a.cause === b.cause && overlap;
 }
 
 function seconds(ms: number): string {
@@ -42,10 +57,11 @@ function failoverLines(failover: Failover): readonly string[] {
   ];
 }
 
-function wouldText({ would: { action, node, atMs, why }, to, beganMs }: Failover): string {
+function wouldText({ would: { action, node, atMs, why }, to, cause, beganMs }: Failover): string {
   const reason = why === undefined ? '' : `: ${why}`;
   if (action === 'nothing') return `holdfast would have done nothing${reason}`;
-  const when = atMs === undefined ? '' : ` after ${seconds(atMs - beganMs)}`;
+  // Only a silence has the same beginning for both managers.
+  const when = atMs === undefined || cause === 'stopped' ? '' : ` after ${seconds(atMs - beganMs)}`;
   if (action === 'restart')
     return `holdfast would have restarted it${node === undefined ? '' : ` on ${node}`}${when}${reason}`;
   return `holdfast would have begun the takeover on ${node === to ? 'the same node' : node}${when}${reason}`;

@@ -4,7 +4,7 @@ import type { Failover, WrongLoss } from '../model.ts';
 import type { Note, Silent } from './notes.ts';
 
 /** Two nodes probe at different times, so a start may be seen this long before the stop. */
-const PROBES_APART_MS = 5000;
+export const PROBES_APART_MS = 5000;
 /** A start later than this after a stop or silence has another cause. */
 const FAILOVER_MAX_MS = 600_000;
 /** A node that has booted is heard before its agent makes a note. */
