@@ -10,7 +10,7 @@ import { problem, type StatusProblem } from './status-problem.ts';
 /**
  * The failures that the cluster survives at present. Undefined while it has problems, because these are more important.
  */
-export function presentSurvival(status: StatusReport): Survival | undefined {
+export function presentSurvival(status: StatusReport, namedMax?: number): Survival | undefined {
   const { facts, interim, twoNode, raft, peers } = status;
   if (quorumState(status) !== 'quorate' || interim !== undefined || facts.halt !== undefined) {
     return undefined;
@@ -30,15 +30,18 @@ export function presentSurvival(status: StatusReport): Survival | undefined {
   const isSilent = (node: NodeId): boolean => peers.some((p) => p.node === node && !p.heard);
   const isUnsure = nodes.some((node) => raft.voters.includes(node) && isSilent(node));
   if (survives === 0 && isUnsure) return undefined;
-  return survivalOf({
-    nodes,
-    voters: staying.length > 0 ? staying : raft.voters,
-    spareVotes: survives,
-    isTwoNode,
-    canFence: nodes.every((node) => nodes.some((other) => canPowerOff(status, other, node))),
-    config: status,
-    level: facts.level ?? 1,
-  });
+  return survivalOf(
+    {
+      nodes,
+      voters: staying.length > 0 ? staying : raft.voters,
+      spareVotes: survives,
+      isTwoNode,
+      canFence: nodes.every((node) => nodes.some((other) => canPowerOff(status, other, node))),
+      config: status,
+      level: facts.level ?? 1,
+    },
+    namedMax,
+  );
 }
 
 function canPowerOff({ fencing }: StatusReport, runner: string, node: string): boolean {

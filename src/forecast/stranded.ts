@@ -18,12 +18,7 @@ const TRIED_MAX = 16;
  */
 export function strandedByFailures(saved: SavedState, config: ClusterConfig): readonly Stranded[] {
   const state = ClusterState.fromImage(saved.image);
-  const promotable = config.resources.filter(
-    (item) => item.kind === 'clone' && item.promotable !== undefined,
-  );
-  const unknown = new Set(
-    stoppedWith(config, promotable.flatMap(primitivesOf)).map(({ id }) => id),
-  );
+  const unknown = followingPromotions(config);
   const single = [...nodesByPrimitive(placesOf(state))].flatMap(([id, [node, second]]) =>
     node === undefined || second !== undefined || unknown.has(id) ? [] : [{ id, node }],
   );
@@ -42,6 +37,14 @@ export function strandedByFailures(saved: SavedState, config: ClusterConfig): re
         .filter((resource) => primitivesOf(resource).some(({ id }) => lost.has(id)))
         .map(({ id }) => ({ resource: id, node }));
     });
+}
+
+/** The primitives of promotable clones, and all that cannot run without them. */
+export function followingPromotions(config: ClusterConfig): ReadonlySet<ResourceId> {
+  const promotable = config.resources.filter(
+    (item) => item.kind === 'clone' && item.promotable !== undefined,
+  );
+  return new Set(stoppedWith(config, promotable.flatMap(primitivesOf)).map(({ id }) => id));
 }
 
 function nodesByPrimitive(places: InstancePlaces): ReadonlyMap<ResourceId, readonly NodeId[]> {

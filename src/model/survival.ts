@@ -54,15 +54,15 @@ export interface SurvivalFacts {
   readonly level: number;
 }
 
-/** What the cluster survives: the sentence that every command prints. */
-export function survivalOf(facts: SurvivalFacts): Survival {
+/** What the cluster survives: the sentence that every command prints. `namedMax`: the resources in one remedy. */
+export function survivalOf(facts: SurvivalFacts, namedMax: number = 1): Survival {
   const isAccepted = facts.config.options.acceptOutage === true;
-  const { pointsOfFailure, text, remedies } = outcomeOf(facts);
+  const { pointsOfFailure, text, remedies } = outcomeOf(facts, namedMax);
   const isOpen = pointsOfFailure.length > 0 && !isAccepted;
-  return { pointsOfFailure, text, remedies: isOpen ? [...remedies, accept] : [], isAccepted };
+  return { pointsOfFailure, text, remedies: isOpen ? [...remedies, acceptOutage] : [], isAccepted };
 }
 
-function outcomeOf(facts: SurvivalFacts): Omit<Survival, 'isAccepted'> {
+function outcomeOf(facts: SurvivalFacts, namedMax: number): Omit<Survival, 'isAccepted'> {
   const { nodes, voters, spareVotes, isTwoNode, config } = facts;
   const runners = nodes.filter((node) => config.nodes[node]?.role !== 'witness');
   const [only] = runners;
@@ -93,7 +93,7 @@ function outcomeOf(facts: SurvivalFacts): Omit<Survival, 'isAccepted'> {
   return {
     pointsOfFailure: voters ?? runners,
     text: outageText(facts, lasting),
-    remedies: isPair ? twoNodeRemedies(facts) : [moreVoters],
+    remedies: isPair ? twoNodeRemedies(facts, namedMax) : [moreVoters],
   };
 }
 
@@ -140,7 +140,7 @@ function outageText({ voters, config }: SurvivalFacts, lasting: readonly string[
 }
 
 /** Copies that run on every node do not need the lease. */
-function isCopied(resource: ResourceConfig): boolean {
+export function isCopied(resource: ResourceConfig): boolean {
   return resource.kind === 'clone' && resource.promotable === undefined && resource.unique !== true;
 }
 
@@ -160,7 +160,10 @@ function isOverlapping(resource: ResourceConfig, { config, level }: SurvivalFact
   return primitivesOf(resource).every(({ id }) => mayOverlap(settingsOf(config, id), level));
 }
 
-const accept: Remedy = { text: 'accept it', command: 'holdfast set accept-outage=true' };
+export const acceptOutage: Remedy = {
+  text: 'accept it',
+  command: 'holdfast set accept-outage=true',
+};
 const secondNode: Remedy = { text: 'another node', command: 'holdfast node add root@HOST' };
 const moreVoters: Remedy = { text: 'more voters', command: 'holdfast node role NODE auto' };
 const witness: Remedy = {
@@ -176,13 +179,16 @@ const twoNodeMode: Remedy = {
   command: 'holdfast set two-node=true takeover=fencing on-lease-lost=keep',
 };
 
-function twoNodeRemedies({ config, canFence }: SurvivalFacts): readonly Remedy[] {
-  const found = config.resources.find((resource) => couldOverlap(resource, config));
-  const stateless = found && {
-    text: `if ${found.id} writes no shared data`,
-    command: `holdfast resource set ${found.id} overlap=allowed`,
+function twoNodeRemedies({ config, canFence }: SurvivalFacts, namedMax: number): readonly Remedy[] {
+  const ids = config.resources
+    .filter((resource) => couldOverlap(resource, config))
+    .slice(0, namedMax)
+    .map(({ id }) => id);
+  const stateless = {
+    text: `if ${listText(ids)} ${ids.length === 1 ? 'writes' : 'write'} no shared data`,
+    command: ids.map((id) => `holdfast resource set ${id} overlap=allowed`).join(' && '),
   };
-  return [witness, canFence ? twoNodeMode : devices, ...(stateless ? [stateless] : [])];
+  return [witness, canFence ? twoNodeMode : devices, ...(ids.length > 0 ? [stateless] : [])];
 }
 
 /** Whether `overlap: allowed` would be accepted for a resource that does not have it. */

@@ -17,13 +17,19 @@ import { floatingIp, nameSite, until } from './machine-cluster.ts';
 
 export const daemonsOf = { keepalived: '^keepalived', pacemaker: '^pacemaker|^corosync' } as const;
 
-const packages = ['keepalived', 'pacemaker', 'pacemaker-cli-utils', 'corosync', 'postgresql'];
+const managers = ['keepalived', 'pacemaker', 'pacemaker-cli-utils', 'corosync'];
 /** Only keepalived runs on both: the example of PostgreSQL is for Debian 12. */
-const release: DebianRelease =
+const usualRelease: DebianRelease =
   process.env.HOLDFAST_ADOPT_RELEASE === 'trixie' ? 'trixie' : 'bookworm';
 
 /** The images lack the links of SysV init, without which `systemctl enable` fails. */
-const enable = ['env', 'SYSTEMCTL_SKIP_SYSV=1', 'systemctl', 'enable', '--now'];
+export const enable: readonly string[] = [
+  'env',
+  'SYSTEMCTL_SKIP_SYSV=1',
+  'systemctl',
+  'enable',
+  '--now',
+];
 
 /** Machines on which Debian's keepalived or Pacemaker runs a site, and a workstation that reaches them by SSH. */
 export class FormerCluster {
@@ -54,11 +60,22 @@ export class FormerCluster {
     return FormerCluster.#up(name, ['alpha', 'bravo', 'charlie'], startPacemaker);
   }
 
+  /** alpha and bravo, on which the caller starts a manager. */
+  static pair(
+    name: string,
+    start: (lab: Lab) => Promise<void>,
+    release?: DebianRelease,
+  ): Promise<FormerCluster> {
+    return FormerCluster.#up(name, ['alpha', 'bravo'], start, release);
+  }
+
   static async #up(
     name: string,
     hosts: readonly string[],
     start: (lab: Lab) => Promise<void>,
+    release: DebianRelease = usualRelease,
   ): Promise<FormerCluster> {
+    const packages = release === 'bookworm' ? [...managers, 'postgresql'] : managers;
     const lab = await Lab.up({ name, hosts, machines: true, owned: true, packages, release });
     try {
       await Promise.all(lab.hosts.map(nameSite));
@@ -97,10 +114,10 @@ export class FormerCluster {
   }
 
   /** The host behind the floating address, as soon as there is one that is not `except`. */
-  async answering(except?: Host): Promise<Host> {
+  async answering(except?: Host, address: string = floatingIp): Promise<Host> {
     let name = '';
     await until('the site answers', async () => {
-      const curl = ['curl', '-s', '-m', '1', `http://${floatingIp}/`];
+      const curl = ['curl', '-s', '-m', '1', `http://${address}/`];
       name = (await this.lab.execOutside(curl)).stdout.trim();
       return name !== '' && name !== except?.name;
     });
@@ -169,15 +186,20 @@ vrrp_script wanted {
 }
 `;
 
-async function startPacemaker(lab: Lab): Promise<void> {
+/** The configuration of corosync for all hosts, as pcs writes it. */
+export function corosyncConfig(lab: Lab): string {
   const nodes = lab.hosts.map(
     (host, index) =>
       `  node {\n    name: ${host.name}\n    nodeid: ${index + 1}\n    ring0_addr: ${host.address()}\n  }\n`,
   );
-  const corosync = `totem {\n  version: 2\n  cluster_name: shop\n}\nnodelist {\n${nodes.join('')}}
-quorum {\n  provider: corosync_votequorum\n}\nlogging {\n  to_syslog: yes\n}\n`;
+  const pair = lab.hosts.length === 2 ? '  two_node: 1\n' : '';
+  return `totem {\n  version: 2\n  cluster_name: shop\n}\nnodelist {\n${nodes.join('')}}
+quorum {\n  provider: corosync_votequorum\n${pair}}\nlogging {\n  to_syslog: yes\n}\n`;
+}
+
+async function startPacemaker(lab: Lab): Promise<void> {
   for (const host of lab.hosts) {
-    await host.writeFile('/etc/corosync/corosync.conf', corosync);
+    await host.writeFile('/etc/corosync/corosync.conf', corosyncConfig(lab));
     await host.execOrThrow([...enable, 'corosync', 'pacemaker']);
     await installScripts(host);
     // crm_attribute 2.1.5 reads `-p -v -INFINITY` as a node with the name FINITY, and pgsql never starts.

@@ -65,7 +65,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   },
   // keepalived and Pacemaker: their states and settings, where the cluster takes over from them.
   {
-    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-managers|docs\/adopt\.md)/,
+    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-(?:managers|pairs)|docs\/adopt\.md)/,
     text: /master|stonith|\bDC\b/i,
   },
   // ocf:heartbeat:pgsql: a parameter.

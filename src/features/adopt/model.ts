@@ -1,6 +1,7 @@
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { PlannedAction } from '../../model/plan.ts';
 import type { InstanceRole } from '../../model/status.ts';
+import type { Remedy } from '../../model/survival.ts';
 
 export interface Place {
   readonly instance: InstanceId;
@@ -20,6 +21,25 @@ export interface Adoption {
   readonly away: readonly NodeId[];
   /** What the cluster would do afterwards, without probes. */
   readonly actions: readonly PlannedAction[];
+}
+
+/** The services that the failure of one node stops until it is back. */
+export interface Loss {
+  readonly node: NodeId;
+  /** Under the watched manager; undefined: it does not say. */
+  readonly former?: readonly string[] | undefined;
+  /** Under holdfast. */
+  readonly stops: readonly ResourceId[];
+  /** Under holdfast only. */
+  readonly worse: readonly ResourceId[];
+}
+
+/** What the cluster would survive after the takeover. */
+export interface Outlook {
+  readonly losses: readonly Loss[];
+  /** It would survive less than the watched manager, and the configuration does not accept that. */
+  readonly isOpen: boolean;
+  readonly remedies: readonly Remedy[];
 }
 
 /** What the cluster would have done about a resource that has ended, or whose node was silent. */

@@ -24,6 +24,7 @@ import { memberFaults, unknownNodeFaults } from './member-faults.ts';
 import { type PackageSource, sourceFor } from './package-source.ts';
 import { preflight, type SurveyedHost } from './preflight.ts';
 import { neededBy } from './probe-script.ts';
+import { firewallFix } from './reach-probe.ts';
 import { RemoteCommandError } from './remote-host.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
 
@@ -236,7 +237,7 @@ function linksTo(
 }
 
 /** Members that cannot be reached from there; their agents listen. */
-async function unreachable(
+export async function unreachable(
   { host, remote }: OpenHost,
   members: readonly MemberStatus[],
 ): Promise<readonly Fault[]> {
@@ -250,7 +251,7 @@ async function unreachable(
       const { exitCode } = await remote.read(`bash -c ${quoted(attempt)} 2>/dev/null`);
       if (exitCode === 0) return [];
       const text = `does not reach TCP port ${port} of ${node} on ${link} (${address})`;
-      const fix = `look at the cable, the routes and the firewalls of both`;
+      const fix = `look at the cable and the routes, or ${firewallFix(port, node)}`;
       return [{ host, severity: 'fault', topic: 'path', text, fix }];
     }),
   );

@@ -135,11 +135,13 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
 /** The first host begins the cluster, so of two it has the vote. */
 function survivalOn(
   hosts: readonly PlannedHost[],
-  { config }: CreateOptions,
+  { config, watching }: CreateOptions,
   voters: readonly string[] | undefined,
 ): Survival {
   const nodes = hosts.map(({ node }) => node);
-  const survival = survivalOf(plannedFacts(config.parsed, nodes, voters ?? nodes.slice(0, 1)));
+  const facts = plannedFacts(config.parsed, nodes, voters ?? nodes.slice(0, 1));
+  // The takeover needs a choice for all resources.
+  const survival = survivalOf(facts, watching && Number.POSITIVE_INFINITY);
   return survivalByRules(
     survival,
     config.parsed,

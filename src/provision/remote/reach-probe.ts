@@ -87,7 +87,7 @@ export function reachFaults(
     } else if (!result.udp || !result.tcp) {
       const kind = result.udp ? 'tcp' : 'udp';
       const text = `does not reach ${kind.toUpperCase()} port ${port} of ${way})`;
-      say('port', text, `nft add rule inet filter input ${kind} dport ${port} accept, on ${to}`);
+      say('port', text, firewallFix(port, to));
     } else if (!result.large && reach.peerMtu >= mtu) {
       // A smaller one of the other end is a fault of its own.
       const text = `packets of ${mtu} bytes (its MTU) do not reach ${way})`;
@@ -95,6 +95,14 @@ export function reachFaults(
     }
   }
   return faults;
+}
+
+/** A rule at the end of the chain would come after the one that drops the packets. */
+export function firewallFix(port: number, host: string): string {
+  const rules = ['udp', 'tcp'].map(
+    (kind) => `nft insert rule inet filter input ${kind} dport ${port} accept`,
+  );
+  return `open UDP and TCP in the firewall, and save that (docs/install.md#firewall); with nftables: ${rules.join(' && ')}, on ${host}, and the same rules in its /etc/nftables.conf`;
 }
 
 function lateFault(host: string): Fault {

@@ -1,12 +1,13 @@
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { confirm } from '../../../cli/confirm.ts';
-import { dryRunFlag, yesFlag } from '../../../cli/flags.ts';
+import { dryRunFlag, switchFlag, yesFlag } from '../../../cli/flags.ts';
 import { SshCommand } from '../../../cli/ssh-command.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { FinishReport } from '../provision/finish.ts';
 import type { HandoverReport } from '../provision/with-handover.ts';
 import { adoptedHosts, type HostFlags, hostFlags } from './adopted-hosts.ts';
+import { outlookLines } from './outlook-lines.ts';
 import { finishLines, section, undoLines } from './plan-lines.ts';
 
 interface Flags extends HostFlags {
@@ -47,8 +48,12 @@ abstract class HandoverCommand extends SshCommand {
 class AdoptFinish extends HandoverCommand {
   static override summary = 'Take over from the watched manager, without a restart.';
   static override description =
-    `Shows the plan, ends keepalived or Pacemaker so that addresses and processes stay, and puts them under the lease. ${repeatable}`;
+    `Shows the plan, ends keepalived or Pacemaker so that addresses and processes stay, and puts them under the lease. It refuses to survive less than that manager, and gives the services back if one of them stops afterwards. ${repeatable}`;
   static override examples: string[] = ['adopt finish --dry-run', 'adopt finish --yes'];
+  static override flags: FlagInput<Flags & { 'accept-outage': boolean }> = {
+    ...HandoverCommand.flags,
+    'accept-outage': switchFlag('take over although holdfast survives less, or stops a service'),
+  };
 
   async run(): Promise<FinishReport> {
     const { flags } = await this.parse(AdoptFinish);
@@ -57,6 +62,8 @@ class AdoptFinish extends HandoverCommand {
       ...(await adoptedHosts(flags, this.words)),
       dryRun: flags['dry-run'],
       say: (line) => this.show([line]),
+      acceptsOutage: flags['accept-outage'],
+      onOutlook: ({ manager }, outlook) => this.show(outlookLines(outlook, manager.title)),
       onPlan: async ({ manager, record }, { adoption }) => {
         this.show(finishLines(adoption, manager.title));
         await confirm(
@@ -87,8 +94,8 @@ class AdoptUndo extends HandoverCommand {
       ...(await adoptedHosts(flags, this.words)),
       dryRun: flags['dry-run'],
       say: (line) => this.show([line]),
-      onPlan: async ({ manager, record }, { adoption }) => {
-        this.show(undoLines(adoption, manager));
+      onPlan: async ({ manager, record, lost }, { adoption }) => {
+        this.show(undoLines(adoption, manager, lost));
         await confirm(
           `give the services back to ${manager.title}`,
           record.cluster,

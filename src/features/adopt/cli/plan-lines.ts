@@ -29,6 +29,7 @@ export function finishLines({ found, actions }: Adoption, title: string): readon
 export function undoLines(
   { bound }: Adoption,
   { title, returnNotes }: Pick<FormerManager, 'title' | 'returnNotes'>,
+  lost: readonly string[],
 ): readonly string[] {
   return [
     ...section(
@@ -38,6 +39,10 @@ export function undoLines(
     `holdfast releases the running services, and ${title} takes them over with its former configuration.`,
     'Changes that you have made in holdfast are not copied there.',
     ...returnNotes,
+    ...lost.map(
+      (node) =>
+        `${node} is off. ${title} does not start there before you repeat this command; keep holdfast running until then.`,
+    ),
     `If a host fails then, this command starts ${title} on the others, or says what to do. If the command itself fails, repeat it.`,
   ].map((line) => safeText(line));
 }

@@ -5,11 +5,13 @@ import { socketPath } from '../../../client/socket-file.ts';
 import type { AdoptionStatus, StatusOfHosts } from '../provision/adoption-status.ts';
 import { adoptedHosts, type HostFlags, hostFlags } from './adopted-hosts.ts';
 import { evidenceLines } from './evidence-lines.ts';
+import { outlookHere } from './outlook.ts';
+import { outlookLines } from './outlook-lines.ts';
 
 export default class AdoptStatus extends SshCommand {
   static override summary = 'Compare the watched manager with what holdfast would have done.';
   static override description: string =
-    'Lists each failover of the other manager, and each loss of a node that holdfast would have declared wrongly. ' +
+    'Lists each failover of the other manager and each loss of a node that holdfast would have declared wrongly, and compares what both survive. ' +
     'On a node it asks that node; elsewhere, or with --nodes, it asks all servers over SSH, also for the state of the other manager.';
   static override examples: string[] = ['adopt status'];
   static override flags: FlagInput<HostFlags> = hostFlags();
@@ -29,11 +31,12 @@ export default class AdoptStatus extends SshCommand {
   }
 
   async #local(): Promise<StatusOfHosts> {
-    const [{ facts }, { evidence }] = await Promise.all([
+    const [{ facts }, { evidence }, outlook] = await Promise.all([
       this.client.status(),
       this.client.ask('evidence', {}),
+      outlookHere(this.client),
     ]);
-    const adoption = { watches: facts.disarmed?.manager, evidence, nowMs: Date.now() };
+    const adoption = { watches: facts.disarmed?.manager, evidence, outlook, nowMs: Date.now() };
     return { outcome: 'done', changed: false, faults: [], adoption };
   }
 
@@ -44,7 +47,7 @@ export default class AdoptStatus extends SshCommand {
 }
 
 function linesOf(
-  { watches, evidence, nowMs }: AdoptionStatus,
+  { watches, evidence, outlook, nowMs }: AdoptionStatus,
   hosts: NonNullable<StatusOfHosts['hosts']>,
 ): readonly string[] {
   const named = (has: (host: (typeof hosts)[number]) => boolean): string =>
@@ -66,6 +69,7 @@ function linesOf(
   return [
     ...evidenceLines(evidence, nowMs),
     '',
-    idle === '' ? 'next: holdfast adopt finish' : warning,
+    ...(outlook === undefined ? [] : outlookLines(outlook, watches)),
+    ...(idle !== '' ? [warning] : outlook?.isOpen ? [] : ['next: holdfast adopt finish']),
   ];
 }

@@ -1,7 +1,6 @@
 import { schedule } from '../../../core/scheduler/schedule.ts';
-import { ClusterState } from '../../../core/store/cluster-state.ts';
-import type { Command } from '../../../model/command.ts';
-import type { ClusterConfig } from '../../../model/config.ts';
+import { armedCopy } from '../../../core/store/armed-copy.ts';
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { Adoption } from '../model.ts';
 
 /** What the end of the disarmed time and of the cluster's maintenance would do, by the last probes. */
@@ -22,30 +21,4 @@ export function adoptionOf(state: ClusterState, wallMs: number): Adoption {
   const planned = input === undefined ? [] : schedule(input).actions;
   const away = state.disarmed?.unarmed.filter((node) => !isJoined(node)) ?? [];
   return { found, bound, away, actions: planned.filter(({ action }) => action !== 'probe') };
-}
-
-/** A copy of the state without maintenance, in which all is adopted that can be. Nodes that are away count as off. */
-export function armedCopy(state: ClusterState, atMs: number): ClusterState {
-  const copy = ClusterState.fromImage(state.image());
-  const apply = (command: Command): unknown => copy.apply(command, copy.index + 1);
-  const by = '';
-  const { config, configVersion: ifVersion } = copy;
-  if (config?.options.maintenance === true) {
-    const acting: ClusterConfig = { ...config, options: { ...config.options, maintenance: false } };
-    apply({ kind: 'configure', config: acting, ifVersion, source: undefined, by, what: '', atMs });
-  }
-  apply({ kind: 'arm', by, atMs });
-  for (const { node, incarnation, presence } of copy.members()) {
-    const index = copy.disarmed?.index;
-    if (index === undefined) break;
-    if (presence === 'joined')
-      apply({ kind: 'armed', node, incarnation, index, sightings: [], atMs });
-    else apply({ kind: 'down', node, incarnation, proof: 'confirmed', atMs });
-  }
-  for (const { instance, node, assignment, outside } of copy.facts().instances) {
-    const incarnation = copy.member(node)?.incarnation ?? 0;
-    if (assignment === undefined || outside === undefined) continue;
-    apply({ kind: 'adopted', node, incarnation, instance, assignment, atMs });
-  }
-  return copy;
 }

@@ -2,6 +2,7 @@ import { marginMs } from '../../../core/membership/margin.ts';
 import { assume } from '../../../core/node/alone/interim-state.ts';
 import { isHeard, type NodeContext } from '../../../core/node/context.ts';
 import { schedule } from '../../../core/scheduler/schedule.ts';
+import { armedCopy } from '../../../core/store/armed-copy.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { canBeFenced } from '../../../model/fencing.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
@@ -14,7 +15,6 @@ import { NOT_RUNNING } from '../../../model/status.ts';
 import { mayOverlap, waitsForProof } from '../../../model/takeover-needs.ts';
 import type { Silent } from '../model/notes.ts';
 import type { Would } from '../model.ts';
-import { armedCopy } from './adoption.ts';
 
 const nothing = (why: string): Would => ({ action: 'nothing', why });
 

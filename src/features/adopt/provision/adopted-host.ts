@@ -16,6 +16,8 @@ export interface DeviceAddress {
 /** A host, and how far the handover is there. The commands keep no progress of their own: they ask for this. */
 export interface AdoptedHost extends OpenHost {
   readonly manager: 'running' | 'paused' | 'off';
+  /** Its unit exists, and is not masked. */
+  readonly isInstalled: boolean;
   /** The drop-ins of the block exist. */
   readonly isPrepared: boolean;
   /** The manager does not start, also not at a boot. */
@@ -23,6 +25,8 @@ export interface AdoptedHost extends OpenHost {
   /** `adopt undo` has started the manager so that it does not act yet. */
   readonly isReturning: boolean;
   readonly addresses: readonly DeviceAddress[];
+  /** The units that started at a boot before `adopt finish`. */
+  readonly bootUnits: readonly string[];
 }
 
 export async function lookAt(
@@ -40,10 +44,12 @@ export async function lookAt(
   return {
     ...host,
     manager: lines.has('daemon paused') ? 'paused' : running,
+    isInstalled: lines.has('installed yes'),
     isPrepared: lines.has('prepared yes'),
     isBlocked: lines.has('blocked yes'),
     isReturning: lines.has('returning yes'),
     addresses: readAddresses(answer),
+    bootUnits: [...answer.matchAll(/^boot (.+)$/gm)].map(([, unit = '']) => unit),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { Evidence } from '../model.ts';
+import type { Evidence, Outlook } from '../model.ts';
 import type { AdoptedHost } from './adopted-host.ts';
 import {
   answerMs,
@@ -11,6 +11,8 @@ export interface AdoptionStatus {
   /** The watched manager; undefined: holdfast acts. */
   readonly watches?: string | undefined;
   readonly evidence: Evidence;
+  /** Undefined: holdfast acts, a node is away, or the asked one has an earlier release. */
+  readonly outlook?: Outlook | undefined;
   /** By the clock of the node that has answered. */
   readonly nowMs: number;
 }

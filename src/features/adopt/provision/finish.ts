@@ -1,6 +1,14 @@
-import type { Fault } from '../../../provision/remote/fault.ts';
-import type { Adoption } from '../model.ts';
-import type { Handover } from './handover.ts';
+import type { StatusReport } from '../../../api/requests.ts';
+import { listText } from '../../../model/reason-text.ts';
+import { type Fault, faultText } from '../../../provision/remote/fault.ts';
+import type { Adoption, Outlook } from '../model.ts';
+import type { StatusOfHosts } from './adoption-status.ts';
+import { brokenServices } from './aftermath.ts';
+import { noteBootScript } from './boot-units.ts';
+import { hasFault, warning } from './faults.ts';
+import { fenceFaults, hostFaults, outageFaults, stateFaults } from './finish-faults.ts';
+import { type Handover, HandoverError } from './handover.ts';
+import { undoOn } from './undo.ts';
 import {
   cleanScript,
   endScript,
@@ -19,12 +27,18 @@ import {
 
 export interface FinishOptions extends HandoverOptions {
   readonly dryRun: boolean;
+  /** It also takes over if holdfast survives less than the former manager, or stops a service. */
+  readonly acceptsOutage: boolean;
+  readonly onOutlook: (handover: Handover, outlook: Outlook) => void;
   /** Called before the first change; throws without a confirmation. */
   readonly onPlan: (handover: Handover, view: NodeView) => Promise<void>;
 }
 
 export interface FinishReport extends HandoverReport {
   readonly plan?: Adoption | undefined;
+  readonly outlook?: Outlook | undefined;
+  /** The services because of which it has given all back. */
+  readonly broken?: readonly string[];
 }
 
 const armMs = 150_000;
@@ -51,57 +65,87 @@ export function finishAdoption(options: FinishOptions): Promise<FinishReport> {
         faults: unreached,
       };
     }
-    const faults = unreached.length > 0 ? unreached : await faultsOf(handover, view);
-    if (faults.length > 0)
-      return { outcome: 'unfit', changed: false, faults: [...faults, ...ifPaused(handover)] };
+    const { faults, outlook } =
+      unreached.length > 0 ? { faults: unreached } : await prove(handover, view, options);
+    if (hasFault(faults))
+      return {
+        outcome: 'unfit',
+        changed: false,
+        faults: [...faults, ...ifPaused(handover)],
+        outlook,
+      };
     await options.onPlan(handover, view);
-    const report = { changed: true, faults: [], plan: view.adoption };
+    const report = { changed: true, faults, plan: view.adoption, outlook };
     if (options.dryRun) return { ...report, outcome: 'planned' };
     await takeOver(handover, view);
     await end(handover);
-    return { ...report, outcome: handover.lost.length > 0 ? 'incomplete' : 'done' };
+    if (handover.lost.length > 0) return { ...report, outcome: 'incomplete' };
+    const broken = await recovering(
+      () => brokenServices(handover, view),
+      () => 'holdfast has taken over. Check the services: holdfast status',
+    );
+    if (broken.length === 0) return { ...report, outcome: 'done' };
+    return { ...report, outcome: 'incomplete', broken, failure: await giveBack(handover, broken) };
   });
 }
 
-async function faultsOf(
-  { manager, managed, record }: Handover,
-  { adoption, status }: NodeView,
-): Promise<readonly Fault[]> {
-  const fault = (host: string, text: string, fix: string): Fault => ({
-    host,
-    severity: 'fault',
-    topic: 'leftover',
-    text,
-    fix,
-  });
-  const here = managed[0]?.host ?? '';
-  if (!status.raft.quorate) return [fault(here, 'has no quorum', 'holdfast status')];
-  if (adoption.away.length > 0) {
-    const isArming = status.facts.disarmed?.phase === 'ending';
-    const away = isArming
-      ? 'holdfast adopt undo ends the takeover that has begun'
-      : 'holdfast status';
-    return adoption.away.map((node) => fault(node, 'is no member of the cluster now', away));
-  }
-  // An earlier run has checked this before it suspended the manager, which does not answer now.
-  if (managed.some((host) => host.manager !== 'running')) return [];
-  const read = await manager.read(managed);
-  if ('faults' in read) return read.faults;
-  if (read.digest === record.digest) return [];
-  const text = `the configuration of ${manager.title} has changed since its import`;
-  return [fault(here, text, `holdfast adopt ${manager.name} imports it again`)];
+/** Looks for all that would break after the takeover. It changes nothing but the results of the tests of fence devices. */
+async function prove(
+  handover: Handover,
+  view: NodeView,
+  { dryRun, acceptsOutage, onOutlook }: FinishOptions,
+): Promise<Pick<FinishReport, 'faults' | 'outlook'>> {
+  const unready = await stateFaults(handover, view);
+  if (unready.length > 0) return { faults: unready };
+  // An earlier run has come further, and a suspended manager does not answer.
+  if (handover.managed.some((host) => host.manager === 'paused')) return { faults: [] };
+  const { adoption } = await handover.holdfast<StatusOfHosts>('adopt status', armMs, 'read');
+  const outlook = adoption?.outlook;
+  if (outlook !== undefined)
+    onOutlook(handover, { ...outlook, isOpen: outlook.isOpen && !acceptsOutage });
+  const text =
+    'cannot forecast the failure of a node: it lacks a member, or has an earlier release';
+  const faults = [
+    ...(outlook === undefined ? [warning(view.status.self, text, 'holdfast status')] : []),
+    ...(acceptsOutage ? [] : outageFaults(view, outlook)),
+    ...fenceFaults(dryRun ? view.status : await afterFenceTest(handover, view), !dryRun),
+    ...(await hostFaults(handover, view)),
+  ];
+  return { faults, outlook };
+}
+
+async function afterFenceTest(handover: Handover, { status }: NodeView): Promise<StatusReport> {
+  if ((status.fencing?.devices ?? []).length === 0) return status;
+  handover.say('testing the fence devices');
+  await handover.each(handover.managed.slice(0, 1), () => 'holdfast fence test; true', armMs);
+  return (await handover.holdfast<Pick<NodeView, 'status'>>('status', answerMs, 'read')).status;
 }
 
 function ifPaused({ managed, manager }: Handover): readonly Fault[] {
   const text = `has its ${manager.title} suspended, so no manager acts`;
   const paused = managed.filter((host) => host.manager === 'paused');
-  return paused.map(({ host }) => ({
-    host,
-    severity: 'warning',
-    topic: 'leftover',
-    text,
-    fix: 'holdfast adopt undo',
-  }));
+  return paused.map(({ host }) => warning(host, text, 'holdfast adopt undo'));
+}
+
+/** The result says which manager acts now. */
+async function giveBack(handover: Handover, broken: readonly string[]): Promise<string> {
+  const { title } = handover.manager;
+  const cause = `${listText(broken)} failed or stopped after the end of ${title}`;
+  handover.say(`${cause}: giving the services back`);
+  try {
+    await handover.look();
+    const { outcome, faults } = await undoOn(handover, [], {
+      dryRun: false,
+      onPlan: async () => {},
+      onDisturbances: async (_, actions) => handover.say(`${title} will: ${actions.join('; ')}`),
+    });
+    if (outcome !== 'done')
+      throw new HandoverError([...faults.map(faultText), 'next: holdfast adopt undo'].join('\n'));
+    return `${cause}\n${title} has the services again, and holdfast watches. The cause: holdfast events`;
+  } catch (error) {
+    if (!(error instanceof HandoverError)) throw error;
+    return `${cause}, and the way back has failed\n${error.message}`;
+  }
 }
 
 async function takeOver(handover: Handover, { config }: NodeView): Promise<void> {
@@ -109,7 +153,8 @@ async function takeOver(handover: Handover, { config }: NodeView): Promise<void>
   handover.say(`preparing the end of ${manager.title}`);
   const waves = await recovering(
     async () => {
-      await handover.all(handover.managed, () => prepareScript(manager), endMs);
+      const script = `${prepareScript(manager)}\n${noteBootScript(manager, config)}`;
+      await handover.all(handover.managed, () => script, endMs);
       await handover.look();
       return manager.waves(handover.managed, config);
     },

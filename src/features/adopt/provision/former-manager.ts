@@ -46,10 +46,22 @@ export interface FormerManager {
   readonly programs: string;
   /** A file that keeps holdfast from running the scripts that this manager runs. It exists while the manager may act. */
   readonly quietFile?: string | undefined;
+  /** It starts the services itself. Otherwise it expects that they start at a boot. */
+  readonly startsServices: boolean;
   /** The time without protection in `adopt undo`, and its other effects, as sentences. */
   readonly returnNotes: readonly string[];
   /** Reads the configuration from hosts on which it runs. Changes nothing. */
   read(hosts: readonly OpenHost[]): Promise<ReadSource | { readonly faults: readonly Fault[] }>;
+  /**
+   * On one of its nodes: the resources that it leaves stopped after the failure of a node. Undefined: it does not say.
+   * `stranded`: those that no other node can run, by the imported rules.
+   */
+  stopsAfter(loss: {
+    readonly node: string;
+    readonly stranded: readonly string[];
+  }): Promise<readonly string[] | undefined>;
+  /** Why it could not work again on these hosts, of which one may have been replaced. Changes nothing. */
+  returnFaults(hosts: readonly AdoptedHost[]): Promise<readonly Fault[]>;
   /** An order in which no daemon reacts to the silence of another one. */
   waves(hosts: readonly AdoptedHost[], config: ClusterConfig): Promise<readonly Wave[]>;
   /**

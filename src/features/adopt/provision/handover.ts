@@ -37,13 +37,21 @@ export class Handover {
     this.manager = options.manager;
     this.record = options.record;
     this.say = options.say;
-    this.#hosts = options.hosts;
+    // The first host is asked first, and a witness knows nothing of the former manager.
+    const isWitness = ({ node }: AdoptedHost): number =>
+      Number(this.record.witnesses.includes(node));
+    this.#hosts = options.hosts.toSorted((a, b) => isWitness(a) - isWitness(b));
     this.#lost = [...options.lost];
   }
 
   /** The reached hosts that have the former manager, as they were at the last look. */
   get managed(): readonly AdoptedHost[] {
     return this.#hosts.filter(({ node }) => !this.record.witnesses.includes(node));
+  }
+
+  /** The same with the witnesses. */
+  get reached(): readonly AdoptedHost[] {
+    return this.#hosts;
   }
 
   /** The nodes whose hosts do not answer. */
@@ -55,6 +63,15 @@ export class Handover {
     const looked = await this.#onEach(this.#hosts, (host) => lookAt(host, this.manager, stepMs));
     this.#hosts = looked.results;
     if (looked.errors.length > 0) await this.#excuse(looked.errors);
+  }
+
+  /** From now on a node with a quorum is asked first. One that was away, or was removed, has an old picture of the cluster. */
+  async preferQuorate(): Promise<void> {
+    const reports = await Promise.all(
+      this.#hosts.map(({ remote }) => new RemoteCluster(remote).status().catch(() => undefined)),
+    );
+    const quorate = this.#hosts.filter((_, index) => reports[index]?.raft.quorate === true);
+    this.#hosts = [...new Set([...quorate, ...this.#hosts])];
   }
 
   /** Runs a script on hosts simultaneously. Throws if one fails, after all have ended. */

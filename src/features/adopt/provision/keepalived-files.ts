@@ -8,9 +8,11 @@ import type { KeepalivedSource } from './former-manager.ts';
 
 type Remote = Pick<RemoteHost, 'readOrThrow'>;
 
-/** The command line of the daemon, the active services, and the unit behind each listening TCP port. */
+/** The command line of the daemon or else of its unit, the active services, and the unit behind each listening TCP port. */
 const questions = `pid=$(systemctl show --value -p MainPID keepalived.service)
-[ "$pid" = 0 ] || tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
+if [ "$pid" != 0 ]; then tr '\\0' '\\n' </proc/$pid/cmdline; else
+  { systemctl show --value -p ExecStart keepalived.service; grep -shv '^#' /etc/default/keepalived /etc/sysconfig/keepalived; } | tr -s " =\\"'" '\\n'
+fi | sed 's/^/word /'
 systemctl list-units --type=service --state=running --no-legend --plain | sed 's/^/unit /'
 ss -Hlntp | sed -n 's/^[^ ]* *[0-9]* *[0-9]* *[^ ]*:\\([0-9]*\\) .*pid=\\([0-9]*\\),.*/\\1 \\2/p' | while read -r port owner; do
   sed -n "s,.*:/system.slice/\\(.*/\\)\\?\\([^/]*\\)\\.service$,port \\2 $port,p" /proc/$owner/cgroup

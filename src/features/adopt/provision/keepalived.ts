@@ -8,6 +8,7 @@ import {
   floatingAddresses,
   readAddresses,
 } from './adopted-host.ts';
+import { fault } from './faults.ts';
 import type { FormerManager } from './former-manager.ts';
 import { type Handover, HandoverError } from './handover.ts';
 import { digestOf, readKeepalived } from './keepalived-files.ts';
@@ -26,6 +27,7 @@ export const keepalived: FormerManager = {
   units: ['keepalived'],
   programs: '*/keepalived|*/keepalived\\ *',
   quietFile: '/run/holdfast/notify-quiet',
+  startsServices: false,
   returnNotes: [
     'keepalived starts as a backup, with its notify scripts, and becomes master after 3 × advert_int + 1 s. The addresses answer meanwhile.',
     'Unprotected: until then, usually 4 s, no manager moves an address.',
@@ -36,9 +38,7 @@ export const keepalived: FormerManager = {
     const faults = nodes.flatMap(({ files, path }, index) => {
       const host = hosts[index]?.host ?? '';
       const fix = `if it is to vote only: --witness ${nodes[index]?.node}`;
-      return files.has(path)
-        ? []
-        : [{ host, severity: 'fault', topic: 'leftover', text: `has no ${path}`, fix } as const];
+      return files.has(path) ? [] : fault(host, `has no ${path}`, fix);
     });
     if (faults.length > 0) return { faults };
     return { source: { kind: 'keepalived', nodes }, digest: digestOf(nodes) };
@@ -50,12 +50,24 @@ export const keepalived: FormerManager = {
     return [{ hosts: hosts.filter((host) => !isOwner(host)) }, { hosts: hosts.filter(isOwner) }];
   },
 
-  async prepareReturn(handover) {
-    const isLoaded = '[ "$(systemctl show --value -p LoadState keepalived.service)" = loaded ]';
-    const script = `${isLoaded} || { echo keepalived.service is removed or masked >&2; exit 1; }`;
-    await handover.all(handover.managed, () => script);
-    return [];
+  // VRRP needs no quorum and no proof that a node is off.
+  stopsAfter: async ({ stranded }) => stranded,
+
+  async returnFaults(hosts) {
+    const nodes = await Promise.all(hosts.map(readKeepalived));
+    return nodes.flatMap(({ files, path }, index) => {
+      const hasInstance = [...files.values()].some((bytes) =>
+        /^[^#!\n]*vrrp_instance\s/m.test(String(bytes)),
+      );
+      const fix =
+        'restore the file, or copy it from another node and change priority and addresses';
+      return hasInstance
+        ? []
+        : fault(hosts[index]?.host ?? '', `has no vrrp_instance in ${path}`, fix);
+    });
   },
+
+  prepareReturn: async () => [],
 
   async resume(handover, config) {
     const isOwner = (host: AdoptedHost): boolean => heldBy(host, config).length > 0;

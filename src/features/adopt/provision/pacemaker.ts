@@ -3,6 +3,7 @@ import { quoted } from '../../../model/shell-words.ts';
 import type { Fault } from '../../../provision/remote/fault.ts';
 import { until } from '../../../provision/remote/host-work.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';
+import { fault } from './faults.ts';
 import type { FormerManager } from './former-manager.ts';
 import { type Handover, HandoverError } from './handover.ts';
 import {
@@ -13,6 +14,7 @@ import {
   nodesOf,
   withoutHold,
 } from './pacemaker-cib.ts';
+import { pacemakerStops } from './pacemaker-losses.ts';
 import { returnFile, startScript, temporaryServiceScript, unblockScript } from './unit-scripts.ts';
 
 const startMs = 90_000;
@@ -28,6 +30,7 @@ const dependents: Readonly<Record<string, string>> = {
   dlm_controld: 'whose locks end with corosync',
   boothd: 'whose tickets end with Pacemaker',
 };
+const corosyncFiles = '/etc/corosync/corosync.conf /etc/corosync/authkey';
 const byHand = 'change with a stop of the services: docs/coming-from-pacemaker.md';
 
 /** crmadmin prints its short answers on standard error. */
@@ -41,6 +44,7 @@ export const pacemaker: FormerManager = {
   title: 'Pacemaker',
   units: ['pacemaker', 'corosync', 'corosync-qdevice'],
   programs: '*/pacemakerd*|*/pacemaker-*',
+  startsServices: true,
   returnNotes: [
     'Pacemaker starts with all nodes in maintenance, and probes the services. That takes its dc-deadtime, by default 20 s, and holdfast protects them meanwhile.',
     'Unprotected: from the release by holdfast until the end of that maintenance, usually 2 s, no manager recovers a service.',
@@ -69,6 +73,30 @@ export const pacemaker: FormerManager = {
     if (faults.length > 0) return { faults };
     const nodeNames = new Map(hosts.map(({ host }, index) => [host, names[index] ?? '']));
     return { source: { kind: 'pacemaker', cib }, digest: cibDigest(cib), nodeNames };
+  },
+
+  stopsAfter: ({ node }) => pacemakerStops(node),
+
+  // A host that the takeover has not seen must have the files of one that it has.
+  async returnFaults(hosts) {
+    const script = `cat ${corosyncFiles} 2>/dev/null | sha256sum`;
+    const sums = await Promise.all(
+      hosts.map(({ remote }) => remote.readOrThrow('sha256sum', script)),
+    );
+    const known = hosts.findIndex(({ isPrepared }) => isPrepared);
+    const model = hosts[known]?.host;
+    return hosts
+      .filter(
+        ({ isPrepared }, index) =>
+          model !== undefined && !isPrepared && sums[index] !== sums[known],
+      )
+      .map(({ host }) =>
+        fault(
+          host,
+          `has another configuration of corosync than ${model}`,
+          `copy ${corosyncFiles} from ${model}`,
+        ),
+      );
   },
 
   // Only the DC gives orders, and the other nodes do not miss it while its corosync runs.
@@ -122,6 +150,8 @@ export const pacemaker: FormerManager = {
         ).trim() === String(count)
       );
     });
+    const off = handover.lost.filter((node) => !handover.record.witnesses.includes(node));
+    if (off.length > 0) await continueWithout(handover, off);
     const end = performance.now() + attributesMs;
     for (;;) {
       const cib = await ask(handover, 'cibadmin --query');
@@ -153,8 +183,15 @@ export const pacemaker: FormerManager = {
   },
 };
 
-function fault(host: string, text: string, fix: string): Fault {
-  return { host, severity: 'fault', topic: 'leftover', text, fix };
+/**
+ * holdfast has proven that these nodes run nothing. Without this, Pacemaker would fence them, and the corosync of a pair would wait
+ * for them (`wait_for_all`), so that Pacemaker stops all services.
+ */
+async function continueWithout(handover: Handover, nodes: readonly string[]): Promise<void> {
+  handover.say(`confirming to Pacemaker that ${nodes.join(', ')} is off`);
+  const confirms = nodes.map((node) => `stonith_admin --confirm ${quoted(node)}`);
+  await ask(handover, confirms.join(' && '));
+  await handover.all(handover.managed, () => 'corosync-cmapctl -s quorum.cancel_wait_for_all u8 1');
 }
 
 async function namesAndDependents({

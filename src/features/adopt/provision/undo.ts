@@ -1,6 +1,10 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
+import type { Fault } from '../../../provision/remote/fault.ts';
+import { restoreBoot } from './boot-units.ts';
+import { fault } from './faults.ts';
 import type { Handover } from './handover.ts';
+import { absenceFaults } from './undo-faults.ts';
 import { cleanScript, endScript, prepareScript, unblockScript } from './unit-scripts.ts';
 import {
   answerMs,
@@ -11,7 +15,7 @@ import {
   withHandover,
 } from './with-handover.ts';
 
-export interface UndoOptions extends HandoverOptions {
+interface UndoChoices {
   readonly dryRun: boolean;
   /** Called before the first change; throws without a confirmation. */
   readonly onPlan: (handover: Handover, view: NodeView) => Promise<void>;
@@ -22,45 +26,68 @@ export interface UndoOptions extends HandoverOptions {
 const slowMs = 150_000;
 
 /** Gives the running services back to the former manager. holdfast then watches again. */
-export function undoAdoption(options: UndoOptions): Promise<HandoverReport> {
-  return withHandover<HandoverReport>(options, async (handover, unreached) => {
-    const { managed } = handover;
-    const view = await handover.holdfast<NodeView>('adopt step plan', answerMs, 'read');
-    const { disarmed } = view.status.facts;
-    const isWatching = disarmed?.manager !== undefined && disarmed.phase === 'on';
-    const changed =
-      !isWatching || managed.some((host) => host.isPrepared || host.manager !== 'running');
-    // While holdfast acts, the services are protected, and the return can wait for all hosts.
-    const mustWait = disarmed?.manager === undefined || !changed;
-    if (unreached.length > 0 && mustWait)
-      return { outcome: 'unfit', changed: false, faults: unreached };
-    if (!changed) return { outcome: 'done', changed, faults: [] };
-    await options.onPlan(handover, view);
-    if (options.dryRun) return { outcome: 'planned', changed, faults: unreached };
-    await handover.assertLostAreSilent();
-    const isPrepared = disarmed?.manager === undefined;
-    if (isPrepared) await prepare(handover, options);
-    await recovering(
-      async () => {
-        const hasQuorum = view.status.raft.quorate || isPrepared;
-        const hasMoved = hasQuorum && (await release(handover, view.status));
-        if (!hasQuorum) await keepFromArming(handover);
-        await handover.look();
-        await giveBack(handover, view, hasMoved || !isPrepared);
-        if (hasQuorum) await handover.each(handover.managed, () => 'systemctl start holdfast');
-      },
-      () =>
-        `Perhaps no manager acts now. Repeat holdfast adopt undo, or let holdfast act: holdfast adopt finish`,
-    );
-    return {
-      outcome: handover.lost.length > 0 ? 'incomplete' : 'done',
-      changed,
-      faults: unreached,
-    };
-  });
+export function undoAdoption(options: HandoverOptions & UndoChoices): Promise<HandoverReport> {
+  return withHandover(options, (handover, unreached) => undoOn(handover, unreached, options));
 }
 
-async function prepare(handover: Handover, { onDisturbances }: UndoOptions): Promise<void> {
+export async function undoOn(
+  handover: Handover,
+  unreached: readonly Fault[],
+  choices: UndoChoices,
+): Promise<HandoverReport> {
+  await handover.preferQuorate();
+  const view = await handover.holdfast<NodeView>('adopt step plan', answerMs, 'read');
+  const { disarmed } = view.status.facts;
+  const isWatching = disarmed?.manager !== undefined && disarmed.phase === 'on';
+  const changed =
+    !isWatching || handover.managed.some((host) => host.isPrepared || host.manager !== 'running');
+  if (!changed)
+    return { outcome: unreached.length > 0 ? 'unfit' : 'done', changed, faults: unreached };
+  const isActing = disarmed?.manager === undefined;
+  const faults = isActing ? await faultsOf(handover, view) : [];
+  if (faults.length > 0)
+    return { outcome: 'unfit', changed: false, faults: [...unreached, ...faults] };
+  await choices.onPlan(handover, view);
+  if (choices.dryRun) return { outcome: 'planned', changed, faults: unreached };
+  await handover.assertLostAreSilent();
+  if (isActing) await prepare(handover, choices);
+  await recovering(
+    async () => {
+      const hasQuorum = view.status.raft.quorate || isActing;
+      const hasMoved = hasQuorum && (await release(handover, view.status));
+      if (!hasQuorum) await keepFromArming(handover);
+      await handover.look();
+      await giveBack(handover, view, hasMoved || !isActing);
+      if (hasQuorum) await handover.each(handover.managed, () => 'systemctl start holdfast');
+    },
+    () =>
+      `Perhaps no manager acts now. Repeat holdfast adopt undo, or let holdfast act: holdfast adopt finish`,
+  );
+  return { outcome: handover.lost.length > 0 ? 'incomplete' : 'done', changed, faults: unreached };
+}
+
+/** Examines each node before anything is released. */
+async function faultsOf(
+  { manager, managed, lost }: Handover,
+  view: NodeView,
+): Promise<readonly Fault[]> {
+  const running = view.status.peers.filter(({ node, heard }) => heard && lost.includes(node));
+  if (running.length > 0)
+    return running.map(({ node }) => fault(node, 'is running', 'repair SSH, or switch it off'));
+  const text = `has no ${manager.units[0]}.service, or that is masked`;
+  return [
+    ...absenceFaults(
+      view,
+      managed.map(({ node }) => node),
+    ),
+    ...managed.flatMap((it) =>
+      it.isInstalled ? [] : fault(it.host, text, `install ${manager.title}`),
+    ),
+    ...(await manager.returnFaults(managed)),
+  ];
+}
+
+async function prepare(handover: Handover, { onDisturbances }: UndoChoices): Promise<void> {
   const { manager } = handover;
   const endAgain = async (): Promise<string> => {
     await handover
@@ -78,7 +105,9 @@ async function prepare(handover: Handover, { onDisturbances }: UndoOptions): Pro
         slowMs,
       );
     if (isLeft) await handover.look();
-    return manager.prepareReturn(handover);
+    const found = await manager.prepareReturn(handover);
+    await handover.assertLostAreSilent();
+    return found;
   }, endAgain);
   try {
     if (actions.length > 0) await onDisturbances(handover, actions);
@@ -103,6 +132,8 @@ async function release(handover: Handover, before: StatusReport): Promise<boolea
   handover.say('releasing the services');
   const words = `adopt step disarm --manager ${handover.manager.name} --yes`;
   const { status } = await handover.holdfast<NodeView>(words, slowMs);
+  // A node that has returned meanwhile may have got a service, which the former manager would not see.
+  await handover.assertLostAreSilent();
   return placesOf(status) !== placesOf(before);
 }
 
@@ -121,6 +152,7 @@ async function giveBack(handover: Handover, { config }: NodeView, isStale: boole
     await handover.each(paused, () => unblockScript(manager));
     await handover.look();
   }
+  await restoreBoot(handover, config);
   await manager.resume(handover, config, isStale);
   handover.say('cleaning up');
   await handover.each(handover.managed, () => cleanScript(manager), slowMs);

@@ -5,6 +5,7 @@ type Units = Pick<FormerManager, 'units' | 'programs' | 'quietFile'>;
 /*
  * Scripts of sh(1) that pause, end and start the former manager of a host. Each can be repeated. None changes a file of that
  * manager or whether its units are enabled: a drop-in keeps them from starting while a marker file exists.
+ * packaging/before-remove knows these files too.
  */
 
 /** While this file exists, the units start in spite of the marker. A reboot removes it. */
@@ -12,6 +13,11 @@ export const returnFile = '/run/holdfast-gives-back';
 
 export function markerOf({ units }: Units): string {
   return `${dropInDirectory(units[0])}/holdfast-took-over`;
+}
+
+/** The units that started at a boot before the takeover, one on each line. */
+export function bootListOf({ units }: Units): string {
+  return `${dropInDirectory(units[0])}/holdfast-boot-units`;
 }
 
 function dropInDirectory(unit: string, root: string = '/etc'): string {
@@ -42,6 +48,8 @@ done
 [ ! -e ${dropInOf(manager.units[0])} ] || echo prepared yes
 [ ! -e ${markerOf(manager)} ] || echo blocked yes
 [ ! -e ${returnFile} ] || echo returning yes
+sed 's/^/boot /' ${bootListOf(manager)} 2>/dev/null
+[ "$(systemctl show --value -p LoadState ${manager.units[0]}.service)" != loaded ] || echo installed yes
 ip -o address show | sed 's/^/address /'`;
 }
 
@@ -126,7 +134,8 @@ function temporaryOf(unit: string): string {
 }
 
 /** Removes all that the other scripts have left. */
-export function cleanScript({ units }: Units): string {
+export function cleanScript(manager: Units): string {
+  const { units } = manager;
   const directories = [
     dropInDirectory(units[0], '/run'),
     ...units.map((unit) => dropInDirectory(unit)),
@@ -134,6 +143,7 @@ export function cleanScript({ units }: Units): string {
   // The first unit is last: its drop-in shows a later run that something is left.
   const files = [
     returnFile,
+    bootListOf(manager),
     temporaryOf(units[0]),
     ...units.toReversed().map((unit) => dropInOf(unit)),
   ];

@@ -6,6 +6,7 @@ import type { SshOptions } from '../../../provision/ssh/ssh-session.ts';
 import type { Adoption } from '../model.ts';
 import { lookAt } from './adopted-host.ts';
 import { type AdoptionRecord, recordOn } from './adoption-record.ts';
+import { fault } from './faults.ts';
 import { Handover, HandoverError } from './handover.ts';
 import { managers } from './managers.ts';
 
@@ -42,13 +43,6 @@ export async function withHandover<Report extends HandoverReport>(
   const { open, faults } = await openHosts(options.hosts, options.ssh);
   try {
     const records = await Promise.all(open.map(({ remote }) => recordOn(remote)));
-    const fault = (host: string, text: string, fix: string): Fault => ({
-      host,
-      severity: 'fault',
-      topic: 'leftover',
-      text,
-      fix,
-    });
     const record = records.find(Boolean);
     if (record === undefined) {
       const fix = 'begin with holdfast adopt keepalived, or holdfast adopt pacemaker';

@@ -1,0 +1,76 @@
+import { describe, expect, test } from 'vitest';
+import { checkSpanMs } from '../../../../src/features/adopt/provision/aftermath.ts';
+import { unsavedProtocols } from '../../../../src/features/adopt/provision/next-boot.ts';
+import {
+  endedResources,
+  keepsQuorum,
+} from '../../../../src/features/adopt/provision/pacemaker-losses.ts';
+import { readConfig } from '../../../../src/model/config-file/read-config.ts';
+
+describe('the protocols that a firewall forgets at a boot', () => {
+  const open = 'present tcp dport 7400 accept\n';
+  test.each([
+    ['present tcp dport 22 accept', []],
+    ['present tcp dport 17400 accept', []],
+    [open, ['tcp', 'udp']],
+    [`${open}saved # tcp dport 7400 accept`, ['tcp', 'udp']],
+    [`${open}saved tcp dport { 22, 7400 } accept`, ['udp']],
+    [`${open}saved meta l4proto { tcp, udp } th dport 7400 accept`, []],
+    [`${open}saved define cluster = 7400`, []],
+    ['present   services: holdfast ssh\nsaved   services: holdfast-sites ssh', ['tcp', 'udp']],
+    ['present   services: ssh holdfast\nsaved   ports: 7400/tcp 7400/udp', []],
+  ])('%j', (rules, missing) => {
+    expect(unsavedProtocols(rules, 7400)).toEqual(missing);
+  });
+});
+
+describe('the failure of a node under Pacemaker', () => {
+  test.each([
+    [2, 1, '2Node Quorate WaitForAll', true],
+    [3, 2, 'Quorate Qdevice', true],
+    [2, 2, 'Quorate', false],
+    [2, 2, 'Quorate AutoTieBreaker', undefined],
+  ])('with %i votes, a quorum of %i and %s', (total, needed, flags, isQuorate) => {
+    const report = `Total votes:      ${total}\nQuorum:           ${needed}  \nFlags:            ${flags}\n`;
+    expect(keepsQuorum(report)).toBe(isQuorate);
+  });
+
+  test('ends the resources that are not active or not promoted afterwards', () => {
+    const resource = (id: string, role: string, agent = 'ocf:heartbeat:Dummy'): string =>
+      `<resource id="${id}" resource_agent="${agent}" role="${role}" active="${role !== 'Stopped'}"/>`;
+    const before = [
+      resource('ip', 'Started'),
+      resource('web', 'Started'),
+      resource('off', 'Stopped'),
+    ];
+    const copies = [resource('db:0', 'Promoted'), resource('db:1', 'Unpromoted')];
+    const device = resource('ipmi', 'Started', 'stonith:fence_ipmilan');
+    const after = [
+      resource('ip', 'Started'),
+      resource('web', 'Stopped'),
+      resource('db:1', 'Unpromoted'),
+    ];
+    const xml = `${[...before, ...copies, device].join('')}<revised_cluster_status>${after.join('')}`;
+    expect(endedResources(xml)).toEqual(['web', 'db']);
+  });
+
+  test('is unknown if its tools do not answer', () => {
+    expect([keepsQuorum(''), endedResources('')]).toEqual([undefined, undefined]);
+  });
+});
+
+describe('the time in which each check could have failed', () => {
+  test.each([
+    ['{ agent: systemd:nginx, monitor: { every: 30s, timeout: 4min } }', 32_000],
+    [
+      '{ agent: check, with: { command: "true", fall: "5" }, monitor: { every: 3s, timeout: 2s } }',
+      27_000,
+    ],
+    ['{ agent: systemd:nginx, health: { check: 80, every: 10s, timeout: 1s, fall: 4 } }', 46_000],
+  ])('%s', (resource, spanMs) => {
+    const read = readConfig(`cluster: shop\nresources:\n  one: ${resource}\n`);
+    expect(
+      checkSpanMs(read.kind === 'valid' ? read.config : expect.fail(JSON.stringify(read))),
+    ).toBe(spanMs);
+  });
+});
