@@ -50,6 +50,7 @@ describe('the shell', () => {
 Adding web ip (kind: Mandatory) (Options: first-action=start)`;
     expect(Object.keys(read(script).config.nodes)).toEqual(['alpha', 'bravo']);
     expect(fakeOf(script)).toBe('1');
+    expect(read(script.replaceAll(' ', '\xa0'))).toEqual(read(script));
   });
 
   test('nothing is read after `exit`', () => {
@@ -88,6 +89,7 @@ Adding web ip (kind: Mandatory) (Options: first-action=start)`;
     ['f() { shift; pcs constraint location web avoids $1; }; f web alpha', 'the value of $1'],
     ['A=a=1; A+=" b=2"; pcs resource update web $A', 'the value of $A'],
     ['A=3; ((A -= 1)); pcs constraint location web prefers alpha=$A', 'the value of $A'],
+    ['declare -i A; A=1+1; pcs resource update web a=$A', 'the value of $A'],
     ['A=1; unset A; pcs resource update web a=$A', 'the value of $A'],
     ['IFS=,; A=a,b; pcs node standby $A', 'the value of $A'],
     [`. site.env; pcs resource update web a=\${A:-1}`, 'the value of $A'],

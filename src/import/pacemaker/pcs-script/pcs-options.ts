@@ -27,7 +27,7 @@ const ownOptions: readonly (readonly [command: RegExp, options: ReadonlySet<stri
   [/^resource bundle create$/, setOf('--disabled')],
   [/^resource group add$/, setOf('--before --after')],
   [/^resource (?:ban|move-with-constraint|clear)$/, setOf('--promoted --master')],
-  [/^cluster setup$/, corosyncOptions.union(setOf('--name'))],
+  [/^cluster setup$/, corosyncOptions.union(setOf('--name --all -u -p'))],
   [/^(?:cluster|node) (?:un)?(?:standby|maintenance)$/, setOf('--all')],
   [/^node (?:attribute|utilization)$/, setOf('--name')],
   [/^property set$/, setOf('--node')],

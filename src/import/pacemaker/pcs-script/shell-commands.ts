@@ -206,8 +206,8 @@ class ScriptReader {
       this.#variables.set(name, undefined);
     }
     for (const assign of assigns) assign();
-    // Arrays and integers.
-    if (others.some((it) => /^-.*[aAi]/.test(it))) this.#variables.forget(names);
+    const isTyped = others.some((it) => /^-.*[aAi]/.test(it));
+    for (const name of isTyped ? names : []) this.#variables.typed.add(name);
     return true;
   }
 

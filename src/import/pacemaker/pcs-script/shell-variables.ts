@@ -27,6 +27,8 @@ export class ShellVariables {
   #values = new Map<string, Value>(preset.map((name) => [name, unknown]));
   /** A file that is not read may have set any variable. */
   hasStrangers = false;
+  /** Arrays and integers, whose later assignments are not followed either. */
+  readonly typed: Set<string> = new Set();
   /** Counts the characters of the words. */
   readonly #spend: (chars: number) => void;
 
@@ -36,7 +38,7 @@ export class ShellVariables {
   }
 
   get(name: string): Value | undefined {
-    return this.#values.get(name);
+    return this.typed.has(name) ? unknown : this.#values.get(name);
   }
 
   set(name: string, value: Value | undefined): void {
