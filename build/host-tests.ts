@@ -108,6 +108,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/imports/debian-keepalived.test.ts',
   'test/e2e/imports/keepalived-farm.test.ts',
   'test/e2e/imports/keepalived-notify.test.ts',
+  'test/e2e/imports/keepalived-order.test.ts',
   'test/e2e/imports/keepalived-samples.test.ts',
   'test/e2e/ipmi.test.ts',
   'test/e2e/insight.test.ts',

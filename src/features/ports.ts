@@ -14,6 +14,7 @@ export { featurePort as handover } from './handover/port.ts';
 export { featurePort as health } from './health/port.ts';
 export { featurePort as libvirt } from './libvirt/port.ts';
 export { featurePort as mirrors } from './mirrors/port.ts';
+export { featurePort as notify } from './notify/port.ts';
 export { featurePort as patch } from './patch/port.ts';
 export { featurePort as postgresql } from './postgresql/port.ts';
 export { featurePort as providers } from './providers/port.ts';

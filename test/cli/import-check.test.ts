@@ -14,7 +14,7 @@ function run(text: string, ...words: readonly string[]): Promise<CommandEnd> {
   return runCommand(join(directory, 'no.sock'), ...words, file);
 }
 
-const instance = 'vrrp_instance A {\nnotify_master ***\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n';
+const instance = 'vrrp_instance A {\nnotify_backup ***\nvirtual_ipaddress {\n192.0.2.1\n}\n}\n';
 
 test.each([
   ['pacemaker', 'primitive a systemd:nginx\nprimitive b systemd:nginx\n', 'is also the unit'],

@@ -65,7 +65,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/handover/host/mac-filter.ts': 1,
   'src/features/handover/port.ts': 1,
   'src/features/notify/host/node-watch.ts': 3,
-  'src/features/notify/host/notifiers.ts': 10,
+  'src/features/notify/host/notifiers.ts': 8,
   'src/features/postgresql/host/postgresql-lag.ts': 1,
   'src/features/files/host/bases.ts': 4,
   'src/features/files/host/journal-place.ts': 1,

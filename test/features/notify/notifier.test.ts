@@ -92,3 +92,26 @@ test.each([
   if (read.kind !== 'valid') throw new Error('the configuration is not valid');
   expect(mayRunAlone(instanceId('n:0'), read.config, level)).toBe(expected);
 });
+
+test('after a slow script of an earlier state those of the present one run again', async () => {
+  const entered: State[] = [];
+  const slow = Promise.withResolvers<void>();
+  const notifier = new Notifier(
+    {
+      facts: async () => ({ ...usual, ...holder }),
+      async enter(state) {
+        entered.push(state);
+        if (state === 'BACKUP') await slow.promise;
+      },
+      failed: (error) => expect.fail(String(error)),
+    },
+    undefined,
+    { settleMs: 1, scriptWaitMs: 1 },
+  );
+  notifier.look();
+  await expect.poll(() => entered).toEqual(['BACKUP', 'MASTER']);
+  slow.resolve();
+  await expect.poll(() => entered).toEqual(['BACKUP', 'MASTER', 'MASTER']);
+  await notifier.end();
+  expect(entered).toHaveLength(3);
+});

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gateOf } from '../../../model/gate-number.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -13,10 +13,11 @@ import {
   servicePath,
   userVariables,
 } from '../../../runtime/resources/service-command.ts';
-import { readNotifyParameters, scriptsOf } from '../model/parameters.ts';
+import { readNotifyParameters, scriptNames, scriptsOf } from '../model/parameters.ts';
 import { type State, states } from '../model/states.ts';
 import { NodeWatch } from './node-watch.ts';
 import { Notifier } from './notifier.ts';
+import { type Owners, ownersOf } from './owners.ts';
 
 /** The longest time of a timer. keepalived never ends a script either. */
 const FOREVER_MS = 2 ** 31 - 1;
@@ -26,7 +27,12 @@ const STOP_SHARE = 0.6;
 /** After a look at the network devices has failed. */
 const RETRY_MS = 1000;
 
+/** From this level on, every version that a node may return to can reload the scripts. */
+const RELOAD_LEVEL = 21;
+
 interface Followed {
+  /** The start or the last reload, which has the scripts. */
+  operation: Operation;
   readonly notifier: Notifier;
   readonly unfollow: () => void;
 }
@@ -41,6 +47,7 @@ export class Notifiers implements Runner {
   /** While this file exists no script runs, because another manager runs them. The next start removes it. */
   readonly #quietFile: string;
   readonly #watch: NodeWatch;
+  readonly #owners: Owners;
   readonly #followed = new Map<InstanceId, Followed>();
   /** Instances whose address another manager had on this node at the last probe. */
   readonly #inherited = new Set<InstanceId>();
@@ -52,15 +59,18 @@ export class Notifiers implements Runner {
     this.#directory = join(around.runDirectory, 'notify');
     this.#quietFile = join(around.runDirectory, 'notify-quiet');
     this.#watch = new NodeWatch(around);
+    this.#owners = ownersOf(around.gate);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
   }
 
   async perform(operation: Operation): Promise<OperationResult> {
     switch (operation.action) {
       case 'start':
-        return await this.#start(operation);
+        return withReloadable(operation, await this.#start(operation));
+      case 'reload':
+        return withReloadable(operation, this.#reload(operation));
       case 'monitor':
-        return await this.#monitor(operation);
+        return withReloadable(operation, await this.#monitor(operation));
       case 'stop':
         return await this.#stop(operation);
       case 'validate-all':
@@ -79,13 +89,20 @@ export class Notifiers implements Runner {
     const runAs = parameters.user === undefined ? undefined : await lookUpUser(parameters.user);
     if (typeof runAs === 'string') return result('done', ocf.notConfigured, runAs);
     rmSync(this.#quietFile, { force: true });
-    if (!existsSync(this.#file(instance))) {
+    if (!this.#isStarted(instance)) {
       // The other manager has run the script for MASTER, which may restart a service.
       writeFileSync(this.#file(instance), (await this.#isInherited(operation)) ? 'MASTER' : '');
       this.#inherited.delete(instance);
     }
     this.#follow(operation);
     return result('done', ocf.ok, `follows ${parameters.follows}`);
+  }
+
+  /** The state stays, so no script runs. */
+  #reload(operation: Operation): OperationResult {
+    if (!this.#isStarted(operation.instance)) return result('done', ocf.notRunning, 'not running');
+    this.#follow(operation).operation = operation;
+    return result('done', ocf.ok, 'has the new scripts');
   }
 
   async #isInherited({ instance, parameters }: Operation): Promise<boolean> {
@@ -97,7 +114,7 @@ export class Notifiers implements Runner {
 
   async #monitor(operation: Operation): Promise<OperationResult> {
     const { instance } = operation;
-    if (!existsSync(this.#file(instance))) {
+    if (!this.#isStarted(instance)) {
       await this.#isInherited(operation);
       return result('done', ocf.notRunning, 'not running');
     }
@@ -105,35 +122,48 @@ export class Notifiers implements Runner {
       await this.#unfollow(instance);
       return result('done', ocf.ok, 'runs no script while the cluster is disarmed');
     }
-    const { state = 'no state yet' } = this.#follow(operation);
+    const { state = 'no state yet' } = this.#follow(operation).notifier;
     const trouble = this.#troubles.get(instance);
     return result('done', trouble === undefined ? ocf.ok : ocf.degraded, trouble ?? state);
   }
 
   async #stop(operation: Operation): Promise<OperationResult> {
     const { instance, timeoutMs, parameters } = operation;
-    if (!existsSync(this.#file(instance))) return result('done', ocf.ok, 'was not running');
+    if (!this.#isStarted(instance)) return result('done', ocf.ok, 'was not running');
     await this.#unfollow(instance);
     rmSync(this.#file(instance), { force: true });
     const share = STOP_SHARE / Math.max(1, scriptsOf(parameters, 'STOP').length);
-    await this.#runScripts(operation, 'STOP', timeoutMs * share);
+    await this.#owners.leave(primitiveOf(instance), () =>
+      this.#runScripts(operation, 'STOP', timeoutMs * share),
+    );
     this.#troubles.delete(instance);
     return result('done', ocf.ok, 'stopped');
   }
 
-  #follow(operation: Operation): Notifier {
+  #follow(operation: Operation): Followed {
     const { instance } = operation;
-    const known = this.#followed.get(instance)?.notifier;
+    const known = this.#followed.get(instance);
     if (known !== undefined) return known;
     const parameters = readNotifyParameters(operation.parameters);
     const kept = readText(this.#file(instance));
+    const resource = primitiveOf(instance);
+    const beginTerm = (): void =>
+      this.#owners.begin(resource, parameters, () => {
+        if (notifier.state === 'MASTER') notifier.repeat();
+      });
+    if (kept === 'MASTER') beginTerm();
     const notifier: Notifier = new Notifier(
       {
         facts: () => this.#watch.facts(parameters),
         enter: (state) => {
           writeFileSync(this.#file(instance), state);
-          return this.#runScripts(operation, state, FOREVER_MS);
+          const scripts = (): Promise<void> =>
+            this.#runScripts(followed.operation, state, FOREVER_MS);
+          if (state !== 'MASTER') return this.#owners.leave(resource, scripts);
+          beginTerm();
+          return scripts();
         },
+        former: () => this.#owners.former(resource),
         failed: (error) => {
           this.#report(instance, `the state of this node is not known: ${error}`);
           setTimeout(() => notifier.look(), RETRY_MS).unref();
@@ -142,9 +172,10 @@ export class Notifiers implements Runner {
       states.find((state) => state === kept),
     );
     const unfollow = this.#watch.follow(parameters, () => notifier.look());
-    this.#followed.set(instance, { notifier, unfollow });
+    const followed: Followed = { operation, notifier, unfollow };
+    this.#followed.set(instance, followed);
     notifier.look();
-    return notifier;
+    return followed;
   }
 
   async #unfollow(instance: InstanceId): Promise<void> {
@@ -160,8 +191,8 @@ export class Notifiers implements Runner {
     if (existsSync(this.#quietFile)) return;
     journal('info', `${instance}: this node is ${state}`);
     for (const line of scriptsOf(parameters, state)) {
-      // The instance may have stopped while a slow script ran.
-      if (state !== 'STOP' && !this.#followed.has(instance)) return;
+      // The state may have changed while a slow script ran.
+      if (state !== 'STOP' && this.#followed.get(instance)?.notifier.state !== state) return;
       const trouble = await this.#run(operation, line, state, timeoutMs).catch(String);
       if (trouble !== undefined)
         this.#report(instance, `its script for ${state} failed: ${trouble}`);
@@ -201,7 +232,19 @@ export class Notifiers implements Runner {
     this.#troubles.set(instance, trouble);
   }
 
+  #isStarted(instance: InstanceId): boolean {
+    return existsSync(this.#file(instance));
+  }
+
   #file(instance: InstanceId): string {
     return join(this.#directory, encodeURIComponent(instance));
   }
+}
+
+function withReloadable(
+  { level = 1, action, meta }: Operation,
+  answer: OperationResult,
+): OperationResult {
+  const isRecurring = action === 'monitor' && meta.interval !== '0';
+  return level < RELOAD_LEVEL || isRecurring ? answer : { ...answer, reloadable: scriptNames };
 }

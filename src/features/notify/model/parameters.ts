@@ -27,6 +27,9 @@ export function readNotifyParameters(texts: Texts): NotifyParameters {
   };
 }
 
+/** The parameters with a line for a shell. */
+export const scriptNames: readonly string[] = ['master', 'backup', 'fault', 'stop', 'any'];
+
 /** The lines for a shell that belong to a state, in their order. */
 export function scriptsOf(texts: Texts, state: State): readonly string[] {
   return [texts[state.toLowerCase()], texts.any].flatMap((line) => line || []);
