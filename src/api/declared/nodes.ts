@@ -137,7 +137,7 @@ export const nodeRequests = {
     route: 'POST /v1/level/lower',
     role: 'admin',
     args: {
-      level: { whole: [LOWEST_LEVEL, 1000] },
+      level: { whole: [LOWEST_LEVEL as number, 1000] },
       dryRun: { type: 'flag', default: false },
     },
     text: ({ level, dryRun }: Values): string | undefined =>
