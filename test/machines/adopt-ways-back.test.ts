@@ -94,7 +94,7 @@ table inet filter {
   test('refuses to stop a service by its own rules', async () => {
     await pair.sh(
       'alpha',
-      'holdfast resource ban VI_1-ip alpha && holdfast resource ban VI_1-ip bravo --force',
+      'holdfast resource ban VI_1-ip alpha && holdfast resource ban VI_1-ip bravo',
     );
     expect(await refusal()).toMatch(/runs VI_1-ip, which holdfast would stop/);
   });
@@ -172,6 +172,7 @@ describe('the way back', () => {
     await cluster.answering(pair.host('bravo'));
     await pair.untilServed();
     expect(await adoption.traces()).toEqual(nothing);
+    expect(await pair.run(111, 'adopt', 'finish', '--yes')).toContain('alpha: was removed');
   });
 });
 

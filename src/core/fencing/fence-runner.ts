@@ -299,6 +299,7 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
     const soon = addMs(now, this.#prng.integer(0, SPREAD_MS));
     const check = this.#checkOf(device.id);
     if (check === undefined || device.disks !== undefined) return soon;
+    if (check.asked < facts.status.checkAsked) return soon;
     // After a restart of the agent the interval continues from the last check in the log.
     const everyMs = check.succeeded ? device.checkEveryMs : FAILED_LOOK_MS;
     const leftMs = check.atMs + everyMs - facts.wallMs;

@@ -3,6 +3,7 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import { outlookOf } from '../../../src/features/adopt/cli/outlook.ts';
 import { outlookLines } from '../../../src/features/adopt/cli/outlook-lines.ts';
 import type { Outlook } from '../../../src/features/adopt/model.ts';
+import { fenceFaults } from '../../../src/features/adopt/provision/finish-faults.ts';
 import { keepalived } from '../../../src/features/adopt/provision/keepalived.ts';
 import { absenceFaults } from '../../../src/features/adopt/provision/undo-faults.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
@@ -103,6 +104,28 @@ describe('the outlook of a cluster that watches', () => {
     const texts = problemsOf(statusOn(cluster, 1)).map(({ text }) => text);
     expect(texts.join('\n')).toContain('only watches');
     expect(texts.join('\n')).not.toContain('has not started it');
+  });
+});
+
+describe('the fence devices of a cluster that watches', () => {
+  it('are tested on request only, and fence no node', () => {
+    const cluster = watching({ nodes: 2, protection: 'pair' });
+    const faults = () => fenceFaults(statusOn(cluster, 0), true);
+    expect(faults()).toHaveLength(2);
+    for (let time = 0; time < 2; time += 1) {
+      cluster.request({ kind: 'fence-check' });
+      expect(faults()).toHaveLength(2);
+      cluster.run(10_000);
+      expect(faults()).toEqual([]);
+    }
+    cluster.changes.clear();
+    cluster.run(120_000);
+    expect(cluster.changes.byCluster).toEqual([]);
+    cluster.request({ kind: 'fence-check' });
+    cluster.faults.isolate(1);
+    cluster.run(30_000);
+    expect(cluster.ownersOf('db')).toEqual([0]);
+    expect([cluster.status(0), cluster.status(1)]).not.toContain(undefined);
   });
 });
 

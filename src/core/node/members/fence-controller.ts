@@ -7,6 +7,7 @@ import {
   type FencingConfig,
   isBeingFenced,
   isProofOf,
+  mayLookAt,
   noFencing,
 } from '../../../model/fencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
@@ -81,8 +82,8 @@ export class FenceController implements NodePart {
 
   #reportFacts(context: NodeContext): void {
     const { state, wallMs, now, incarnation } = context;
-    const fencing = usedFencing(state);
     const { raceRequest: race } = this.#pair;
+    const fencing = (race ? undefined : testedFencing(state, context.self)) ?? usedFencing(state);
     const members = state.members();
     const basis = [fencing, state.fencing, members, incarnation, race];
     if (basis.every((item, at) => item === this.#reported[at])) return;
@@ -253,7 +254,26 @@ export class FenceController implements NodePart {
   }
 }
 
-/** A disarmed cluster runs no fence agent, not even for a check. */
+/** The devices of a disarmed cluster, until this node has answered `fence test`. It has no request that they could carry out. */
+function testedFencing(
+  { config, disarmed, fencing }: ClusterState,
+  self: NodeId,
+): FencingConfig | undefined {
+  const { checks, checkAsked } = fencing;
+  if (disarmed?.phase !== 'on' || checkAsked <= disarmed.index) return undefined;
+  const { devices = [] } = config?.fencing ?? {};
+  // No node reads its slot now.
+  if (devices.some(({ disks }) => disks !== undefined)) return undefined;
+  const isOpen = devices.some(
+    (device) =>
+      device.checkEveryMs !== undefined &&
+      mayLookAt(device, self) &&
+      !checks.some((it) => it.device === device.id && it.runner === self && it.asked >= checkAsked),
+  );
+  return isOpen ? config?.fencing : undefined;
+}
+
+/** A disarmed cluster runs no fence agent by itself, not even for a check. */
 function usedFencing({ config, disarmed }: ClusterState): FencingConfig {
   return (disarmed?.phase === 'on' ? undefined : config?.fencing) ?? noFencing;
 }

@@ -27,6 +27,17 @@ export async function stateFaults(
       : 'holdfast status';
     return adoption.away.map((node) => fault(node, 'is no member of the cluster now', away));
   }
+  const removed = managed.filter(
+    (host) => !status.facts.members.some(({ node }) => node === host.node),
+  );
+  if (removed.length > 0)
+    return removed.map(({ host }) =>
+      fault(
+        host,
+        'was removed from the cluster',
+        `clear it as its holdfast status says, then: holdfast node add root@${host}`,
+      ),
+    );
   // An earlier run has checked this before it suspended the manager, which does not answer now.
   if (managed.some((host) => host.manager !== 'running')) return [];
   const read = await manager.read(managed);
@@ -53,9 +64,17 @@ export function fenceFaults(
   { fencing, facts, self }: StatusReport,
   isFresh: boolean,
 ): readonly Fault[] {
-  return (fencing?.devices ?? []).flatMap(({ id, runners, checkEveryMs }) => {
-    if (fencing === undefined || checkEveryMs === undefined)
-      return [warning(self, `does not test the fence device ${id}`, 'holdfast config edit')];
+  if (fencing === undefined) return [];
+  const hasDisk = fencing.devices.some(({ disks }) => disks !== undefined);
+  return fencing.devices.flatMap(({ id, runners, checkEveryMs }) => {
+    if (hasDisk || checkEveryMs === undefined)
+      return [
+        warning(
+          self,
+          `cannot test the fence device ${id} now`,
+          'holdfast fence test, after the takeover',
+        ),
+      ];
     const checks = presentChecks(fencing, id, facts).filter(
       ({ asked }) => !isFresh || asked >= fencing.status.checkAsked,
     );

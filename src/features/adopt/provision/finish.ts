@@ -50,6 +50,7 @@ const endMs = 60_000;
  */
 export function finishAdoption(options: FinishOptions): Promise<FinishReport> {
   return withHandover<FinishReport>(options, async (handover, unreached) => {
+    await handover.preferQuorate();
     const view = await handover.holdfast<NodeView>('adopt step plan', answerMs, 'read');
     const { manager, managed } = handover;
     if (view.status.facts.disarmed?.manager === undefined) {
@@ -104,18 +105,20 @@ async function prove(
   if (outlook !== undefined)
     onOutlook(handover, { ...outlook, isOpen: outlook.isOpen && !acceptsOutage });
   const text =
-    'cannot forecast the failure of a node: it lacks a member, or has an earlier release';
+    'cannot forecast the failure of a node or test fence devices: it lacks a member, or has an earlier release';
   const faults = [
-    ...(outlook === undefined ? [warning(view.status.self, text, 'holdfast status')] : []),
     ...(acceptsOutage ? [] : outageFaults(view, outlook)),
-    ...fenceFaults(dryRun ? view.status : await afterFenceTest(handover, view), !dryRun),
+    ...(outlook === undefined
+      ? [warning(view.status.self, text, 'holdfast status')]
+      : fenceFaults(dryRun ? view.status : await afterFenceTest(handover, view), !dryRun)),
     ...(await hostFaults(handover, view)),
   ];
   return { faults, outlook };
 }
 
 async function afterFenceTest(handover: Handover, { status }: NodeView): Promise<StatusReport> {
-  if ((status.fencing?.devices ?? []).length === 0) return status;
+  const devices = status.fencing?.devices ?? [];
+  if (devices.length === 0 || devices.some(({ disks }) => disks !== undefined)) return status;
   handover.say('testing the fence devices');
   await handover.each(handover.managed.slice(0, 1), () => 'holdfast fence test; true', armMs);
   return (await handover.holdfast<Pick<NodeView, 'status'>>('status', answerMs, 'read')).status;

@@ -2,14 +2,26 @@ import { runProgram } from '../../../programs/run-program.ts';
 
 const timeoutMs = 15_000;
 
+/** The XML of crm_simulate 3.0.0 lacks the state after the transition, so crm_mon reads that from the resulting CIB. */
+const simulation = `directory=$(mktemp -d) || exit
+trap 'rm -rf "$directory"' EXIT
+trap 'exit 1' TERM
+export CIB_shadow_dir="$directory" TMPDIR="$directory"
+crm_simulate --live-check --simulate --node-fail="$1" --quorum="$2" --save-output="$directory/after" >/dev/null &&
+  CIB_file="$directory/after" crm_mon --output-as=xml`;
+
 /** Asks the Pacemaker of this host which resources stop with a node. Undefined: it does not say. */
 export async function pacemakerStops(node: string): Promise<readonly string[] | undefined> {
   const votes = await runProgram(['corosync-quorumtool', '-s'], { timeoutMs });
   const isQuorate = keepsQuorum(votes.stdout);
   if (isQuorate === undefined) return undefined;
-  const question = [`--node-fail=${node}`, `--quorum=${isQuorate}`, '--output-as=xml'];
-  const argv = ['crm_simulate', '--live-check', '--simulate', ...question];
-  return endedResources((await runProgram(argv, { timeoutMs })).stdout);
+  const [before, after] = await Promise.all([
+    runProgram(['crm_mon', '--output-as=xml'], { timeoutMs }),
+    runProgram(['sh', '-c', simulation, 'sh', node, String(isQuorate)], { timeoutMs }),
+  ]);
+  return before.exitCode === 0 && after.exitCode === 0
+    ? endedResources(before.stdout, after.stdout)
+    : undefined;
 }
 
 /** Whether corosync has a quorum without one vote. With a tie breaker that depends on the node. */
@@ -21,10 +33,8 @@ export function keepsQuorum(report: string): boolean | undefined {
   return report.includes('AutoTieBreaker') ? undefined : false;
 }
 
-/** The resources that are active, or promoted, only before the transition in the XML of crm_simulate(8). */
-export function endedResources(simulation: string): readonly string[] | undefined {
-  const [before = '', after] = simulation.split('<revised_cluster_status>');
-  if (after === undefined) return undefined;
+/** The resources that are active, or promoted, only in the first of two reports of crm_mon(8). */
+export function endedResources(before: string, after: string): readonly string[] {
   const ended = (mark: RegExp): readonly string[] => {
     const left = resourcesWith(mark, after);
     return resourcesWith(mark, before).filter((id) => !left.includes(id));

@@ -50,12 +50,14 @@ describe('the failure of a node under Pacemaker', () => {
       resource('web', 'Stopped'),
       resource('db:1', 'Unpromoted'),
     ];
-    const xml = `${[...before, ...copies, device].join('')}<revised_cluster_status>${after.join('')}`;
-    expect(endedResources(xml)).toEqual(['web', 'db']);
+    expect(endedResources([...before, ...copies, device].join(''), after.join(''))).toEqual([
+      'web',
+      'db',
+    ]);
   });
 
-  test('is unknown if its tools do not answer', () => {
-    expect([keepsQuorum(''), endedResources('')]).toEqual([undefined, undefined]);
+  test('is unknown if corosync does not answer', () => {
+    expect(keepsQuorum('')).toBeUndefined();
   });
 });
 
