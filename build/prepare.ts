@@ -5,7 +5,9 @@ import { runProgram } from '../src/programs/run-program.ts';
 
 export type DebianPackage =
   | 'aardvark-dns'
+  | 'acl'
   | 'ansible-core'
+  | 'attr'
   | 'apt-utils'
   | 'bind9-dnsutils'
   | 'binutils'
@@ -110,6 +112,8 @@ export type DebianPackage =
  */
 const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'aardvark-dns': ['/usr/lib/podman/aardvark-dns'],
+  acl: ['getfacl'],
+  attr: ['getfattr'],
   'ansible-core': ['ansible-playbook'],
   'apt-utils': ['apt-ftparchive'],
   'bind9-dnsutils': ['dig'],
@@ -307,6 +311,8 @@ const fencePackages: readonly DebianPackage[] = ['fence-agents', 'ipmitool', 'op
 /** For all tests, those on real hosts too. */
 export const testPackages: readonly DebianPackage[] = [
   ...demoPackages,
+  'acl',
+  'attr',
   'graphviz',
   ...servicePackages,
   ...discoveryPackages,

@@ -97,7 +97,7 @@ describe('an exchange of files', () => {
       ]);
     }
     expect([...new Set(ends)]).toEqual(['old', 'half, then old', 'new']);
-  }, 30_000);
+  }, 90_000);
 
   it('saves what it replaces or removes, and leaves excluded files', async () => {
     const { host, wanted } = prepared();

@@ -5,6 +5,7 @@ import { Jobs } from '../../../src/features/files/host/process/jobs.ts';
 import { stampOf } from '../../../src/features/files/host/stamp.ts';
 import {
   BYTES_MAX,
+  baseAfter,
   batchesFor,
   ownChanges,
   PIECE_BYTES,
@@ -94,6 +95,22 @@ describe('the files of a node', () => {
     expect([lost(5), lost(2)]).toEqual([[], [host.at('a/x')]]);
     host.add({ 'a/y': 'edited' });
     expect(lost(5)).toEqual([host.at('a/y')]);
+  });
+
+  it('are all differences if the source has missed a push, however often it has pushed since', () => {
+    const host = new ScratchHost(['a']);
+    host.lay({ 'a/certificate': 'old' });
+    const { digest, entries } = host.survey().tree;
+    const common = baseAfter(undefined, digest, 1);
+    host.add({ 'a/certificate': 'renewed' });
+    const renewed = baseAfter(common, host.survey().tree.digest, 2);
+    new Jobs(host.state).remember({ ...host.subject, base: renewed });
+    const lost = (parent) =>
+      ownChanges(host.survey().tree, {
+        entries,
+        base: baseAfter(baseAfter(parent, 'x', 3), 'y', 4),
+      });
+    expect([lost(common), lost(renewed)]).toEqual([[host.at('a/certificate')], []]);
   });
 });
 

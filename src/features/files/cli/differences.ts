@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../model/ids.ts';
-import { type Change, changesBetween, type Entry, type Tree } from '../model/tree.ts';
+import { type Change, changesBetween, descendsFrom, type Entry, type Tree } from '../model/tree.ts';
 
 /** One path at which two nodes differ, without digests. */
 export interface Difference {
@@ -41,7 +41,8 @@ export function linkDifferences(source: Side, target: Side): readonly Difference
 function newerOf(a: Side, b: Side): readonly Side[] {
   const [one, other] = [a.tree.base, b.tree.base];
   if (one === undefined || other === undefined || one.digest === other.digest) return [];
-  return [one.index > other.index ? a : b];
+  if (descendsFrom(one, other) === descendsFrom(other, one)) return [];
+  return [descendsFrom(one, other) ? a : b];
 }
 
 function changeText({ before, after }: Change, source: NodeId, target: NodeId): string {
@@ -55,6 +56,7 @@ function changeText({ before, after }: Change, source: NodeId, target: NodeId): 
     ...(isOther ? [`other content${before.isPrivate || after.isPrivate ? ' (private)' : ''}`] : []),
     ...(before.kind === 'link' ? both(({ content }) => `leads to ${content}`) : []),
     ...both(({ mode }) => `mode ${mode.toString(8).padStart(4, '0')}`),
+    ...both(({ acl }) => (acl === undefined ? 'no ACL' : `ACL ${acl}`)),
     ...both(({ owner, group }) => `owner ${owner}:${group}`),
   ].join('; ');
 }

@@ -14,6 +14,8 @@ export interface Entry {
   /** Names, because the same user may have another number on each node. A number stands for one without a name. */
   readonly owner: string;
   readonly group: string;
+  /** As setfacl(1) reads it; undefined: the mode says all. With one, the bits of the group in `mode` are its mask. */
+  readonly acl?: string | undefined;
   /** The SHA-256 of a file, the target of a link; empty for a directory. */
   readonly content: string;
   readonly size: number;
@@ -37,6 +39,23 @@ export interface Base {
   readonly digest: string;
   /** The index of the log at that time. */
   readonly index: number;
+  /** The beginnings of the digests from which it descends, newest first. Undefined: a former release has written it. */
+  readonly former?: readonly string[] | undefined;
+}
+
+/** A node that has missed more pushes than this needs `--overwrite`. */
+const FORMER_MAX = 100;
+const MARK_CHARS = 12;
+
+/** The base of files that were made from those of `parent`. */
+export function baseAfter(parent: Base | undefined, digest: string, index: number): Base {
+  const all = parent ? [parent.digest.slice(0, MARK_CHARS), ...(parent.former ?? [])] : [];
+  return { digest, index, former: [...new Set(all)].slice(0, FORMER_MAX) };
+}
+
+export function descendsFrom(base: Base, other: Base): boolean {
+  if (base.digest === other.digest) return true;
+  return base.former?.includes(other.digest.slice(0, MARK_CHARS)) ?? base.index >= other.index;
 }
 
 /** The files of one resource on one node. */
@@ -64,8 +83,8 @@ export interface Piece {
 }
 
 /** Equal for entries that count as the same. */
-export function identityOf({ kind, mode, owner, group, content }: Entry): string {
-  return JSON.stringify([kind, mode, owner, group, content]);
+export function identityOf({ kind, mode, owner, group, content, acl }: Entry): string {
+  return JSON.stringify([kind, mode, owner, group, content, ...(acl === undefined ? [] : [acl])]);
 }
 
 export function changesBetween(
@@ -85,7 +104,7 @@ function byPath(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
 
 /**
  * The paths at which a push would replace something that its source has never had. That is every difference if the target has no
- * base, or a newer one than the source.
+ * base, or one from which that of the source does not descend.
  */
 export function ownChanges(
   target: Tree,
@@ -95,7 +114,7 @@ export function ownChanges(
   const [own, theirs] = [target.base, source.base];
   if (theirs?.digest === target.digest) return [];
   if (own === undefined || theirs === undefined) return paths;
-  if (own.digest !== theirs.digest && own.index > theirs.index) return paths;
+  if (!descendsFrom(theirs, own)) return paths;
   const edited = new Set(target.edited);
   return paths.filter((path) => edited.has(path));
 }

@@ -19,6 +19,7 @@ import { filesDirectory, hasJournal } from '../host/journal-place.ts';
 import { Worker } from '../host/worker.ts';
 import { holdOf } from '../model/places.ts';
 import { mayBegin, type PushAround, resultOf } from '../model/push.ts';
+import { baseAfter } from '../model/tree.ts';
 import { turnText } from '../model/turn-text.ts';
 import type { Push, TurnEnd } from '../model.ts';
 import type { FileAnswer, FileQuestion } from '../requests.ts';
@@ -233,7 +234,7 @@ export class FileKeeper {
       end.kind === 'done' ? 'notice' : 'warning',
       `agent: files of ${resource} from ${push.from}: ${turnText(end)}`,
     );
-    if (end.kind === 'done') await watch.changed({ digest: push.digest, index: push.index });
+    if (end.kind === 'done') await watch.changed(baseAfter(push.base, push.digest, push.index));
     while ((await this.#reporter.write('end', { resource, id, end })) === 'unknown')
       await after(REPEAT_MS);
     const pauseMs = Math.min(

@@ -6,7 +6,7 @@ import { verdictValue } from '../../../model/readiness/file-readiness.ts';
 import { findingsOf, verdictOf } from '../model/findings.ts';
 import { isServing } from '../model/places.ts';
 import { isWorking, type PushAround, resultOf } from '../model/push.ts';
-import type { Base } from '../model/tree.ts';
+import { type Base, baseAfter } from '../model/tree.ts';
 import type { FileCheck, FileSet } from '../model.ts';
 import { files } from '../state.ts';
 import type { Checked, Checker } from './checker.ts';
@@ -153,9 +153,9 @@ export class Watch {
     if (digest === undefined || digest === this.checker.base?.digest) return undefined;
     const isPushed =
       push?.digest === digest && (push.from === self || resultOf(push, self)?.kind === 'done');
-    if (isPushed) return { digest, index: push.index };
+    if (isPushed) return baseAfter(push.base, digest, push.index);
     const others = reports.filter(({ node }) => node !== self && isWorking(node, members));
     const isCommon = others.length > 0 && others.every((it) => it.digest === digest);
-    return isCommon ? { digest, index: state().index } : undefined;
+    return isCommon ? baseAfter(this.checker.base, digest, state().index) : undefined;
   }
 }

@@ -21,8 +21,13 @@ export function readNodeName(value: unknown, key: string): NodeId {
 }
 
 export function readBase(value: unknown, key: string): Base {
-  const { digest, index } = Object(value);
-  return checked(value, key, typeof digest === 'string' && Number.isSafeInteger(index));
+  const { digest, index, former = [] } = Object(value);
+  const hasFormer = Array.isArray(former) && isTexts(...former);
+  return checked(
+    value,
+    key,
+    typeof digest === 'string' && Number.isSafeInteger(index) && hasFormer,
+  );
 }
 
 export function readCheck(value: unknown, key: string): FileCheck {

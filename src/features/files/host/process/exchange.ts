@@ -11,10 +11,13 @@ import {
   chmodSync,
   chownSync,
   closeSync,
+  constants,
   existsSync,
   fchmodSync,
   fchownSync,
+  fstatSync,
   fsyncSync,
+  ftruncateSync,
   futimesSync,
   lchownSync,
   linkSync,
@@ -33,6 +36,7 @@ import { dirname, join } from 'node:path';
 import { writeAtomically } from '../../../../runtime/pki/secure-files.ts';
 import type { Change, Entry } from '../../model/tree.ts';
 import { journalPath, type Phase, phases } from '../journal-place.ts';
+import { copyAttributes, setAcl } from './attributes.ts';
 import {
   atPlace,
   FileTrouble,
@@ -53,6 +57,8 @@ export interface Step {
   readonly work: string;
   readonly before: Local | undefined;
   readonly after: Local | undefined;
+  /** For a file that a mount shows elsewhere: its inode, which gets the new content. Both sides are staged as copies. */
+  readonly inode?: string | undefined;
 }
 
 export interface Journal {
@@ -93,6 +99,10 @@ export class Exchange {
     for (const work of works) {
       this.#beforeWrite();
       atPlace(work, (held) => mkdirSync(held, { mode: 0o700 }));
+      inDirectory(work, (held, descriptor) => {
+        setAcl(descriptor, undefined, dirname(work));
+        chmodSync(held, 0o700);
+      });
     }
     const copies = new Set<string>();
     for (const [i, step] of steps.entries()) {
@@ -163,15 +173,20 @@ export class Exchange {
 }
 
 function stage(
-  { place, work, before, after }: Step,
+  { place, work, before, after, inode }: Step,
   i: number,
   contents: ReadonlyMap<string, Buffer>,
 ): void {
   inOwnDirectory(work, (held) => {
-    if (before !== undefined && before.kind !== 'directory')
-      atPlace(place, (old) => linkSync(old, `${held}/before-${i}`));
-    if (after !== undefined && after.kind !== 'directory')
-      create(`${held}/after-${i}`, after, contents.get(after.content));
+    const former = `${held}/before-${i}`;
+    if (before !== undefined && inode !== undefined)
+      create(former, before, contents.get(before.content));
+    else if (before !== undefined && before.kind !== 'directory')
+      atPlace(place, (old) => linkSync(old, former));
+    if (after === undefined || after.kind === 'directory') return;
+    const isFile = before?.kind === 'file' && lstatSync(former).isFile();
+    const model = isFile ? { path: former, hasAcl: before.acl !== undefined } : undefined;
+    create(`${held}/after-${i}`, after, contents.get(after.content), model);
   });
 }
 
@@ -183,8 +198,14 @@ export function saveCopy(directory: string, entry: Local, bytes: Buffer | undefi
   return dirname(path);
 }
 
-function create(path: string, entry: Local, bytes: Buffer | undefined): void {
-  const { kind, content, uid, gid, mode, mtimeMs } = entry;
+/** `model`: a file whose extended attributes it gets. */
+function create(
+  path: string,
+  entry: Local,
+  bytes: Buffer | undefined,
+  model?: { readonly path: string; readonly hasAcl: boolean },
+): void {
+  const { kind, content, uid, gid } = entry;
   if (kind === 'link') {
     symlinkSync(content, path);
     lchownSync(path, uid, gid);
@@ -193,11 +214,35 @@ function create(path: string, entry: Local, bytes: Buffer | undefined): void {
   if (bytes === undefined) throw new FileTrouble(`${entry.path} has changed during the push`);
   const file = openSync(path, 'wx', 0o600);
   try {
-    writeFileSync(file, bytes);
-    fchownSync(file, uid, gid); // It clears the set-user-ID bit, so it comes first.
-    fchmodSync(file, mode);
-    futimesSync(file, new Date(), new Date(mtimeMs));
-    fsyncSync(file);
+    if (model !== undefined) copyAttributes(model.path, file, entry.path);
+    fill(file, entry, bytes, model?.hasAcl === true);
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Until the file is whole, others have no right that it lacks before or afterwards. */
+function fill(file: number, entry: Local, bytes: Buffer, mayHaveAcl: boolean): void {
+  const { path, uid, gid, acl, mode, mtimeMs } = entry;
+  fchmodSync(file, (fstatSync(file).mode & mode & 0o077) | 0o600);
+  writeFileSync(file, bytes);
+  ftruncateSync(file, bytes.length);
+  fchownSync(file, uid, gid); // It clears the set-user-ID bit and the capabilities, so it comes first.
+  if (mayHaveAcl || acl !== undefined) setAcl(file, acl, path);
+  fchmodSync(file, mode);
+  futimesSync(file, new Date(), new Date(mtimeMs));
+  fsyncSync(file);
+}
+
+/** Writes the staged content into the file itself. Returns false if the path has another inode now. */
+function rewrite(target: string, staged: string, entry: Local, inode: string): boolean {
+  const { O_WRONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
+  const file = unlessMissing(() => openSync(target, O_WRONLY | O_NOFOLLOW | O_NONBLOCK));
+  if (file === undefined) return false;
+  try {
+    if (String(fstatSync(file, { bigint: true }).ino) !== inode) return false;
+    fill(file, entry, readFileSync(staged), true);
+    return true;
   } finally {
     closeSync(file);
   }
@@ -221,12 +266,13 @@ function makeRoom(held: string, step: Step, side: Side): void {
 }
 
 function put(step: Step, i: number, side: Side): void {
-  const { place, work, [side]: entry } = step;
+  const { place, work, inode, [side]: entry } = step;
   if (entry === undefined) return;
   if (entry.kind === 'directory') {
     atPlace(place, (held) => existsSync(held) || mkdirSync(held, { mode: 0o700 }));
     inDirectory(place, (held, descriptor) => {
       chownSync(held, entry.uid, entry.gid);
+      setAcl(descriptor, entry.acl, entry.path);
       chmodSync(held, entry.mode);
       fsyncSync(descriptor);
     });
@@ -236,6 +282,8 @@ function put(step: Step, i: number, side: Side): void {
     const staged = `${held}/${side}-${i}`;
     // An interrupted recovery has put it back already.
     if (side === 'before' && lstatSync(staged, { throwIfNoEntry: false }) === undefined) return;
-    atPlace(place, (target) => renameSync(staged, target));
+    atPlace(place, (target) => {
+      if (inode === undefined || !rewrite(target, staged, entry, inode)) renameSync(staged, target);
+    });
   });
 }

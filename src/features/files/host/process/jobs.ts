@@ -1,11 +1,10 @@
 /** All that touches the files of users. It runs in a process of its own, because it may take long or hang. */
 
 import { isUtf8 } from 'node:buffer';
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isWithin } from '../../../../model/readiness/file-paths.ts';
 import { writeAtomically } from '../../../../runtime/pki/secure-files.ts';
-import { runProgramSync } from '../../../../runtime/run-program.ts';
 import { bootId } from '../../../../runtime/time/boot-id.ts';
 import {
   type Base,
@@ -19,10 +18,12 @@ import {
 import type { Certificate } from '../../model.ts';
 import { basePath } from '../bases.ts';
 import { maskedLine } from '../masked-line.ts';
+import { label, UNREAD_ACL } from './attributes.ts';
 import { firstCertificate } from './certificates.ts';
 import { FileTrouble, inDirectory, unlessMissing, WORK_NAME } from './directories.ts';
-import { Exchange, type Journal, saveCopy, stepOf } from './exchange.ts';
+import { Exchange, type Journal, type Step, saveCopy, stepOf } from './exchange.ts';
 import { followLinks, placeOf } from './links.ts';
+import { mountedFiles } from './mounted-files.ts';
 import { digestOf, hashOf, type Scan, type Selection, scan, TreeReader } from './scan.ts';
 
 /** The files of one resource. */
@@ -69,7 +70,7 @@ export class Jobs {
     const { digest, entries } = found;
     const base = this.#base(subject);
     const edited = changesBetween(base?.entries ?? entries, entries).map(({ path }) => path);
-    const common = base && { digest: base.digest, index: base.index };
+    const common = base && { digest: base.digest, index: base.index, former: base.former };
     return {
       tree: { digest, entries, outside: links.outside, base: common, edited },
       certificate:
@@ -127,14 +128,22 @@ export class Jobs {
       contents.set(hashOf(bytes), bytes);
     }
     const works = [...present.roots.values()].map((root) => [root, workFor(root)] as const);
-    const steps = changesBetween(present.entries, entries).map((change) => {
-      const place = checkedPlace(change.path, wanted, present);
-      return stepOf(change, place, works.find(([root]) => isWithin(place, root))?.[1] ?? '');
-    });
+    const steps = withInodes(
+      changesBetween(present.entries, entries).map((change) => {
+        if ([change.before?.acl, change.after?.acl].includes(UNREAD_ACL))
+          throw new FileTrouble(`${change.path} has an ACL: install the package acl on all nodes`);
+        const place = checkedPlace(change.path, wanted, present);
+        return stepOf(change, place, works.find(([root]) => isWithin(place, root))?.[1] ?? '');
+      }),
+    );
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
     const saved = this.#newDirectory(resource, hasOwnChanges ? 'edited' : 'replaced');
     this.#exchange.begin({ resource, boot: bootId(), saved, steps }, contents);
-    relabel([...present.roots.values()]);
+    label(
+      steps.flatMap(({ place, before, after }) =>
+        after && !isRewrite(before, after) ? place : [],
+      ),
+    );
     return saved;
   }
 
@@ -166,7 +175,9 @@ export class Jobs {
         reader.read(path, place, true);
         const [now] = reader.entries;
         if (now === undefined || now.kind === 'directory') continue;
-        if ([before, after].some((it) => it && identityOf(it) === identityOf(now))) continue;
+        const isKnown = (it: Entry | undefined): boolean =>
+          it !== undefined && identityOf({ ...it, acl: undefined }) === identityOf(now);
+        if ([before, after].some(isKnown)) continue;
         const local = stepOf({ path, before: now, after: undefined }, place, work).before;
         if (local !== undefined) saveCopy(directory, local, reader.contents.get(now.content));
       } catch {
@@ -211,7 +222,15 @@ function workFor(root: string): string {
   );
 }
 
-/** With SELinux a file has the label of the directory in which it was made. */
-function relabel(roots: readonly string[]): void {
-  if (existsSync('/sys/fs/selinux/enforce')) runProgramSync(['restorecon', '-Ri', '--', ...roots]);
+function withInodes(steps: readonly Step[]): readonly Step[] {
+  const rewritten = steps.filter(
+    ({ before, after }) => after?.kind === 'file' && isRewrite(before, after),
+  );
+  const inodes = mountedFiles(rewritten.map(({ place }) => place));
+  return steps.map((step) => ({ ...step, inode: inodes.get(step.place) }));
+}
+
+/** The path keeps its label: a directory stays, and a file takes over that of the former one. */
+function isRewrite(before: Entry | undefined, after: Entry): boolean {
+  return before?.kind === after.kind && after.kind !== 'link';
 }

@@ -15,6 +15,7 @@ import { basename } from 'node:path';
 import { sortedBy } from '../../../../base/order.ts';
 import { reservedText } from '../../../../model/readiness/file-paths.ts';
 import { BYTES_MAX, ENTRIES_MAX, type Entry, identityOf } from '../../model/tree.ts';
+import { aclsOf } from './attributes.ts';
 import {
   atPlace,
   FileTrouble,
@@ -59,7 +60,11 @@ export function scan({ paths, exclude, reserved }: Selection): Scan {
     roots.set(path, place);
     reader.read(path, place);
   }
-  const entries = sortedBy(reader.entries, ({ path }) => path);
+  const acls = aclsOf([...reader.places.values()]);
+  const entries = sortedBy(reader.entries, ({ path }) => path).map((entry) => {
+    const acl = acls.get(reader.places.get(entry.path) ?? '');
+    return acl === undefined ? entry : { ...entry, acl };
+  });
   return { digest: digestOf(entries), entries, contents: reader.contents, roots };
 }
 
@@ -75,6 +80,8 @@ export function hashOf(data: string | Buffer): string {
 export class TreeReader {
   readonly entries: Entry[] = [];
   readonly contents: Map<string, Buffer> = new Map();
+  /** By path, where each entry is. */
+  readonly places: Map<string, string> = new Map();
   readonly #exclude: readonly RegExp[];
   #bytes = 0;
   #chars = 0;
@@ -89,6 +96,7 @@ export class TreeReader {
     const entry = unlessMissing(() => atPlace(place, (held) => this.#entry(path, held, isHidden)));
     if (entry === undefined) return;
     this.entries.push(entry);
+    this.places.set(path, place);
     this.#chars += path.length + (entry.kind === 'link' ? entry.content.length : 0);
     if (this.entries.length > ENTRIES_MAX || this.#chars > NAMES_MAX_CHARS)
       throw beyond(`${ENTRIES_MAX} files and directories`, path);
