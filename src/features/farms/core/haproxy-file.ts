@@ -43,7 +43,7 @@ export function settingsText(farm: FarmConfig, around: FarmSurroundings): string
     ...backendLines(farm, around),
     '',
     '# Here holdfast asks whether HAProxy works.',
-    'frontend holdfast',
+    'frontend holdfast:health',
     '    mode http',
     `    bind ${farmPlace(name).health} mode 600`,
     '    monitor-uri /',
@@ -117,7 +117,8 @@ function frontendLines(farm: FarmConfig, { filesDigest }: FarmSurroundings): rea
     return [`    bind ${host}:${port} transparent${port === tls?.port ? secure : ''}`];
   });
   return [
-    `frontend ${name}`,
+    // From 3.3 on, HAProxy refuses a frontend with the name of a backend.
+    `frontend ${name}:clients`,
     ...(tls === undefined ? [] : [`    # With a copy of ${tls.certificate}.`]),
     ...binds,
     ...(tls?.redirect === true ? [redirectLine(tls.port)] : []),
