@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
 import { webConfiguration } from '../lab/web.ts';
@@ -115,6 +117,11 @@ function clientRoutes(router: Host): string {
 ip route add ${routedIp6}/128 via ${router.address6(1)}`;
 }
 
+/** The settings of the router in the manual, between those with its addresses. */
+const manualLines = /bfd on;\n(.*?)\n *ipv4 \{/s.exec(
+  readFileSync(join(import.meta.dirname, '../../docs/addresses.md'), 'utf8'),
+)?.[1];
+
 function routerConfig(lab: Lab, lines: string, isBfdOn = true): string {
   const router = lab.host('router');
   const sessions = nodes.flatMap((node) =>
@@ -123,7 +130,7 @@ function routerConfig(lab: Lab, lines: string, isBfdOn = true): string {
       [`${node}6`, lab.host(node).address6(), 'ipv6', router.address6()],
     ].map(
       ([name, address, family, own]) => `protocol bgp ${name} {
-  local ${own} as 65000; neighbor ${address} as 65010; passive; bfd ${isBfdOn ? 'on' : 'off'}; error wait time 1, 2; ${lines}
+  local ${own} as 65000; neighbor ${address} as 65010; passive; bfd ${isBfdOn ? 'on' : 'off'}; ${manualLines} ${lines}
   ${family} { import all; export none; };
 }`,
     ),
