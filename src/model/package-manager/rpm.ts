@@ -7,6 +7,9 @@ type Names = Readonly<Record<string, string>>;
 /** Packages that RHEL and SUSE call differently from Debian. */
 const sharedNames: Names = {
   bind9: 'bind',
+  bird2: 'bird',
+  conntrack: 'conntrack-tools',
+  conntrackd: 'conntrack-tools',
   'docker.io': 'docker',
   'dovecot-core': 'dovecot',
   'iputils-arping': 'iputils',
