@@ -35,6 +35,29 @@ export const levelChanges: readonly LevelChanges[] = [
           '`cluster upgrade` goes on to an older version despite a failing service or a lost node, as long as the quorum holds',
         remedy: 'let a script run `holdfast check` first',
       },
+      {
+        change: 'An import ends with exit code 65 if `config check` refuses its result',
+        remedy: 'correct the lines that it names',
+      },
+      {
+        change: '`adopt finish` [refuses](adopt.md) to survive less than the former manager',
+        remedy: '`--accept-outage`',
+      },
+      {
+        change:
+          'The notify script for MASTER may run again, and at a planned move it waits up to 5 s for the scripts of the former owner',
+        remedy: 'write scripts that can be repeated',
+      },
+      {
+        change:
+          '`files` [compares and copies ACLs](files.md#which-files). During the upgrade, files with one differ from those of older nodes',
+        remedy: 'install `acl` on all nodes, and push only after the upgrade',
+      },
+      {
+        change:
+          'In the statistics of HAProxy the frontend of a farm is named `FARM:clients`. Each balancer reloads once during the upgrade',
+        remedy: 'change the name in your monitoring',
+      },
     ],
   },
   {

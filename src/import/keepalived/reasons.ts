@@ -23,7 +23,11 @@ const reasons: readonly (readonly [reason: string, names: string])[] = [
   [connections, 'lvs_sync_daemon_interface lvs_sync_daemon'],
   ['an address leaves a device without a carrier if another node has one', 'dont_track_primary'],
   ['the node accepts packets for its floating addresses', 'no_accept'],
-  ['holdfast has no such event', 'notify_deleted notify_master_rx_lower_pri'],
+  ['holdfast has no such event', 'notify_deleted'],
+  [
+    'the script for MASTER runs again after two nodes had the address',
+    'notify_master_rx_lower_pri',
+  ],
   [process, 'debug kernel_rx_buf_size linkbeat_use_polling notify_priority_changes'],
 ];
 
