@@ -99,6 +99,9 @@ describe.each(debianReleases)('a pair of Pacemaker on %s, with fencing', (releas
   survivesBothWays(pair);
 
   test('undo works while a node is off', async () => {
+    // After a reboot by its device the node would be back.
+    const edit = `sed 's/^fencing:$/&\\n  action: "off"/'`;
+    await pair.sh('alpha', `holdfast config show | ${edit} | holdfast apply -f - --yes`);
     await undoWithoutNode(pair);
   });
 });
