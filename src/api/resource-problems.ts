@@ -209,7 +209,9 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     // Other copies do the work, and a node that cannot run one is reported as such: it must not block its own removal.
     if (isCopy && reason.rule === 'unusable' && assigned.has(primitive)) continue;
     const blocked = status.facts.instances.some((i) => i.instance === instance && i.blocked);
-    if (blocked || (isCopy && status.options.maintenance)) continue;
+    // In maintenance nothing stops the copies of a former clone.
+    const hasCopies = (): boolean => running.values().some((it) => it.startsWith(`${primitive}:`));
+    if (blocked || (status.options.maintenance && (isCopy || hasCopies()))) continue;
     // Members of a group that wait for the first one have no story of their own.
     const unit = chainTo(status.resources, resource).at(-1)?.id ?? resource;
     if (!isCopy && reported.has(unit) && !failsByItself(status, primitive)) continue;

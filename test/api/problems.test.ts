@@ -93,6 +93,23 @@ describe('problems', () => {
     });
   });
 
+  test('in maintenance, a resource whose copies of a former clone run is not said to be stopped', () => {
+    const base = calm();
+    const withWeb = (name: string) => {
+      const instances = base.facts.instances.map((it) =>
+        it.instance === 'web' ? { ...it, instance: instanceId(name) } : it,
+      );
+      const assignments = base.assignments.map((it) =>
+        it.instance === 'web' ? { ...it, node: undefined } : it,
+      );
+      const options = { ...base.options, maintenance: true };
+      const report = { ...base, options, assignments, facts: { ...base.facts, instances } };
+      return problemsOf(report).map(({ code }) => code);
+    };
+    expect(withWeb('other')).toContain('resource-not-running');
+    expect(withWeb('web:0')).not.toContain('resource-not-running');
+  });
+
   test('what waits for its next start after a failure does not run, and that is told', () => {
     const base = calm();
     const { instances } = base.facts;
