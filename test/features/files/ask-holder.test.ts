@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { apiError } from '../../../src/api/api-error.ts';
 import type { ApiResponse } from '../../../src/api/requests.ts';
+import { ClusterError } from '../../../src/client/cluster-error.ts';
+import { askNode } from '../../../src/features/files/cli/node-files.ts';
 import { askHolder } from '../../../src/features/files/port/ask-holder.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 
@@ -25,4 +27,12 @@ it('a question that was lost with its stream is asked again, but not for ever', 
   expect(await asked(lost, lost, good)).toEqual(pieces);
   expect(await asked(lost)).toBe('the connection was lost');
   expect(await asked(apiError('timeout', 'no answer'), good)).toBe('no answer');
+});
+
+it('a command asks a node again whose stream has changed its link', async () => {
+  const lost = new ClusterError('unavailable', 'the connection to alpha was lost');
+  const answer = { kind: 'files-check', check: { digest: 'd' }, tree: { digest: 'd' } };
+  const replies = [() => Promise.reject(lost), () => Promise.resolve({ answer })];
+  const client = { ask: () => replies.shift()?.() };
+  expect(await askNode(client, 'alpha', 'web')).toMatchObject({ tree: { digest: 'd' } });
 });

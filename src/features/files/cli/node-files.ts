@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
@@ -11,6 +12,7 @@ import { type FileResource, fileResources } from '../../../model/readiness/file-
 import { excludedOn } from '../../../model/readiness/node-needs.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { resourceContains } from '../../../model/resources.ts';
+import { ASK_ATTEMPTS, ASK_PAUSE_MS } from '../model/push.ts';
 import type { Tree } from '../model/tree.ts';
 import type { FileCheck, FileSet } from '../model.ts';
 
@@ -60,11 +62,12 @@ export function nodesFor(
     .map(({ node }) => node);
 }
 
-/** Lets a node read its files and run its test. */
+/** Lets a node read its files and run its test. A stream that changes its link loses the question, so it is repeated. */
 export async function askNode(
   client: ControlClient,
   node: NodeId,
   resource: ResourceId,
+  attempt: number = 1,
 ): Promise<NodeFiles> {
   try {
     const { answer } = await client.ask('files-check', { node, resource });
@@ -79,6 +82,8 @@ export async function askNode(
     };
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code === 'denied') throw error;
+    if (error.code === 'unavailable' && attempt < ASK_ATTEMPTS)
+      return pause(ASK_PAUSE_MS).then(() => askNode(client, node, resource, attempt + 1));
     return { node, check: undefined, tree: undefined, trouble: error.message };
   }
 }

@@ -1,5 +1,9 @@
 /** The order of a push: one node at a time, and a node that is away or stuck holds up no other. */
 
+/** For questions to another node. */
+export const ASK_ATTEMPTS = 4;
+export const ASK_PAUSE_MS = 250;
+
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import type { FileSet, Push, PushResult } from '../model.ts';

@@ -1,9 +1,7 @@
 import type { PortAround } from '../../../daemon/port.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { ASK_ATTEMPTS, ASK_PAUSE_MS } from '../model/push.ts';
 import type { FileAnswer, FileQuestion } from '../requests.ts';
-
-const ATTEMPTS = 4;
-const PAUSE_MS = 250;
 
 /** Asks a node that has the files. A stream that changes its link loses the open questions, so these are asked again. */
 export async function askHolder<Question extends FileQuestion>(
@@ -15,7 +13,7 @@ export async function askHolder<Question extends FileQuestion>(
     const got = await ask({ kind: 'ask-host', node, question });
     if (got.kind === 'host' && got.answer.kind === question.kind) return got.answer as never;
     if (got.kind !== 'error') throw new Error('its answer is unexpected');
-    if (got.code !== 'unavailable' || attempt === ATTEMPTS) throw new Error(got.message);
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    if (got.code !== 'unavailable' || attempt === ASK_ATTEMPTS) throw new Error(got.message);
+    await new Promise((resolve) => setTimeout(resolve, ASK_PAUSE_MS));
   }
 }
