@@ -73,7 +73,9 @@ function whyThere(ledger: Ledger, resource: Resource, nextNode: Node): Reason {
   const isThere = resource.runningOn.includes(nextNode);
   if (asked !== undefined && !isThere) return asked.reason;
   const own = terms.filter(({ reason }) => !isPull(resource, reason));
-  const preferred = strongest(own.map(({ reason }) => reason));
+  const reasons = own.map(({ reason }) => reason);
+  const deciding = reasons.filter((it) => !holdsEverywhere(ledger, resource, it));
+  const preferred = strongest(deciding) ?? strongest(reasons);
   const to = nodeId(nextNode.name);
   const from = resource.runningOn[0];
   if (!isThere && from !== undefined) {
@@ -124,6 +126,18 @@ function boundBy(ledger: Ledger, resource: Resource, nextNode: Node): Reason | u
 }
 
 /** The rule with the highest score for a node. */
+/** A rule whose condition all allowed nodes meet does not choose among them. */
+function holdsEverywhere(ledger: Ledger, resource: Resource, reason: Reason): boolean {
+  if (reason.rule !== 'location' || reason.condition === undefined) return false;
+  return ledger.nodes.every(
+    (node) =>
+      ledger.barsOf(resource, node).length > 0 ||
+      ledger
+        .termsOf(resource, node)
+        .some(({ reason: it }) => it.rule === 'location' && it.id === reason.id),
+  );
+}
+
 function strongest(reasons: readonly Reason[]): Reason | undefined {
   let best: Reason | undefined;
   let most = 0;
