@@ -70,7 +70,7 @@ function noteScript(
 }
 
 const startsText =
-  'a program that this script starts, such as a web server, belongs to the check and is killed with it on every node: ' +
+  'if this script starts a program, such as a web server, that belongs to the check and is killed with it on every node: ' +
   'make it a resource of its own';
 
 /** Programs that only look, or that leave a start to systemd. */

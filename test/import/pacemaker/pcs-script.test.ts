@@ -136,3 +136,9 @@ describe('a script of pcs commands', () => {
     expect(foreignFormat('# from pcs resource create\nprimitive a Dummy')).toBe('crmsh');
   });
 });
+
+test('a change of a file that is never pushed gets a note', () => {
+  const script = 'pcs resource create web systemd:nginx\npcs -f try.xml resource disable web\n';
+  expect(said(script).join()).toContain('never pushes this file');
+  expect(said(`${script}pcs cluster cib-push try.xml\n`).join()).not.toContain('never pushes');
+});

@@ -53,6 +53,10 @@ export function readScript(text: string, metadataOf: MetadataOf): Element {
   }
   const draft = new CibDraft();
   const files = new Set<string | undefined>();
+  /** For each file of `-f` with a change that no `cib-push` has followed, the line of the first one. */
+  const unpushed = new Map<string, number>();
+  /** The files that commands have changed; undefined stands for the cluster. */
+  const aims = new Set<string | undefined>();
   let count = 0;
   followScript(text, {
     remark({ kind, text: words, line }): void {
@@ -68,10 +72,19 @@ export function readScript(text: string, metadataOf: MetadataOf): Element {
       const split = splitOptions(call.words);
       files.add(split.options.get('-f'));
       noteReplacement(draft, split.words, files);
-      return carryOut(draft, call, split, metadataOf);
+      const [file, isChange] = [split.options.get('-f'), carryOut(draft, call, split, metadataOf)];
+      if (isChange) aims.add(file);
+      if (split.words[1] === 'cib-push') unpushed.delete(split.words[2] ?? '');
+      if (isChange && file !== undefined && !unpushed.has(file)) unpushed.set(file, call.line);
+      return isChange;
     },
   });
   if (count === 0) throw new NotCib(`the script calls pcs nowhere directly; ${cibHint}`, true);
+  // A script that only writes one file may leave the push to its reader.
+  for (const line of aims.size > 1 ? unpushed.values() : []) {
+    draft.line = line;
+    draft.remark('adapted', 'the script never pushes this file, and its changes were imported too');
+  }
   return draft.cib;
 }
 

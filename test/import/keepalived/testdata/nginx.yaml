@@ -18,8 +18,8 @@ resources:
   # /etc/keepalived/check-nginx.sh was not read. With a copy beside keepalived.conf, the import sees what it
   #  tests. If the node has no such program, keepalived ignores this check, and here it fails; also in
   #  nginx-bravo.conf, line 1 (nginx-alpha.conf, line 1)
-  # a program that this script starts, such as a web server, belongs to the check and is killed with it on every
-  #  node: make it a resource of its own; also in nginx-bravo.conf, line 1 (nginx-alpha.conf, line 1)
+  # if this script starts a program, such as a web server, that belongs to the check and is killed with it on
+  #  every node: make it a resource of its own; also in nginx-bravo.conf, line 1 (nginx-alpha.conf, line 1)
   nginx-check:
     agent: check
     with: { command: /etc/keepalived/check-nginx.sh --port 80, user: www-data, rise: "2", fall: "2", attribute: nginx-check }
