@@ -1,5 +1,6 @@
 // The I/O of features in the agent: one `FeaturePort` each.
 
+export { featurePort as adopt } from './adopt/port.ts';
 export { featurePort as alerts } from './alerts/port.ts';
 export { featurePort as announce } from './announce/port.ts';
 export { featurePort as bgp } from './bgp/port.ts';

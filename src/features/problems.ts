@@ -1,5 +1,6 @@
 // The parts of features in the status report, with their problems: one `FeatureStatus` each.
 
+export { featureStatus as adopt } from './adopt/problems.ts';
 export { featureStatus as alerts } from './alerts/problems.ts';
 export { featureStatus as bgp } from './bgp/problems.ts';
 export { featureStatus as coordination } from './coordination/problems.ts';

@@ -142,7 +142,13 @@ describe('the way back', () => {
     await power.switchOn('bravo');
     await adoption.allJoined();
     expect(await pair.owners()).toEqual(['alpha']);
+    const advice =
+      'still blocked on bravo, so that node takes nothing over\n    holdfast adopt undo';
+    const isAdvised = async () =>
+      (await pair.host('alpha').exec(['holdfast', 'status'])).stdout.includes(advice);
+    await until('status names the block', isAdvised);
     await pair.run(0, 'adopt', 'undo', '--yes');
+    await until('status no longer names it', async () => !(await isAdvised()));
     await pair.untilWhole();
     expect(await cluster.onAll('systemctl is-enabled nginx')).toEqual({
       alpha: 'enabled',

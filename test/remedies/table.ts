@@ -71,6 +71,11 @@ export const testedElsewhere: readonly {
   { file: 'test/e2e/restricted-host.test.ts', code: 'host-weaker', proposes: 'HOLDFAST_RESET' },
   { file: 'test/e2e/watchdogs.test.ts', proposes: 'holdfast fence test --measure alpha' },
   { file: 'test/machines/adopt-keepalived.test.ts', proposes: 'holdfast adopt status' },
+  {
+    file: 'test/machines/adopt-ways-back.test.ts',
+    code: 'manager-blocked',
+    proposes: 'holdfast adopt undo',
+  },
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 

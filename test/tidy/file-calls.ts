@@ -47,6 +47,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/daemon/service-file.ts': 10,
   'src/daemon/stand-ins.ts': 10,
   'src/daemon/unit-commands.ts': 1,
+  'src/features/adopt/port.ts': 1,
   'src/features/alerts/host/alert-sender.ts': 1,
   'src/features/bgp/host/bird-keeper.ts': 3,
   'src/features/bgp/host/install-file.ts': 7,

@@ -5,6 +5,7 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { DISARM_LEVEL } from '../../model/disarmed.ts';
 import { adoptionOf } from './node/adoption.ts';
+import { BlockReport } from './node/block-report.ts';
 import { PlannedEnd } from './node/planned-end.ts';
 import { Recorder } from './node/recorder.ts';
 
@@ -21,7 +22,12 @@ const answers: NodePart = {
 };
 
 export const featureNode: FeatureNode = {
-  part: ({ proposals }) => [answers, new PlannedEnd(), new Recorder(proposals)],
+  part: ({ proposals, attributes }) => [
+    answers,
+    new PlannedEnd(),
+    new Recorder(proposals),
+    new BlockReport(attributes),
+  ],
   planned(request, { state }) {
     if (request.kind === 'arm') {
       return otherManager(request.manager, state) ?? append({ kind: 'arm', by: request.by });

@@ -175,7 +175,8 @@ async function look(
     return { surveyed, plan: planInstallation(facts, undefined, 'none'), faults: misnamed };
   }
   const plan = planInstallation(facts, await sourceOn(facts, status, options), options.installs);
-  const known = preflight([surveyed], { cluster, port, planFor: () => plan, hasOthers: true });
+  const others = { hasOthers: true, watched: status.facts.disarmed?.manager };
+  const known = preflight([surveyed], { cluster, port, planFor: () => plan, ...others });
   const more = memberFaults(surveyed, status, replaces);
   const reached = facts.member === undefined ? await unreachable(host, members) : [];
   return { surveyed, plan, faults: [...misnamed, ...known, ...faults, ...more, ...reached] };

@@ -26,6 +26,8 @@ export interface PreflightQuestion {
   readonly cluster: string;
   /** Other nodes run the services already: a host may join without them. */
   readonly hasOthers?: boolean;
+  /** The manager that those only watch. */
+  readonly watched?: string | undefined;
   /** No service writes shared data, so that a host which freezes and wakes up does no harm. */
   readonly isStateless?: boolean;
 }
@@ -263,7 +265,8 @@ function leftovers(
 }
 
 /** `systemctl stop` also stops the services of that manager. */
-function stackRemedy(unit: string, { hasOthers }: PreflightQuestion): string {
+function stackRemedy(unit: string, { hasOthers, watched }: PreflightQuestion): string {
+  if (watched !== undefined) return `holdfast adopt ${watched} adds it without a stop`;
   const stop = `systemctl disable --now ${unit}`;
   if (hasOthers === true || unit === 'sbd') return stop;
   const manager = unit === 'keepalived' ? unit : 'pacemaker';

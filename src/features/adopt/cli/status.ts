@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { SshCommand } from '../../../cli/ssh-command.ts';
 import { socketPath } from '../../../client/socket-file.ts';
+import { blockedNodes } from '../model/block.ts';
 import type { AdoptionStatus, StatusOfHosts } from '../provision/adoption-status.ts';
 import { adoptedHosts, type HostFlags, hostFlags } from './adopted-hosts.ts';
 import { evidenceLines } from './evidence-lines.ts';
@@ -36,7 +37,13 @@ export default class AdoptStatus extends SshCommand {
       this.client.ask('evidence', {}),
       outlookHere(this.client),
     ]);
-    const adoption = { watches: facts.disarmed?.manager, evidence, outlook, nowMs: Date.now() };
+    const adoption = {
+      watches: facts.disarmed?.manager,
+      evidence,
+      outlook,
+      blocked: blockedNodes(facts),
+      nowMs: Date.now(),
+    };
     return { outcome: 'done', changed: false, faults: [], adoption };
   }
 
@@ -47,7 +54,7 @@ export default class AdoptStatus extends SshCommand {
 }
 
 function linesOf(
-  { watches, evidence, outlook, nowMs }: AdoptionStatus,
+  { watches, evidence, outlook, blocked = [], nowMs }: AdoptionStatus,
   hosts: NonNullable<StatusOfHosts['hosts']>,
 ): readonly string[] {
   const named = (has: (host: (typeof hosts)[number]) => boolean): string =>
@@ -64,12 +71,13 @@ function linesOf(
         : [`warning: the former manager has not ended on ${left}: holdfast adopt finish`]),
     ];
   }
-  const idle = named(({ manager, isBlocked }) => manager !== 'running' || isBlocked);
+  const idle =
+    named(({ manager, isBlocked }) => manager !== 'running' || isBlocked) || blocked.join(', ');
   const warning = `warning: ${watches} does not act on ${idle}: holdfast adopt undo starts it, holdfast adopt finish takes over`;
   return [
     ...evidenceLines(evidence, nowMs),
     '',
-    ...(outlook === undefined ? [] : outlookLines(outlook, watches)),
+    ...(outlook === undefined || idle !== '' ? [] : outlookLines(outlook, watches)),
     ...(idle !== '' ? [warning] : outlook?.isOpen ? [] : ['next: holdfast adopt finish']),
   ];
 }

@@ -13,6 +13,8 @@ export interface AdoptionStatus {
   readonly evidence: Evidence;
   /** Undefined: holdfast acts, a node is away, or the asked one has an earlier release. */
   readonly outlook?: Outlook | undefined;
+  /** The nodes on which the watched manager cannot start. */
+  readonly blocked?: readonly string[];
   /** By the clock of the node that has answered. */
   readonly nowMs: number;
 }

@@ -35,7 +35,7 @@ export async function stateFaults(
       fault(
         host,
         'was removed from the cluster',
-        `clear it as its holdfast status says, then: holdfast node add root@${host}`,
+        `clear it as its holdfast status says, then: holdfast adopt ${manager.name}`,
       ),
     );
   // An earlier run has checked this before it suspended the manager, which does not answer now.

@@ -1,3 +1,4 @@
+import { markerOfUnit } from '../model/block.ts';
 import type { FormerManager } from './former-manager.ts';
 
 type Units = Pick<FormerManager, 'units' | 'programs' | 'quietFile'>;
@@ -12,7 +13,7 @@ type Units = Pick<FormerManager, 'units' | 'programs' | 'quietFile'>;
 export const returnFile = '/run/holdfast-gives-back';
 
 export function markerOf({ units }: Units): string {
-  return `${dropInDirectory(units[0])}/holdfast-took-over`;
+  return markerOfUnit(units[0]);
 }
 
 /** The units that started at a boot before the takeover, one on each line. */
