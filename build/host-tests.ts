@@ -7,7 +7,6 @@ export const failovers: readonly string[] = [
 
 /** Tests on hosts that measure how long something takes, so that nothing runs beside them. */
 export const measuring: readonly string[] = [
-  'test/e2e/bad-input.test.ts',
   'test/e2e/failures.test.ts',
   'test/e2e/heart-stop.test.ts',
   'test/e2e/lease-lost.test.ts',
@@ -16,6 +15,7 @@ export const measuring: readonly string[] = [
 
 /** Tests of the soak that limit times, load the machine, or run releases that lose their leases on a busy one. */
 export const aloneInSoak: readonly string[] = [
+  'test/e2e/bad-input.test.ts',
   'test/e2e/gray/pair.test.ts',
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/many-nodes.test.ts',
@@ -45,6 +45,8 @@ export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
  */
 export const leftToSoak: readonly string[] = [
   'test/e2e/authority.test.ts',
+  'test/e2e/bad-input.test.ts',
+  'test/e2e/bad-start.test.ts',
   'test/e2e/behind.test.ts',
   'test/e2e/bgp.test.ts',
   'test/e2e/remnants.test.ts',
