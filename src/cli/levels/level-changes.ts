@@ -45,7 +45,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'The notify script for MASTER may run again, and at a planned move it waits up to 5 s for the scripts of the former owner',
+          'The notify script of the owner may run again, and at a planned move it waits up to 5 s for those of the former owner',
         remedy: 'write scripts that can be repeated',
       },
       {

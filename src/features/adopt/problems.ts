@@ -2,13 +2,15 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
 import { blockedNodes } from './model/block.ts';
 
+type AdoptProblemCode = 'manager-blocked';
+
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {
-    readonly adopt: 'manager-blocked';
+    readonly adopt: AdoptProblemCode;
   }
 }
 
-export const featureStatus: FeatureStatus<'manager-blocked'> = {
+export const featureStatus: FeatureStatus<AdoptProblemCode> = {
   problems: ({ facts }) =>
     blockedNodes(facts).map((node) => {
       const text = `${facts.disarmed?.manager} is still blocked on ${node}, so that node takes nothing over`;
