@@ -75,7 +75,8 @@ export function readScript(text: string, metadataOf: MetadataOf): Element {
       const [file, isChange] = [split.options.get('-f'), carryOut(draft, call, split, metadataOf)];
       if (isChange) aims.add(file);
       if (split.words[1] === 'cib-push') unpushed.delete(split.words[2] ?? '');
-      if (isChange && file !== undefined && !unpushed.has(file)) unpushed.set(file, call.line);
+      if (isChange && file?.includes(UNKNOWN) === false && !unpushed.has(file))
+        unpushed.set(file, call.line);
       return isChange;
     },
   });
