@@ -73,7 +73,9 @@ test('a cluster stores only whole texts, and parts from level 15', () => {
 test('every key and word that the first release did not have says from which level it is known', () => {
   const list = join(import.meta.dirname, '../../compatibility/testdata/config-keys.txt');
   const first = new Set(readFileSync(list, 'utf8').trim().split('\n'));
-  const withoutLevels: unknown = JSON.parse(JSON.stringify(configJsonSchema()), (_, part) => {
+  const withoutLevels: unknown = JSON.parse(JSON.stringify(configJsonSchema()), (key, part) => {
+    // The list of the first release has no values that stand alone.
+    if (key === 'const') return undefined;
     const level: unknown = part?.[LEVEL_KEYWORD];
     if (level === undefined) return part;
     expect(level).toBeLessThanOrEqual(FEATURE_LEVEL);
