@@ -19,7 +19,7 @@ export function aclsOf(places: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-/** ls(1) is on every host, and marks these with `+`. A file that has been removed meanwhile has no line. */
+/** ls(1) marks these with `+`, except that of BusyBox. A file that has been removed meanwhile has no line. */
 function withAcl(places: readonly string[]): readonly string[] {
   if (places.length === 0) return [];
   const lines = runProgramSync(['ls', '-dUbgG', '--', ...places]).stdout.split('\n');
@@ -44,7 +44,8 @@ export function copyAttributes(former: string, descriptor: number, path: string)
   const kept = `--preserve=xattr${hasLabels() ? ',context' : ''}`;
   const from = former.replace('/proc/self/', `/proc/${process.pid}/`);
   const end = runProgramSync(['cp', '--attributes-only', kept, '--', from, pathOf(descriptor)]);
-  if (end.exitCode !== 0)
+  // The cp of BusyBox cannot keep them.
+  if (end.exitCode !== 0 && !end.stderr.includes('unrecognized option'))
     throw new FileTrouble(`the attributes of ${path} cannot be kept: ${endText(end)}`);
 }
 
