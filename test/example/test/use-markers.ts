@@ -37,6 +37,7 @@ function realPort(): Promise<unknown> {
   return new Promise((resolve) => {
     const around: Partial<PortAround> = {
       directories: nodeDirectories({}),
+      gate: {} as PortAround['gate'],
       feed: (input) => resolve(markerProtocol.answerIn(input)),
     };
     const here = { id: 'here', path: import.meta.filename };
