@@ -27,6 +27,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [19, '0.2.2105'],
   [20, '0.2.2146'],
   [21, '0.2.2225'],
+  [22, '0.2.2274'],
 ];
 
 export function firstVersionOf(level: number): string {

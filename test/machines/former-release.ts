@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '7961a4d9';
+export const lastRelease = '111af4bf';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -33,6 +33,7 @@ const releases: readonly string[] = [
   '46364c98',
   '47531e9c',
   'a3e6bded',
+  '7961a4d9',
   lastRelease,
 ];
 

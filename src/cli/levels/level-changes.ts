@@ -21,6 +21,7 @@ export interface LevelChanges {
  * among those of level 11. `HOLDFAST_REWRITE=1 npm run unit -- test/docs/levels.test.ts` writes the tables of the manual.
  */
 export const levelChanges: readonly LevelChanges[] = [
+  { level: 22, after: '0.2.2273', changes: [] },
   {
     level: 21,
     after: '0.2.2224',
