@@ -7,6 +7,7 @@
 import type { ClusterConfig, GroupConfig, PrimitiveConfig, ResourceConfig } from './config.ts';
 import { floatingAddresses, isFloatingAddress } from './config-file/check-addresses.ts';
 import { type NodeId, primitiveOf, type ResourceId } from './ids.ts';
+import { settingCommand, settingName } from './readiness/kernel-settings.ts';
 import { type ClusterStatus, works } from './status.ts';
 
 /** From this feature level on, a rule about the place of an address leaves the servers where they are. */
@@ -77,9 +78,9 @@ export function unboundServers(
     const all = floatingAddresses({ resources: [group] }).map(({ address }) => address);
     const named = all.find((address) => reason.includes(address));
     const address = named ?? all[0] ?? '';
-    const setting = `net.${address.includes(':') ? 'ipv6' : 'ipv4'}.ip_nonlocal_bind=1`;
-    const text = `${resource} listens on ${named ?? 'an address'}, which ${node} does not have, so it cannot wait there as a warm standby of ${group.id}: let it listen on all addresses, or set ${setting}`;
-    const command = `sysctl -w ${setting} >> /etc/sysctl.d/60-holdfast.conf && holdfast resource cleanup ${resource}`;
+    const path = `net/${address.includes(':') ? 'ipv6' : 'ipv4'}/ip_nonlocal_bind`;
+    const text = `${resource} listens on ${named ?? 'an address'}, which ${node} does not have, so it cannot wait there as a warm standby of ${group.id}: let it listen on all addresses, or set ${settingName(path)}=1`;
+    const command = `${settingCommand({ path, value: '1' })} && holdfast resource cleanup ${resource}`;
     found.set(`${resource} ${node}`, { resource, node, text, command });
   }
   return [...found.values()];

@@ -36,7 +36,7 @@ test('a host that sends from a floating address', async () => {
   await follow(host, {
     doctor: /as its source address/,
     proposes:
-      'on this node: sysctl -w net.ipv4.conf.net0.promote_secondaries=1 && holdfast resource restart ip',
+      'on this node: sysctl -w net.ipv4.conf.net0.promote_secondaries=1 >> /etc/sysctl.d/zz-holdfast.conf && holdfast resource restart ip',
   });
   await cluster.untilCalm();
   expect(await sh(host, 'ip route get 10.77.0.254')).toContain(`src ${host.address(0)} `);
@@ -56,10 +56,10 @@ test('a neighbour table that is too small', async () => {
   await follow(beta, {
     doctor: /its neighbour table/,
     proposes:
-      'on this node: sysctl -w net.ipv4.neigh.default.gc_thresh3=16 >> /etc/sysctl.d/60-holdfast.conf',
+      'on this node: sysctl -w net.ipv4.neigh.default.gc_thresh3=16 >> /etc/sysctl.d/zz-holdfast.conf',
   });
   // As at the next boot.
-  await sh(beta, `echo 7 > ${folder}/${limit}; sysctl -p /etc/sysctl.d/60-holdfast.conf`);
+  await sh(beta, `echo 7 > ${folder}/${limit}; sysctl -p /etc/sysctl.d/zz-holdfast.conf`);
   expect(await sh(beta, `cat ${folder}/${limit}; umount -n ${folder}`)).toBe('16\n');
 });
 

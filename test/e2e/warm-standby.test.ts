@@ -20,11 +20,11 @@ test('a server that listens only on the floating address waits as a standby afte
   await cluster.configure(webConfig('default').replace('web] }', 'web], warm-standby: true }'));
   await follow(active, {
     code: 'needs-floating-address',
-    proposes: `on ${standby.name}: sysctl -w net.ipv4.ip_nonlocal_bind=1 >> /etc/sysctl.d/60-holdfast.conf && holdfast resource cleanup web`,
+    proposes: `on ${standby.name}: sysctl -w net.ipv4.ip_nonlocal_bind=1 >> /etc/sysctl.d/zz-holdfast.conf && holdfast resource cleanup web`,
     on: [standby],
   });
   await cluster.untilCalm();
-  expect(await standby.readFile('/etc/sysctl.d/60-holdfast.conf')).toContain(
+  expect(await standby.readFile('/etc/sysctl.d/zz-holdfast.conf')).toContain(
     'ip_nonlocal_bind = 1',
   );
   const observer = await cluster.lab.observe({ address: floatingIp });

@@ -124,6 +124,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/costs/port.ts': 1,
   'src/runtime/has-systemd.ts': 1,
   'src/runtime/identity/node-file.ts': 2,
+  'src/runtime/kernel-settings.ts': 2,
   'src/runtime/kept-journal.ts': 3,
   'src/runtime/load-meter.ts': 1,
   'src/runtime/net/known-peers-file.ts': 3,

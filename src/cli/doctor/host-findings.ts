@@ -1,6 +1,7 @@
 import type { HostWay } from '../../api/host-check-up.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
+import { settingCommand } from '../../model/readiness/kernel-settings.ts';
 import { synchronizeClock } from '../../model/time-sync.ts';
 import { weaknessesIn } from '../../model/weaknesses.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
@@ -181,7 +182,7 @@ function linkFindings({ checkUp, node }: ExaminedHost, say: Say): readonly Findi
 function sourceFindings({ checkUp }: ExaminedHost, say: Say): readonly Finding[] {
   return (checkUp.floatingSources ?? []).map(({ device, address, resource, own }) => {
     const text = `uses the floating address ${address} on ${device} as its source address, not its own ${own}: when ${resource} moves, connections break and ${own} may be removed`;
-    const fix = `on this node: sysctl -w net.ipv4.conf.${device}.promote_secondaries=1 && holdfast resource restart ${resource}`;
+    const fix = `on this node: ${settingCommand({ path: `net/ipv4/conf/${device}/promote_secondaries`, value: '1' })} && holdfast resource restart ${resource}`;
     return say('fault', 'ports', text, fix);
   });
 }
@@ -194,7 +195,7 @@ function neighbourFindings(
   if (neighbours === undefined || 2 * neighbours.needed <= neighbours.limit) return [];
   const { family, limit, needed } = neighbours;
   const text = `its neighbour table (ARP) holds ${limit} addresses, and the nodes have ${needed}: when it is full, nodes are lost`;
-  const fix = `on this node: sysctl -w net.${family}.neigh.default.gc_thresh3=${4 * needed} >> /etc/sysctl.d/60-holdfast.conf`;
+  const fix = `on this node: ${settingCommand({ path: `net/${family}/neigh/default/gc_thresh3`, value: String(4 * needed) })}`;
   return [say('warning', 'ports', text, fix)];
 }
 

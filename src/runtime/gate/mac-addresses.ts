@@ -1,9 +1,9 @@
-import { writeFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
+import { macSettings } from '../../model/readiness/kernel-settings.ts';
+import { ensureSetting } from '../kernel-settings.ts';
 import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';
 import { type Device, readDevices } from './devices.ts';
 import type { IpAnswer, IpBatch } from './ip-batch.ts';
-import { readText } from './proc.ts';
 
 /**
  * Floating addresses, also those with a virtual MAC. Its macvlan device is made before the first of its addresses is set, and
@@ -75,11 +75,12 @@ export class MacAddresses extends Addresses {
       const error = errorOf(await this.#run([add]));
       if (error !== undefined) return `the macvlan device cannot be made on ${parent}: ${error}`;
       // With IPv6 it would send reports of multicast groups, from which switches learn.
-      setOption(`ipv6/conf/${device}/disable_ipv6`, '1');
+      ensureSetting({ path: `net/ipv6/conf/${device}/disable_ipv6`, value: '1' });
     } else if (found.mac !== mac || found.parent !== parent) {
       return `that device has ${found.mac} on ${found.parent}, not ${mac} on ${parent}: set another mac-device`;
     }
-    configure(device, parent, isIPv6(held.address));
+    // The agent reports a setting that stays wrong.
+    for (const setting of macSettings(device, parent, isIPv6(held.address))) ensureSetting(setting);
     const up = [`link set dev ${device} up`];
     if (errorOf(await this.#run(up)) === undefined) return undefined;
     this.#ip.restart(); // It remembers the number of a device that another program has deleted.
@@ -123,35 +124,4 @@ export class MacAddresses extends Addresses {
 
 function errorOf({ errors }: IpAnswer): string | undefined {
   return [...errors.values()][0]?.replace(/^(?:RTNETLINK answers|Error): /, '');
-}
-
-/** By default Linux answers ARP for each of its addresses on each device, so clients would learn both MAC addresses. */
-function configure(device: string, parent: string, hasIpv6: boolean): void {
-  if (option(`ipv4/conf/${parent}/arp_ignore`) === '0') {
-    setOption(`ipv4/conf/${parent}/arp_ignore`, '1');
-  }
-  // The requests of the parent must not name a floating address as their sender.
-  setOption(`ipv4/conf/${parent}/arp_announce`, '2');
-  setOption(`ipv4/conf/${device}/arp_ignore`, '1');
-  // The answers to what comes in here leave by the parent.
-  setOption(`ipv4/conf/${device}/rp_filter`, '2');
-  if (option(`ipv4/conf/${parent}/forwarding`) === '1') {
-    setOption(`ipv4/conf/${device}/forwarding`, '1');
-  }
-  if (!hasIpv6) return;
-  for (const name of ['accept_ra', 'accept_dad', 'disable_ipv6']) {
-    setOption(`ipv6/conf/${device}/${name}`, '0');
-  }
-}
-
-function option(path: string): string | undefined {
-  return readText(`/proc/sys/net/${path}`)?.trim();
-}
-
-function setOption(path: string, value: string): void {
-  try {
-    if (option(path) !== value) writeFileSync(`/proc/sys/net/${path}`, value);
-  } catch {
-    // A kernel without IPv6, or a container that may not change it: the address works all the same.
-  }
 }
