@@ -71,6 +71,15 @@ export function variantMetas(resource: ResourceConfig, nowMs: number): readonly 
     .map((variant) => variant.meta);
 }
 
+/** The resource, or the group with which it moves. A later member has no node to choose but that of the first one. */
+export function movedWhole(
+  resources: readonly ResourceConfig[],
+  id: ResourceId,
+): ResourceConfig | undefined {
+  const chain = chainTo(resources, id);
+  return chain.at(-1)?.kind === 'group' ? chain.at(-1) : chain[0];
+}
+
 /** The parameters of a primitive on a node with these attributes. */
 export function parametersOn(
   primitive: Pick<PrimitiveConfig, 'parameters' | 'variants'>,

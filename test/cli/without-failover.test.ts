@@ -108,3 +108,11 @@ test.each([
   });
   expect(flat(await served.run('doctor'))).toContain(sentence);
 });
+
+test.each(['--dry-run', '--wait'])(
+  'a later member moves with its group, without a named node (%s)',
+  async (flag) => {
+    await withFile('apply --yes --wait', `${resources}groups: { site: { members: [ip, web] } }\n`);
+    expect(await served.run('resource', 'move', 'web', flag)).toMatchObject({ exitCode: 0 });
+  },
+);

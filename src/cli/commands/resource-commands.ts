@@ -5,7 +5,7 @@ import { withAssumed } from '../../api/seen-status.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
-import { chainTo } from '../../model/resource-settings.ts';
+import { chainTo, movedWhole } from '../../model/resource-settings.ts';
 import { primitivesOf } from '../../model/resources.ts';
 import { banId } from '../../model/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
@@ -143,7 +143,9 @@ class ResourceMove extends ChangeCommand {
   }
 
   /** The node that the cluster would choose: the candidates of its first part are in that order. */
-  async #bestOther(resource: string): Promise<string | undefined> {
+  async #bestOther(name: string): Promise<string | undefined> {
+    const { resources } = await this.client.status();
+    const resource = movedWhole(resources, resourceId(name))?.id ?? name;
     const { placements } = await this.client.ask('why', { resource });
     const [first] = placements;
     return first?.candidates.find(

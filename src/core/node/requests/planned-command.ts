@@ -10,12 +10,13 @@ import { levelsFor, noFencing } from '../../../model/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/member-links.ts';
+import { movedWhole } from '../../../model/resource-settings.ts';
 import { resourceById } from '../../../model/resources.ts';
 import { SHARED_WITNESS_LEVEL } from '../../../model/shared-witness.ts';
 import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
 import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
-import { placedMembers, warmGroupOf } from '../../../model/warm-standby.ts';
+import { placedMembers } from '../../../model/warm-standby.ts';
 import { authority, generationIn } from '../../../sections/authority/authority.ts';
 import { tokens, tokenTrouble } from '../../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../../scheduler/explain-placement.ts';
@@ -261,10 +262,7 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
 /** The best node for a resource, other than the one where it runs. */
 function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefined {
   const { config } = context.state;
-  const found =
-    config === undefined
-      ? undefined
-      : (warmGroupOf(config, resource) ?? resourceById(config, resource));
+  const found = config && movedWhole(config.resources, resource);
   const members =
     found?.kind === 'group' ? placedMembers(found) : found?.kind === 'primitive' ? [found] : [];
   const all = planNow(context)?.plan.assignments ?? [];
