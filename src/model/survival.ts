@@ -2,6 +2,7 @@ import { attributeOfCheck } from './check-attribute.ts';
 import type { ClusterConfig, ResourceConfig } from './config.ts';
 import { unprovenFencing } from './config-file/unproven-fencing.ts';
 import { nodeId } from './ids.ts';
+import { kindOf } from './kinds/kinds.ts';
 import { listText } from './reason-text.ts';
 import { settingsOf } from './resource-settings.ts';
 import { primitivesOf } from './resources.ts';
@@ -134,9 +135,16 @@ function outageText({ voters, config }: SurvivalFacts, lasting: readonly string[
   const kept = config.resources
     .filter(({ id }) => settingsOf(config, id).onLeaseLost === 'keep')
     .map(({ id }) => id);
+  const ending = config.resources.filter(({ id }) => !lasting.includes(id)).flatMap(primitivesOf);
+  // The balancers of a farm continue, which does not help its clients.
+  const areAddresses =
+    lasting.length > 0 && ending.every(({ agent }) => kindOf(agent).setsAddresses);
+  const which = areAddresses
+    ? 'the floating addresses that may not overlap'
+    : `all services${except}`;
   const verb = kept.length === 1 ? 'continues' : 'continue';
   const also = kept.length === 0 ? '' : `; ${listText(kept)} ${verb} where another node runs it`;
-  return `if ${who} fails, all services${except} stop until it is back${also}`;
+  return `if ${who} fails, ${which} stop until it is back${also}`;
 }
 
 /** Copies that run on every node do not need the lease. */

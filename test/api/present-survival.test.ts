@@ -89,6 +89,14 @@ describe('two nodes of which one votes', () => {
     );
   });
 
+  test('does not say that a farm continues without its address', () => {
+    const farm =
+      'cluster: shop\nfarms: { shop: { on: [alpha, bravo], listen: ["192.0.2.10/24:80"], to: ["192.0.2.21:80"] } }';
+    expect(presentSurvival(two(farm))?.text).toBe(
+      'if alpha fails, the floating addresses that may not overlap stop until it is back',
+    );
+  });
+
   test('has nothing to say where all services continue on either node', () => {
     const stateless = site
       .replace('members: [ip, web]', 'members: [ip, web], overlap: allowed')
