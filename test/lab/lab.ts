@@ -22,6 +22,7 @@ import {
   removeTree,
   writeJson,
 } from './lab-record.ts';
+import { type HabitName, habits } from './machine-habits.ts';
 import { type DebianRelease, type ImageOptions, machineImage } from './machine-image.ts';
 import { type MachineNetwork, networkPackages } from './machine-network.ts';
 import { entering, inCgroup, type LabContext, startPart } from './namespaces.ts';
@@ -65,7 +66,9 @@ export interface LabOptions {
   /** Machines with another system than the rest, by their names. */
   readonly systems?: Readonly<Record<string, ImageOptions>>;
   /** Who gives machines their addresses. Default: the lab. */
-  readonly network?: MachineNetwork;
+  readonly network?: MachineNetwork | undefined;
+  /** Machines get the network manager, the firewall and the kernel settings of another distribution. */
+  readonly habits?: HabitName | undefined;
   /** Gets each line that a person should read while it takes long. */
   readonly say?: (line: string) => void;
 }
@@ -391,9 +394,10 @@ export class Lab {
 
 /** Throws LabUsageError for wrong options. */
 function planOf(options: LabOptions): LabPlan {
-  const { name, hosts = 3, links = 2, mtu = 1500, network = 'lab', kernels } = options;
+  const { name, hosts = 3, links = 2, mtu = 1500, kernels } = options;
+  const network = options.network ?? (options.habits ? habits[options.habits].network : 'lab');
   const names = typeof hosts === 'number' ? defaultHostNames(hosts) : hosts;
-  const plan = checkedPlan({ name, hosts: names, links, mtu, network });
+  const plan = checkedPlan({ name, hosts: names, links, mtu, network, habits: options.habits });
   if (options.machines !== true && network !== 'lab') {
     throw new LabUsageError('only machines have a network of their own');
   }
@@ -409,8 +413,12 @@ function planOf(options: LabOptions): LabPlan {
 
 /** The system from which the hosts boot, if they do. Throws LabError where this machine cannot have such hosts. */
 async function imageOf(plan: LabPlan, options: LabOptions): Promise<string | undefined> {
-  const { release = 'bookworm', network = 'lab', say = () => {} } = options;
-  const packages = [...networkPackages[network], ...(options.packages ?? [])];
+  const { release = 'bookworm', say = () => {} } = options;
+  const packages = [
+    ...networkPackages[plan.network ?? 'lab'],
+    ...(plan.habits ? habits[plan.habits].packages : []),
+    ...(options.packages ?? []),
+  ];
   if (plan.kernels !== undefined) {
     await checkRequirements('kernels');
     if (plan.kernels.kvm) checkKvm();

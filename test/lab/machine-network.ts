@@ -4,7 +4,14 @@ import { type LabPlan, linkNumbers, stationAddress, stationAddress6 } from './to
  * Who gives a machine its addresses: the lab, from outside, or one of the programs that do it on real servers.
  * `dhcp` is ifupdown with dhclient; the lease comes from a server that the test starts (`dhcp-server.ts`).
  */
-export const machineNetworks = ['lab', 'ifupdown', 'dhcp', 'networkd', 'network-manager'] as const;
+export const machineNetworks = [
+  'lab',
+  'ifupdown',
+  'dhcp',
+  'networkd',
+  'netplan',
+  'network-manager',
+] as const;
 export type MachineNetwork = (typeof machineNetworks)[number];
 
 /** The Debian packages that each of them needs. */
@@ -13,6 +20,7 @@ export const networkPackages: Readonly<Record<MachineNetwork, readonly string[]>
   ifupdown: ['ifupdown'],
   dhcp: ['ifupdown', 'isc-dhcp-client'],
   networkd: ['systemd'],
+  netplan: ['netplan.io', 'udev'],
   'network-manager': ['network-manager'],
 };
 
@@ -22,6 +30,7 @@ export const networkRestart: Readonly<Record<MachineNetwork, readonly string[]>>
   ifupdown: ['systemctl', 'restart', 'networking'],
   dhcp: ['systemctl', 'restart', 'networking'],
   networkd: ['systemctl', 'restart', 'systemd-networkd'],
+  netplan: ['netplan', 'apply'],
   'network-manager': ['systemctl', 'restart', 'NetworkManager'],
 };
 
@@ -63,6 +72,12 @@ export function networkFiles(plan: LabPlan, host: string): readonly DiskFile[] {
           link: '/lib/systemd/system/systemd-networkd.service',
         },
       ];
+    case 'netplan':
+      return links.map(({ device, address, address6 }) => ({
+        path: `etc/netplan/50-${device}.yaml`,
+        text: `network:\n  version: 2\n  ethernets:\n    ${device}:\n      addresses: ["${address}", "${address6}"]\n      accept-ra: false\n`,
+        mode: 0o600,
+      }));
     case 'network-manager':
       return links.map(({ device, address, address6 }) => ({
         path: `etc/NetworkManager/system-connections/${device}.nmconnection`,

@@ -5,6 +5,7 @@ import { cgroupIsEmpty, ensureCgroup, killCgroup, legacyCgroup } from './cgroup.
 import { run, runOrThrow } from './command.ts';
 import type { HostTier, MachineCommand } from './host-tier.ts';
 import { LabError } from './lab-error.ts';
+import { habits } from './machine-habits.ts';
 import { type DiskFile, networkFiles } from './machine-network.ts';
 import type { TierOptions } from './namespace-tier.ts';
 import { entering, type LabContext, type StartedPart, startPart } from './namespaces.ts';
@@ -53,7 +54,8 @@ export class MachineTier implements HostTier {
       const id = crypto.randomUUID().replaceAll('-', '');
       writeFileSync(join(disk, 'etc/machine-id'), `${id}\n`);
       writeFileSync(join(directory, dropIns, 'lab.conf'), resetDropIn);
-      for (const file of networkFiles(plan, host)) writeDiskFile(disk, file);
+      const ofHabits = plan.habits ? habits[plan.habits].files : [];
+      for (const file of [...networkFiles(plan, host), ...ofHabits]) writeDiskFile(disk, file);
       await this.#prepareSsh(disk, sshKeyFile(context.directory));
     }
     const control = join(directory, 'control');

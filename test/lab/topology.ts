@@ -1,5 +1,6 @@
 import type { KernelPlan } from './kernel-plan.ts';
 import { LabUsageError } from './lab-error.ts';
+import type { HabitName } from './machine-habits.ts';
 import type { MachineNetwork } from './machine-network.ts';
 
 /** What a lab is made of. Inner addresses are the same in every lab: each lab has its own switch. */
@@ -11,6 +12,7 @@ export interface LabPlan {
   readonly mtu: number;
   /** Who gives machines their addresses. Default: the lab. */
   readonly network?: MachineNetwork;
+  readonly habits?: HabitName | undefined;
   /** Only where the hosts have kernels of their own. */
   readonly kernels?: KernelPlan | undefined;
 }

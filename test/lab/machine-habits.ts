@@ -1,0 +1,77 @@
+import type { DiskFile, MachineNetwork } from './machine-network.ts';
+
+/** Debian machines with the programs and defaults of another distribution. They have neither its kernel nor its packages. */
+export const habitNames = ['ubuntu', 'rhel'] as const;
+export type HabitName = (typeof habitNames)[number];
+
+interface Habits {
+  readonly network: MachineNetwork;
+  readonly packages: readonly string[];
+  readonly files: readonly DiskFile[];
+}
+
+const units = 'etc/systemd/system';
+
+function enabled(unit: string, target: string, directory = '/lib/systemd/system'): DiskFile {
+  return { path: `${units}/${target}.target.wants/${unit}`, link: `${directory}/${unit}` };
+}
+
+/** A unit that runs a script early in each boot. */
+function atBoot(name: string, before: string, script: string): readonly DiskFile[] {
+  const text = `[Unit]
+DefaultDependencies=no
+Before=${before}
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -ec '${script}'
+`;
+  return [{ path: `${units}/${name}`, text }, enabled(name, 'sysinit', `/${units}`)];
+}
+
+/** The settings of its own network become writable, and udev applies sysctl.d to each new device. `/sys` stays read-only. */
+const withUdev: readonly DiskFile[] = [
+  ...atBoot(
+    'lab-settings.service',
+    'systemd-sysctl.service systemd-udevd.service ufw.service',
+    'mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net',
+  ),
+  {
+    path: `${units}/systemd-udevd.service.d/lab.conf`,
+    text: '[Unit]\nConditionPathIsReadWrite=\n',
+  },
+];
+
+export const habits: Readonly<Record<HabitName, Habits>> = {
+  ubuntu: {
+    network: 'netplan',
+    packages: ['needrestart', 'udev', 'ufw'],
+    files: [
+      ...withUdev,
+      ...atBoot(
+        'lab-ufw.service',
+        'ufw.service',
+        'grep -q ENABLED=yes /etc/ufw/ufw.conf || { ufw allow 22/tcp; ufw logging off; ufw --force enable; }',
+      ),
+      enabled('ufw.service', 'multi-user'),
+      { path: 'etc/needrestart/conf.d/ubuntu.conf', text: "$nrconf{restart} = 'a';\n" },
+      {
+        path: 'etc/sysctl.d/10-network-security.conf',
+        text: 'net.ipv4.conf.default.rp_filter=2\nnet.ipv4.conf.all.rp_filter=2\n',
+      },
+    ],
+  },
+  rhel: {
+    network: 'network-manager',
+    packages: ['firewalld', 'udev'],
+    files: [
+      ...withUdev,
+      enabled('firewalld.service', 'multi-user'),
+      {
+        path: 'etc/sysctl.d/50-redhat.conf',
+        text: 'net.ipv4.conf.default.rp_filter = 1\nnet.ipv4.conf.*.rp_filter = 1\n-net.ipv4.conf.all.rp_filter\n',
+      },
+    ],
+  },
+};
