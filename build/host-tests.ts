@@ -110,6 +110,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/gray/pair.test.ts',
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/history.test.ts',
+  'test/e2e/host-needs.test.ts',
+  'test/e2e/pings.test.ts',
   'test/e2e/imports/debian-cron.test.ts',
   'test/e2e/imports/debian-keepalived.test.ts',
   'test/e2e/imports/keepalived-farm.test.ts',

@@ -68,7 +68,7 @@ export interface PortAround {
   readonly directories: NodeDirectories;
   readonly gate: Gate;
   readonly launcher: Resources['launcher'];
-  readonly resources: Pick<Resources, 'processesOf' | 'restartedAtMs'>;
+  readonly resources: Pick<Resources, 'devices' | 'processesOf' | 'restartedAtMs'>;
   /** The directory with the commands of Pacemaker, for the PATH of scripts. */
   readonly commandDirectory: string | undefined;
   readonly state: () => ClusterState;

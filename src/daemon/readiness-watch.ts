@@ -7,7 +7,7 @@ import { fullUnitOf } from '../model/kinds/kinds.ts';
 import { onFailOf } from '../model/on-fail.ts';
 import { type Lack, type Listening, listeningIn } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
-import { needsOn } from '../model/readiness/node-needs.ts';
+import { needsOn, pauseScale } from '../model/readiness/node-needs.ts';
 import { allPrimitives, primitiveById } from '../model/resources.ts';
 import type { Device } from '../runtime/gate/devices.ts';
 import { journal } from '../runtime/journal.ts';
@@ -22,11 +22,9 @@ export interface ReadinessWatchOptions {
 }
 
 /** Between two looks: while something is lacking or the cluster changes, and while all is quiet. */
-const [SOON_MS, IDLE_MS] = [5000, 60_000];
+const [SOON_MS, IDLE_MS] = [5000, 20_000];
 /** A program opens its ports some time after its start. */
 const SETTLE_MS = 12_000;
-/** With more resources than these the pauses grow, so that the share of processor time does not. */
-const RESOURCES_PER_PAUSE = 200;
 /** Ports from here on are usually chosen by the kernel, another one with each start. */
 const EPHEMERAL_PORT = 32_768;
 
@@ -55,7 +53,7 @@ export class ReadinessWatch {
     const isQuiet = atMs - this.#changedAtMs > SETTLE_MS && this.#lacks.length === 0;
     const isDue = atMs - last.atMs >= last.scale * (isQuiet ? IDLE_MS : SOON_MS);
     if (!isDue && (configVersion === last.configVersion || last.scale > 1)) return;
-    const scale = Math.ceil(allPrimitives(config).length / RESOURCES_PER_PAUSE) || 1;
+    const scale = pauseScale(config);
     this.#last = { atMs, index, configVersion, scale };
     this.#isLooking = true;
     this.#examine(config)

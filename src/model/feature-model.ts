@@ -3,6 +3,7 @@ import * as registry from '../features/models.ts';
 import type { ClusterConfig, PrimitiveConfig, Settings } from './config.ts';
 import type { NodeId, ResourceId } from './ids.ts';
 import type { Snapshot } from './plan.ts';
+import type { DeclaredNeed, HostUse } from './readiness/host-needs.ts';
 import type { Reason } from './reason.ts';
 import type { ClusterStatus } from './status.ts';
 
@@ -27,6 +28,8 @@ export interface FeatureModel extends Ranked {
   drainMs?(config: ClusterConfig, resource: ResourceId): number | undefined;
   /** Programs that one of its resources runs, beside that of its command. */
   programs?(config: ClusterConfig, resource: ResourceId): readonly string[];
+  /** What it needs from a host on which a primitive may run: kernel settings, the firewall, programs. */
+  hostNeeds?(use: HostUse): readonly DeclaredNeed[];
   /** The secrets that a support bundle must not contain. */
   secrets?(config: ClusterConfig): readonly FeatureSecrets[];
   /** Whether a text below these keys of an answer is a command line. Read-only roles do not get it. */

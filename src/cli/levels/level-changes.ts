@@ -21,7 +21,30 @@ export interface LevelChanges {
  * among those of level 11. `HOLDFAST_REWRITE=1 npm run unit -- test/docs/levels.test.ts` writes the tables of the manual.
  */
 export const levelChanges: readonly LevelChanges[] = [
-  { level: 22, after: '0.2.2273', changes: [] },
+  {
+    level: 22,
+    after: '0.2.2273',
+    changes: [
+      {
+        change:
+          '`status` and `check` warn of [a kernel setting, firewall or program](host-needs.md) that is not as a resource needs it. After `--finish`, failovers avoid a node on which clients would get nothing',
+        remedy: 'type the command that `status` names',
+      },
+      {
+        change:
+          'After `--finish`, a virtual MAC gets the zone of firewalld that its parent device has, in place of the default zone',
+        remedy:
+          'if only the default zone allows its service, first [bind the device to that one](host-needs.md#firewalld)',
+        concerns: 'addresses',
+      },
+      {
+        change:
+          'After `--finish`, nodes [ping floating addresses](watched-ports.md#addresses-without-a-service) that have no watched service, and `check` warns if one is silent',
+        remedy: '`health: off` on the address',
+        concerns: 'addresses',
+      },
+    ],
+  },
   {
     level: 21,
     after: '0.2.2224',

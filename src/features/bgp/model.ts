@@ -1,5 +1,6 @@
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { resourceId } from '../../model/ids.ts';
+import type { HostNeed } from '../../model/readiness/host-needs.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { peerSettings } from './config/settings.ts';
 
@@ -53,11 +54,39 @@ export function sessionAttribute(family: Family): string {
 
 const ownAttributes: readonly string[] = [speakerAttribute, ...families.map(sessionAttribute)];
 
+/** Debian's package `bird` has BIRD 1, under the same name. */
+const birdVersion: HostNeed = {
+  kind: 'version',
+  program: 'bird',
+  flag: '--version',
+  lowest: '2.0',
+  grade: 'risk',
+  effect: 'it cannot read its file',
+};
+
+const portRange = 'net/ipv4/ip_local_port_range';
+/** BIRD lets the kernel choose the source port, for both families by this setting. */
+const bfdPorts: HostNeed = {
+  kind: 'setting',
+  setting: {
+    path: portRange,
+    value: '49152 65535',
+    unless: (read) => Number.parseInt(read(portRange) ?? '', 10) >= 49_152,
+  },
+  grade: 'advice',
+  effect: 'BFD may get a source port below 49152, which some routers drop (RFC 5881)',
+};
+
 export const featureModel: FeatureModel = {
   ownerOf: ({ bgp }, resource) =>
     bgp !== undefined && [birdClone, birdResource].includes(resource)
       ? { kind: 'key', key: 'bgp' }
       : undefined,
+  hostNeeds({ config: { bgp }, node, primitive }) {
+    if (bgp === undefined || primitive.id !== birdResource) return [];
+    const hasBfd = peersOf(bgp, node).some(({ bfdMs }) => bfdMs > 0);
+    return hasBfd ? [birdVersion, bfdPorts] : [birdVersion];
+  },
   standbys: ({ parameters }) => (parameters.via === 'bgp' ? [resourceId(birdResource)] : []),
   isRepeatedAttribute: (name) => ownAttributes.includes(name),
 };

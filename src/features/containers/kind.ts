@@ -22,6 +22,16 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
   problems: (parameters) =>
     readContainer(parameters).problems.map((it) => ({ ...it, message: shown(it.message, 200) })),
   needs: containerNeeds,
+  hostNeeds: () => [
+    {
+      kind: 'version',
+      program: 'podman',
+      flag: '--version',
+      lowest: '4.3',
+      grade: 'risk',
+      effect: 'containers may not start',
+    },
+  ],
   needKinds: containerNeedKinds,
   data: (parameters, resource, found) =>
     containerData(resource, readContainer(parameters).spec, found),

@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../core/store/cluster-state.ts';
+import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { isOverloaded } from '../../runtime/is-overloaded.ts';
 import { tcpCounters } from '../../runtime/tcp-counters.ts';
@@ -117,15 +118,8 @@ class ExposedWatch implements Port {
 
   async #reacted({ watch, port, far }: Question, reaction: Reaction): Promise<void> {
     const { service } = watch;
-    const counts = reaction === 'open' || (await this.#reaches(service));
+    const counts = reaction === 'open' || (await hasAllLinks(this.#around, service.holder));
     this.#report(far.reacted(counts ? reaction : 'unknown', port, service, performance.now()));
-  }
-
-  /** A link that is down explains a failure, and is a problem of its own. */
-  async #reaches({ holder }: Service): Promise<boolean> {
-    const answer = await this.#around.ask({ kind: 'links', of: 'this-node' });
-    const links = answer.kind === 'links' ? answer.nodes.flatMap((node) => node.links) : [];
-    return links.every(({ peer, up }) => peer !== holder || up);
   }
 
   #portsOf({ server, addresses }: Service): readonly ExposedPort[] {

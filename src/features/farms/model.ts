@@ -174,6 +174,14 @@ export const featureModel: FeatureModel = {
         .flatMap((text) => readListener(text) ?? [])
         .map(({ host: address, port }) => addressText({ address, port })),
     ]),
+  hostNeeds({ config: { farms = [] }, primitive }) {
+    if (!farms.some(({ name, mode }) => balancerName(name) === primitive.id && mode !== 'udp'))
+      return [];
+    const effect = 'the farm may not follow its back ends';
+    return [
+      { kind: 'version', program: 'haproxy', flag: '-v', lowest: '2.6', grade: 'risk', effect },
+    ];
+  },
   programs: ({ farms = [] }, resource) => {
     const farm = farms.find(({ name }) => balancerName(name) === resource);
     if (farm?.mode !== 'udp') return [];

@@ -4,6 +4,7 @@ import { type ResourceId, resourceId } from '../../model/ids.ts';
 import { PortProtocol } from '../../model/port-protocol.ts';
 import { resourceById } from '../../model/resources.ts';
 import type { Complete } from '../../model/settings/setting.ts';
+import { gatewayNeeds } from './model/host-needs.ts';
 
 declare module '../../model/config.ts' {
   interface ClusterConfig {
@@ -59,6 +60,7 @@ export const featureModel: FeatureModel = {
       : undefined,
   programs: (config, resource) =>
     resource === syncResource && runsConntrackd(config) ? ['conntrackd'] : [],
+  hostNeeds: gatewayNeeds,
   isRepeatedAttribute: (name) => name === troubleAttribute,
   standbys: (_, { keepConnections }) => (keepConnections === true ? [syncResource] : []),
 };

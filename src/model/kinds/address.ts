@@ -2,6 +2,7 @@ import { didYouMean } from '../../base/nearest-word.ts';
 import { readAddressList } from '../address-list.ts';
 import type { AgentSpecs } from '../agent-spec.ts';
 import { shown } from '../config-file/shown.ts';
+import { readReachTargets } from '../reach-targets.ts';
 import { deviceParameters, deviceProblems } from './address-device.ts';
 import { addressWays, wayOf } from './address-way.ts';
 import type { ResourceKind } from './kind.ts';
@@ -54,6 +55,11 @@ export const address: ResourceKind<AgentSpecs['address']> = {
     if (via === undefined) return [{ kind: 'address', what: ip, device, prefix }];
     const ofWay = wayOf(parameters)?.needs?.(parameters) ?? [];
     return device === undefined ? ofWay : [{ kind: 'device', what: device }, ...ofWay];
+  },
+  hostNeeds({ config }) {
+    const targets = readReachTargets(config.options.reach ?? '');
+    if (typeof targets === 'string' || targets.every(({ port }) => port !== undefined)) return [];
+    return [{ kind: 'program', program: 'ping', grade: 'risk', effect: 'reach is not checked' }];
   },
   expiresInKernel: true,
   isInstant: true,

@@ -2,6 +2,7 @@ import type { AgentMetadata } from '../agent-metadata.ts';
 import type { AgentSpec } from '../agent-spec.ts';
 import type { BeyondLease } from '../beyond-lease.ts';
 import type { DataUse } from '../local-data/data-status.ts';
+import type { DeclaredNeed, HostUse } from '../readiness/host-needs.ts';
 import type { Wanted } from '../readiness/needs.ts';
 import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 
@@ -38,6 +39,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
 
   /** What a host must have for a start, the most basic need first. */
   needs?(parameters: Texts, agent: Agent): readonly Wanted[];
+  /** What it needs to work well, although it would start without. */
+  hostNeeds?(use: HostUse): readonly DeclaredNeed[];
   /** The kinds of needs that it adds to `NeedKinds`. Its runner checks them. */
   readonly needKinds?: readonly Wanted['kind'][];
   /** How `cluster create` finds the agent on a host that does not have holdfast yet. */

@@ -56,9 +56,11 @@ export function attributeOf(items: readonly object[]): string | undefined {
 
 /** Attributes that a user has set under this name to something else are ignored. */
 export function lacksIn(attributes: Attributes = {}): readonly Lack[] {
-  return itemsIn<Lack>(attributes[lacksAttribute]).filter(
-    (item): item is Lack => isTexts(item.resources) && isTexts([item.text, item.fix]),
-  );
+  return itemsIn<Lack>(attributes[lacksAttribute]).filter(isLack);
+}
+
+export function isLack(item: Partial<Lack>): item is Lack {
+  return isTexts(item.resources) && isTexts([item.text, item.fix]);
 }
 
 export function listeningIn(attributes: Attributes = {}): readonly Listening[] {

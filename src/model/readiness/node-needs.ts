@@ -75,6 +75,13 @@ export function needsOn(
     });
 }
 
+const RESOURCES_PER_PAUSE = 200;
+
+/** With many resources the pauses between two looks at the host grow by this factor, so that the share of processor time does not. */
+export function pauseScale(config: ClusterConfig): number {
+  return Math.ceil(allPrimitives(config).length / RESOURCES_PER_PAUSE) || 1;
+}
+
 /** The primitives that may never run on a node. */
 export function excludedOn(config: ClusterConfig, facts: NodeFacts): ReadonlySet<ResourceId> {
   const own = config.nodes[facts.node];

@@ -19,6 +19,7 @@ export type FaultKind =
   | 'no-answer'
   | 'unfit'
   | 'closed-port'
+  | 'unmet-need'
   | 'behind'
   | 'cannot-start'
   | 'update'
@@ -52,6 +53,11 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
     prevents: 'service',
     drivesAway: false,
     text: 'it has left the node because its port was closed, and nothing has shown a repair',
+  },
+  'unmet-need': {
+    prevents: 'service',
+    drivesAway: false,
+    text: 'a kernel setting or the firewall of the host keeps clients from it',
   },
   behind: { prevents: 'start', drivesAway: false, text: 'the node is behind' },
   'cannot-start': {

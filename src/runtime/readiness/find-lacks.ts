@@ -29,7 +29,7 @@ export interface HostFacts {
 /** The other needs wait this long for a mount that hangs. */
 const PATH_MS = 1000;
 
-type Trouble = Omit<Lack, 'resources'>;
+export type Trouble = Omit<Lack, 'resources'>;
 
 /** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for the needs of features. */
 export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
@@ -72,12 +72,8 @@ async function troubleOf(
         }
       );
     }
-    case 'program': {
-      const text = await programTrouble(what, { path: servicePath }, new UserPaths(PATH_MS)).catch(
-        () => undefined,
-      );
-      return text === undefined ? undefined : { text, fix: programFix(what, text) };
-    }
+    case 'program':
+      return await programLack(what);
     case 'directory':
       return await missing(what, `there is no directory ${what}`, `mkdir -p ${what}`);
     case 'file':
@@ -125,6 +121,13 @@ async function agentTrouble(name: string, places: AgentPlaces): Promise<Trouble 
     places.pluginDirectories.map((directory) => missing(join(directory, agent.program), text, fix)),
   );
   return found.includes(undefined) ? undefined : found[0];
+}
+
+export async function programLack(program: string): Promise<Trouble | undefined> {
+  const text = await programTrouble(program, { path: servicePath }, new UserPaths(PATH_MS)).catch(
+    () => undefined,
+  );
+  return text === undefined ? undefined : { text, fix: programFix(program, text) };
 }
 
 function programFix(program: string, trouble: string): string {

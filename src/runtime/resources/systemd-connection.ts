@@ -38,12 +38,14 @@ export interface ConnectionEvents {
   readonly onConnected: () => void;
 }
 
+export const systemBus: BusSocket = { path: '/run/dbus/system_bus_socket', direct: false };
+
 /**
  * The ways to systemd. The second is for root only, and works while the bus is down: early at boot, late at shutdown, in
  * its restart.
  */
 const systemdSockets: readonly BusSocket[] = [
-  { path: '/run/dbus/system_bus_socket', direct: false },
+  systemBus,
   { path: '/run/systemd/private', direct: true },
 ];
 

@@ -2,6 +2,7 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
+import { unmetIn } from '../../../model/readiness/host-needs.ts';
 import { lacksIn, listeningIn } from '../../../model/readiness/lacks.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { weaknessesIn } from '../../../model/weaknesses.ts';
@@ -40,11 +41,12 @@ export default class AttributeList extends ClusterCommand {
   }
 }
 
-/** Three attributes contain JSON for the cluster itself; `--json` has them whole. Undefined: the table leaves it out. */
+/** Some attributes contain JSON for the cluster itself; `--json` has them whole. Undefined: the table leaves it out. */
 function shownValue({ name, value }: AttributeView): string | undefined {
   const own = { [name]: value };
   if (listeningIn(own).length > 0) return undefined;
   if (weaknessesIn(own).length > 0) return 'see holdfast status';
+  if (unmetIn(own).length > 0) return 'see holdfast doctor';
   const lacking = new Set(lacksIn(own).flatMap(({ resources }) => resources));
   return lacking.size === 0
     ? value

@@ -1,6 +1,7 @@
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { placedByCheck } from '../../../model/placed-by-check.ts';
 import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
+import { HOST_NEEDS_LEVEL, unmetIn } from '../../../model/readiness/host-needs.ts';
 import { lacksIn, READINESS_LEVEL } from '../../../model/readiness/lacks.ts';
 import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
 import { followersOf } from '../live/warm-addresses.ts';
@@ -19,6 +20,7 @@ interface Report {
 export function readinessFaults(situation: Situation, ties: Ties): readonly Fault[] {
   const { config, nodes, spans, facts } = situation;
   const knowsLacks = (facts.level ?? 1) >= READINESS_LEVEL;
+  const knowsNeeds = (facts.level ?? 1) >= HOST_NEEDS_LEVEL;
   const ofOwnUnit = (kind: FaultKind, report: Report): readonly Fault[] => {
     const span = spans.get(report.resource);
     const isWanted = span !== undefined && span.unit.parts[span.from]?.intended === undefined;
@@ -40,6 +42,11 @@ export function readinessFaults(situation: Situation, ties: Ties): readonly Faul
     ...(knowsLacks ? lacksIn(attributes) : []).flatMap(({ resources, text }) =>
       resources.flatMap((resource) => ofOwnUnit('cannot-start', { node, resource, text })),
     ),
+    ...(knowsNeeds ? unmetIn(attributes) : [])
+      .filter(({ grade }) => grade === 'outage')
+      .flatMap(({ resources, text }) =>
+        resources.flatMap((resource) => ofOwnUnit('unmet-need', { node, resource, text })),
+      ),
     ...[...fileResources(config).keys()].flatMap((resource) => {
       const verdict = fileVerdictIn(attributes, resource);
       if (verdict === undefined) return [];

@@ -1,7 +1,8 @@
-import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
 import type { ProgramEnd } from '../../../base/program-end.ts';
+import { compareVersions } from '../../../model/condition-holds.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { programVersion } from '../../../runtime/program-version.ts';
 import { linesOf } from '../../../runtime/resources/command.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
@@ -30,22 +31,10 @@ export function podman(
   });
 }
 
-let version: { readonly changedMs: number; readonly numbers: readonly number[] } | undefined;
-
-/** Compares the version of podman, which is asked again after an update. False if it does not answer. */
+/** False if podman does not answer. */
 export async function podmanIsAtLeast(major: number, minor: number): Promise<boolean> {
-  const programs = servicePath.split(':').map((directory) => join(directory, 'podman'));
-  const program = programs.find((path) => existsSync(path));
-  const changedMs = program === undefined ? 0 : statSync(program).ctimeMs;
-  if (version?.changedMs !== changedMs) {
-    const numbers = /(\d+)\.(\d+)/
-      .exec((await podman(['--version'])).stdout)
-      ?.slice(1)
-      .map(Number);
-    version = numbers && { changedMs, numbers };
-  }
-  const [hasMajor = 0, hasMinor = 0] = version?.numbers ?? [];
-  return hasMajor === major ? hasMinor >= minor : hasMajor > major;
+  const version = await programVersion('podman', '--version');
+  return version !== undefined && compareVersions(version, `${major}.${minor}`) >= 0;
 }
 
 /** The error in the output of podman, without the warnings before it. */

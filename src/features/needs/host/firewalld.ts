@@ -1,0 +1,116 @@
+import { existsSync } from 'node:fs';
+import { BusClient, BusError, busDriver } from '../../../runtime/dbus/bus-client.ts';
+import { readSetting } from '../../../runtime/kernel-settings.ts';
+import type { Trouble } from '../../../runtime/readiness/find-lacks.ts';
+import {
+  propertiesInterface,
+  signalsOf,
+  systemBus,
+} from '../../../runtime/resources/systemd-connection.ts';
+
+const name = 'org.fedoraproject.FirewallD1';
+const path = '/org/fedoraproject/FirewallD1';
+/** firewalld answers nothing during a reload. */
+const ANSWER_MS = 10_000;
+
+/** After each of these, a device may be in another zone. */
+const changes: readonly string[] = [
+  `${signalsOf(busDriver.destination)},member='NameOwnerChanged',arg0='${name}'`,
+  ...['Reloaded', 'DefaultZoneChanged', 'InterfaceAdded', 'ZoneOfInterfaceChanged'].map(
+    (member) => `${signalsOf(name)},member='${member}'`,
+  ),
+];
+
+/** firewalld by D-Bus, because firewall-cmd starts Python for each question. An answer is undefined if it does not run or answer. */
+export class Firewalld {
+  readonly #onChange: () => void;
+  #bus: BusClient | undefined;
+  /** After a call without an answer the next ones are left out, so that they do not hold up the other needs. */
+  #silentUntilMs = 0;
+
+  constructor(onChange: () => void) {
+    this.#onChange = onChange;
+  }
+
+  /** Empty: the device is bound to no zone, so the default one applies. */
+  zoneOf(device: string): Promise<string | undefined> {
+    return this.#call(path, `${name}.zone`, 'getZoneOfInterface', device);
+  }
+
+  defaultZone(): Promise<string | undefined> {
+    return this.#call(path, name, 'getDefaultZone');
+  }
+
+  /** The device need not exist. This lasts until the next reload. */
+  async bind(device: string, zone: string): Promise<void> {
+    await this.#call(path, `${name}.zone`, 'changeZoneOfInterface', zone, device);
+  }
+
+  async unbind(device: string, zone: string): Promise<void> {
+    await this.#call(path, `${name}.zone`, 'removeInterface', zone, device);
+  }
+
+  /** Its filter of the reverse path, if that drops IPv6 packets whose answers leave by another device. */
+  async strictFilter(): Promise<Trouble | undefined> {
+    const isOn = await this.#call(path, propertiesInterface, 'Get', name, 'IPv6_rpfilter');
+    if (isOn !== 'true') return undefined;
+    // Releases before 2.2 lack this property, and know only yes and no.
+    const config = [`${path}/config`, propertiesInterface, 'Get', `${name}.config`] as const;
+    const mode = await this.#call(...config, 'IPv6_rpfilter2');
+    const forwards = readSetting('net/ipv6/conf/all/forwarding') === '1';
+    if (mode?.startsWith('loose') || (mode === 'strict-forward' && !forwards)) return undefined;
+    const [file, line] = [
+      '/etc/firewalld/firewalld.conf',
+      `IPv6_rpfilter=${mode ? 'loose' : 'no'}`,
+    ];
+    return {
+      text: `firewalld has IPv6_rpfilter=${mode ?? 'yes'}`,
+      fix: `sed -i --follow-symlinks -e '$a ${line}' -e '/^IPv6_rpfilter/d' ${file} && firewall-cmd --reload`,
+    };
+  }
+
+  close(): void {
+    this.#bus?.close();
+  }
+
+  async #call(
+    object: string,
+    part: string,
+    member: string,
+    ...args: readonly string[]
+  ): Promise<string | undefined> {
+    const bus = this.#connected();
+    if (bus === undefined) return undefined;
+    try {
+      // A call to its well-known name would start a firewalld that the administrator has stopped.
+      const [owner] = await bus.call(
+        { ...busDriver, member: 'GetNameOwner', args: [name] },
+        ANSWER_MS,
+      );
+      const call = { destination: String(owner), path: object, interface: part, member, args };
+      return String((await bus.call(call, ANSWER_MS))[0]);
+    } catch (error) {
+      if (!(error instanceof BusError)) this.#silentUntilMs = performance.now() + ANSWER_MS;
+      return undefined;
+    }
+  }
+
+  #connected(): BusClient | undefined {
+    if (performance.now() < this.#silentUntilMs) return undefined;
+    if (this.#bus !== undefined || !existsSync(systemBus.path)) return this.#bus;
+    const onClose = (): void => {
+      this.#bus = undefined;
+    };
+    const onSignal = (): void => {
+      this.#silentUntilMs = 0;
+      this.#onChange();
+    };
+    const bus = new BusClient(systemBus, { onSignal, onClose });
+    for (const rule of changes)
+      bus
+        .call({ ...busDriver, member: 'AddMatch', args: [rule] }, ANSWER_MS)
+        .catch(() => bus.close());
+    this.#bus = bus;
+    return bus;
+  }
+}
