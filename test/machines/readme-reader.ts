@@ -2,6 +2,7 @@ import type { StatusReport } from '../../src/api/requests.ts';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
+import type { HabitName } from '../lab/machine-habits.ts';
 import type { ImageOptions } from '../lab/machine-image.ts';
 import type { ObserverReport } from '../lab/observation.ts';
 import type { ObserverHandle } from '../lab/observer-handle.ts';
@@ -11,6 +12,12 @@ import { readmeSection } from './readme-section.ts';
 
 /** The system of the machines. keepalived and nginx are installed, and off. */
 export const readmeSystem: ImageOptions = { release: 'bookworm', packages: ['keepalived'] };
+
+export interface ReadmeSystem extends ImageOptions {
+  readonly habits?: HabitName;
+  /** What the user has typed on each server before, such as the rules of its firewall. */
+  readonly prepared?: string;
+}
 
 const serverNames: readonly string[] = ['alpha', 'bravo'];
 const commandTimeoutMs = 400_000;
@@ -34,14 +41,22 @@ export class ReadmeReader {
   }
 
   /** @param desk one of the servers, or the name of a third machine. It gets the package file and `site.yaml` */
-  static async up(heading: string, desk: string, deb: string): Promise<ReadmeReader> {
+  static async up(
+    heading: string,
+    desk: string,
+    deb: string,
+    system: ReadmeSystem = readmeSystem,
+  ): Promise<ReadmeReader> {
     const { commands, yaml } = readmeSection(heading);
     const hosts = [...new Set([...serverNames, desk])];
     const name = `readme-${process.pid % 100_000}`;
-    const lab = await Lab.up({ name, hosts, machines: true, owned: true, ...readmeSystem });
+    const lab = await Lab.up({ name, hosts, machines: true, owned: true, ...system });
     try {
       const reader = new ReadmeReader(lab, desk, commands);
       await Promise.all(reader.servers.map(nameSite));
+      await Promise.all(
+        reader.servers.map((it) => it.execOrThrow(['sh', '-ec', system.prepared ?? ''])),
+      );
       await reader.#allowSsh();
       await reader.download(deb);
       await reader.desk.writeFile('/srv/site.yaml', yaml.replace(/192\.0\.2\.\d+/, floatingIp));
