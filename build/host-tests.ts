@@ -119,6 +119,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/imports/keepalived-order.test.ts',
   'test/e2e/imports/keepalived-samples.test.ts',
   'test/e2e/ipmi.test.ts',
+  'test/e2e/ipv6/link-local.test.ts',
+  'test/e2e/ipv6/router.test.ts',
   'test/e2e/insight.test.ts',
   'test/e2e/kdump.test.ts',
   'test/e2e/keepalived.test.ts',

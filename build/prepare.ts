@@ -89,6 +89,7 @@ export type DebianPackage =
   | 'qemu-user'
   | 'qemu-utils'
   | 'rabbitmq-server'
+  | 'radvd'
   | 'redis-server'
   | 'resource-agents'
   | 'rpm'
@@ -196,6 +197,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'qemu-user': ['qemu-aarch64'],
   'qemu-utils': ['qemu-img'],
   'rabbitmq-server': ['rabbitmqctl'],
+  radvd: ['radvd'],
   'redis-server': ['redis-server', 'redis-cli'],
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
   rpm: ['rpmbuild', 'rpmsign'],
@@ -379,7 +381,12 @@ export const fileAndQueuePackages: readonly DebianPackage[] = [
 ];
 
 /** For tests of addresses with `via: bgp`, and of gateways. */
-export const routerPackages: readonly DebianPackage[] = ['bird2', 'conntrack', 'conntrackd'];
+export const routerPackages: readonly DebianPackage[] = [
+  'bird2',
+  'conntrack',
+  'conntrackd',
+  'radvd',
+];
 
 /** For tests of the agent `container`. */
 export const containerPackages: readonly DebianPackage[] = [
@@ -413,6 +420,7 @@ const broughtUnits: Readonly<Partial<Record<DebianPackage, readonly string[]>>> 
   conntrackd: ['conntrackd.service'],
   'libvirt-daemon-system': ['libvirtd.service', 'libvirt-guests.service'],
   'rabbitmq-server': ['epmd.socket'],
+  radvd: ['radvd.service'],
 };
 
 export interface PrepareOptions {

@@ -1,5 +1,6 @@
 import type { StopProgress } from '../core/membership/gate.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
+import { addressIdentity } from '../model/address-identity.ts';
 import type { GateNumber } from '../model/gate-number.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
 import { ControlGroupGate } from '../runtime/gate/control-group-gate.ts';
@@ -50,7 +51,7 @@ export class GateStops {
   putDown(effect: PutDown): void {
     const { gate } = effect;
     const standing = this.#bare.has(gate) ? [] : effect.addresses;
-    const names = standing.map(({ address }) => `address ${address}`);
+    const names = standing.map((held) => `address ${addressIdentity(held)}`);
     // This is asked again and again until all is down: on a busy machine one removal is waited for, not joined by more.
     if (standing.length > 0 && !this.#removing.has(gate)) {
       this.#removing.set(gate, { left: names });

@@ -18,6 +18,11 @@ export function virtualMacOf(parameters: Texts): VirtualMac | undefined {
   return { mac, device: parameters['mac-device'] ?? name };
 }
 
+/** The device that has the addresses of a resource; undefined: the host finds it from their network. */
+export function deviceOfAddresses(parameters: Texts): string | undefined {
+  return virtualMacOf(parameters)?.device ?? parameters.device;
+}
+
 /** Why a text cannot be the MAC address of a device; undefined: it can. */
 export function macFault(text: string): string | undefined {
   if (!/^[\da-f]{2}(?::[\da-f]{2}){5}$/i.test(text)) return 'is not a MAC address';

@@ -32,7 +32,7 @@ IFS=,
     echo "link set net$link up"
     echo "address add ${addresses%+*}/24 dev net$link"
     echo "address add ${addresses#*+}/64 dev net$link nodad"
-    echo "address add fe80::${addresses##*:}/64 dev net$link nodad"
+    echo "address add fe80::77:${addresses##*:}/64 dev net$link nodad"
     link=$((link + 1))
   done
   echo "link set eth$link name lab0 addrgenmode none"

@@ -155,8 +155,8 @@ export class Wiring {
       lines.push(`addr add ${stationAddress(this.#plan, station, link)}/24 dev ${device}`);
       const address6 = stationAddress6(this.#plan, station, link);
       lines.push(`addr add ${address6}/64 dev ${device} nodad`);
-      // By hand, since the kernel's own would not be usable before its duplicate check has passed.
-      lines.push(`addr add fe80::${address6.split('::')[1]}/64 dev ${device} nodad`);
+      // By hand, since the kernel's own would not be usable before its duplicate check has passed. fe80::1 is left to gateways.
+      lines.push(`addr add fe80::77:${address6.split('::')[1]}/64 dev ${device} nodad`);
     }
     await this.#ip(pid, lines);
   }

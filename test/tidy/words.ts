@@ -58,6 +58,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   },
   { file: /^test\/bench\/(?:scheduler\/cibs|peers)\.ts$/, text: /'stonith-enabled(?:=false)?'/ },
   // keepalived: a state, and settings.
+  { file: /^test\/e2e\/ipv6\/link-local/, text: /'MASTER/ },
   { file: /^docs\/glossary\.md$/, text: /`MASTER`|`garp_master_/ },
   {
     file: /^(?:(?:src|test)\/(?:import\/keepalived|features\/notify)\/|test\/(?:e2e|bench)\/(?:imports\/(?:debian-)?)?keepalived|docs\/coming-from-keepalived|docs\/dev\/adr\/0127)/,

@@ -1,4 +1,5 @@
 import { addMs, type Instant } from '../../base/instant.ts';
+import { addressIdentity } from '../../model/address-identity.ts';
 import type { HeartEffect } from './heart-machine.ts';
 import type { HeldAddress } from './heart-protocol.ts';
 import { never } from './never.ts';
@@ -76,7 +77,10 @@ export class AddressTable {
   }
 
   /** Works also for an address that is not in the table: it may have been set earlier. */
-  remove(agentRequest: number, connection: number, held: HeldAddress): HeartEffect {
+  remove(agentRequest: number, connection: number, asked: HeldAddress): HeartEffect {
+    // A restarted agent may not know the device.
+    const known = this.#held.find((other) => sameAddress(other, asked)) ?? asked;
+    const held = addressIdentity(known) === addressIdentity(asked) ? asked : known;
     this.#drop(held);
     const request = this.#note({ agentRequest, connection, held, action: 'remove' });
     return { kind: 'remove-address', request, held };

@@ -1,3 +1,4 @@
+import { LINK_LOCAL_LEVEL } from '../../model/address-identity.ts';
 import type { AgentSpecs } from '../../model/agent-spec.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { isAddress } from '../../model/ip-address.ts';
@@ -23,6 +24,13 @@ export const resourceKind: ResourceKind<AgentSpecs['notify']> = {
       summary: 'Floating IP address, or the name of a resource with the agent process',
       requiredLike: '192.0.2.10',
       level: NOTIFY_LEVEL,
+      public: true,
+    },
+    {
+      name: 'follows-device',
+      summary:
+        'Device of a link-local address that is on several; with a virtual MAC its mac-device',
+      level: LINK_LOCAL_LEVEL,
       public: true,
     },
     { name: 'master', summary: 'Line for /bin/sh: the node has got the address' },

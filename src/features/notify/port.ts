@@ -1,7 +1,13 @@
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
-import { floatingAddresses, keyOf } from '../../model/config-file/check-addresses.ts';
+import {
+  mayBeSameAddress,
+  type PlacedAddress,
+  plainAddress,
+} from '../../model/address-identity.ts';
+import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
+import { deviceOfAddresses } from '../../model/virtual-mac.ts';
 import { type OwnerNews, type Owners, ownersOf } from './host/owners.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NotifyPort(around) };
@@ -21,16 +27,21 @@ class NotifyPort implements Port {
     };
   }
 
-  finished({ instance, action }: Operation): void {
+  finished({ instance, action, parameters }: Operation): void {
     if (action !== 'stop') return;
     const stopped = primitiveOf(instance);
     const { resources = [] } = this.#around.state().config ?? {};
-    const hasAddress = (followed: string): boolean =>
+    const hasAddress = (followed: PlacedAddress): boolean =>
       floatingAddresses({ resources }).some(
-        ({ id, address }) => id === stopped && keyOf(address) === keyOf(followed),
+        ({ id, address }) =>
+          id === stopped &&
+          mayBeSameAddress(
+            { address: plainAddress(address), device: deviceOfAddresses(parameters) },
+            followed,
+          ),
       );
-    this.#owners.stopped(({ address, process }) =>
-      address === undefined ? process === stopped : hasAddress(address),
+    this.#owners.stopped(({ address, device, process }) =>
+      address === undefined ? process === stopped : hasAddress({ address, device }),
     );
   }
 

@@ -11,7 +11,7 @@ export const CONNECTIONS_MAX = 32_768;
 /** A TCP connection of a floating address: `PORT PEER PEER-PORT`, such as `5432 192.0.2.7 40112`. */
 export type Connection = string;
 
-/** Connections by floating address, which is written as the kernel prints it. */
+/** Connections by the `addressIdentity` of their floating address. */
 export type Connections = ReadonlyMap<string, ReadonlySet<Connection>>;
 
 export function connectionOf(port: string, peer: string, peerPort: string): Connection {

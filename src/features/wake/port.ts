@@ -1,11 +1,13 @@
 import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
+import { addressIdentity } from '../../model/address-identity.ts';
 import { readAddressList } from '../../model/address-list.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { allPrimitives } from '../../model/resources.ts';
+import { deviceOfAddresses } from '../../model/virtual-mac.ts';
 import { journal } from '../../runtime/journal.ts';
 import { readAddress } from '../../runtime/resources/address-parameters.ts';
 import { ocf } from '../../runtime/resources/result.ts';
@@ -164,9 +166,12 @@ class WakePort implements Port {
   }
 }
 
-/** As the kernel prints them. */
+/** Each as its `addressIdentity`. */
 function addressesIn(parameters: Operation['parameters']): readonly string[] {
   const list = readAddressList(parameters.ip ?? '');
   if (typeof list === 'string') return [];
-  return list.map(readAddress).flatMap((read) => (typeof read === 'string' ? [] : [read.address]));
+  const device = deviceOfAddresses(parameters);
+  return list
+    .map(readAddress)
+    .flatMap((read) => (typeof read === 'string' ? [] : [addressIdentity({ ...read, device })]));
 }

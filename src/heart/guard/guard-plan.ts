@@ -2,6 +2,7 @@ import { uptime } from 'node:os';
 import type { Instant } from '../../base/instant.ts';
 import type { HeartMemory } from '../../core/membership/heart-machine.ts';
 import { never } from '../../core/membership/never.ts';
+import { addressIdentity } from '../../model/address-identity.ts';
 import { quoted } from '../../model/shell-words.ts';
 import type { ControlGroupGate } from '../../runtime/gate/control-group-gate.ts';
 import { timerSlackNs } from '../../runtime/gate/timer-slack.ts';
@@ -23,10 +24,7 @@ export function guardPlan(memory: HeartMemory, gates: ControlGroupGate, now: Ins
       assignment('own_groups', ownGroups),
       assignment('unit_groups', unitGroups),
       assignment('traces', traces),
-      assignment(
-        'addresses',
-        addresses.map(({ address }) => address),
-      ),
+      assignment('addresses', addresses.map(addressIdentity)),
       assignment('mac_devices', [...new Set(macDevices)]),
       `slack=${timerSlackNs(gate)} self_stop_ms=${Math.floor(memory.selfStopMs)} late_ms=${2 * GRAIN_MS}`,
       `stop_gate "$${gate < 0 ? 'kept_at' : 'normal_at'}" &`,

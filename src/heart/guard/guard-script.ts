@@ -102,10 +102,12 @@ put_down() {
   [ -z "$remover" ] || ! kill -0 "$remover" || left=\${left:-a floating address}
 }
 
-# An address without a lifetime belongs to the host.
+# An address without a lifetime belongs to the host. The list has those of addressIdentity.
 deletions() {
   ip -o addr show dynamic | while IFS=' ' read -r _ device _ address _; do
-    case $IFS$addresses$IFS in *"$IFS\${address%/*}$IFS"*) echo "addr del $address dev $device" ;; esac
+    case $IFS$addresses$IFS in
+      *"$IFS\${address%/*}$IFS"* | *"$IFS\${address%/*}%$device$IFS"*) echo "addr del $address dev $device" ;;
+    esac
   done
 }
 

@@ -26,17 +26,23 @@ export function noteLost(
       ...it,
       given: parametersOn(it, node, {}),
     }));
-    const byIp = new Map(
-      all.flatMap(({ given }) => given.ip?.split(',').map((ip) => [ip, given]) ?? []),
+    const byIp = Map.groupBy(
+      all.flatMap(({ given }) => given.ip?.split(',').map((ip) => ({ ip, given })) ?? []),
+      ({ ip }) => ip,
     );
     const has = (key: string, text: string): boolean =>
       all.some(({ given }) => given[key]?.includes(text));
     for (const { addresses, network } of instances.filter(({ at }) => !leftOut.has(at))) {
       for (const { ip, device, label, mac, at } of addresses) {
-        const given = byIp.get(ip);
-        const isSame = given?.label === label && given?.mac === mac?.mac;
-        if (given === undefined || !isSame || given.device !== (device ?? given.device))
-          lost(at, `virtual_ipaddress ${ip}`);
+        const isThere = byIp
+          .get(ip)
+          ?.some(
+            ({ given }) =>
+              given.label === label &&
+              given.mac === mac?.mac &&
+              given.device === (device ?? given.device),
+          );
+        if (!isThere) lost(at, `virtual_ipaddress ${ip}`);
       }
       for (const { words, at } of network)
         if (!has('command', words)) lost(at, `the route or rule '${words}'`);

@@ -1,7 +1,9 @@
+import { isLinkLocal } from '../../model/address-identity.ts';
 import type { Names } from '../names.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { Script, Track, Tracking } from './node-settings.ts';
 import { type OfNode, type Parameters, withSameKeys, withVariants } from './per-node.ts';
+import { counterpartOf } from './shared-instances.ts';
 import { hasScripts, type WrittenResource } from './unit-resources.ts';
 import { instancesOf, trackingsOf, type Unit } from './units.ts';
 
@@ -39,12 +41,28 @@ export function notifyResources(
     if (on.every(({ value }) => Object.keys(value.scripts).length === 0)) return [];
     const parameters = on.map(({ node, value }) => ({
       node,
-      value: { follows, ...scriptParameters(value), ...faultParameters(unit, node, checks) },
+      value: {
+        follows,
+        ...followedDevice(unit, node),
+        ...scriptParameters(value),
+        ...faultParameters(unit, node, checks),
+      },
     }));
     const id = names.another(`${names.of(name)}-notify`);
     const body = { agent: 'notify', ...withVariants(withSameKeys(parameters)) };
     return [{ id, body, clone: names.another(`${id}-clone`), nodes: on.map(({ node }) => node) }];
   });
+}
+
+/** Another instance may have the same link-local address. */
+function followedDevice({ members }: Unit, node: string | undefined): Parameters {
+  const { on = [] } = members.findLast((it) => it.on[0]?.value.addresses.length) ?? {};
+  const first = on[0]?.value;
+  const last = first?.addresses.at(-1);
+  if (first === undefined || last === undefined || !isLinkLocal(last.ip)) return {};
+  const own = on.find((it) => it.node === node)?.value ?? first;
+  const device = last.mac?.device ?? counterpartOf(last, first, own)?.device ?? last.device;
+  return device === undefined ? {} : { 'follows-device': device };
 }
 
 /** A resource has one user, and keepalived one for each script. */

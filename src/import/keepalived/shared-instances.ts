@@ -1,4 +1,10 @@
-import { keyOf } from '../../model/config-file/check-addresses.ts';
+import {
+  addressIdentity,
+  isLinkLocal,
+  mayBeSameAddress,
+  type PlacedAddress,
+  plainAddress,
+} from '../../model/address-identity.ts';
 import { parseNetwork } from '../../model/networks.ts';
 import type { Address, Instance, NodeSettings } from './node-settings.ts';
 import type { OfNode } from './per-node.ts';
@@ -14,7 +20,14 @@ export interface SharedInstance {
 interface Traits {
   readonly value: Instance;
   readonly addresses: ReadonlySet<string>;
+  readonly identities: ReadonlySet<string>;
   readonly networks: ReadonlySet<string | undefined>;
+}
+
+/** An address in the file of one node. */
+interface Use extends PlacedAddress {
+  readonly node: string | undefined;
+  readonly on: SharedInstance['on'];
 }
 
 /** The instances of all nodes, paired as VRRP pairs them. Each address is in one of them only. */
@@ -38,30 +51,33 @@ export function sharedInstances(
     for (const first of own.filter((it) => !paired.has(it)))
       found.push({ first, on: [{ node, value: first.value }] });
   }
-  const taken = new Map<string, Address>();
+  const taken = new Map<string, readonly Use[]>();
   return found.map(({ first, on }) => {
-    const before = new Map(taken);
-    const lists = on.map(({ node, value }, i) => ({
-      node,
-      value: withFreeAddresses(value, i === 0 ? taken : new Map(before), remarks),
-    }));
+    const lists = on.map((own) => ({ ...own, value: withFreeAddresses(own, on, taken, remarks) }));
     return { name: first.value.name, on: lists };
   });
 }
 
-function addressKey({ ip }: Address): string {
-  return keyOf(ip.replace(/\/.*/, ''));
+function placeOf({ ip, device }: Address): PlacedAddress {
+  return { address: plainAddress(ip), device };
 }
 
 function traitsOf(value: Instance): Traits {
-  const networks = new Set(value.addresses.map(({ ip }) => parseNetwork(ip)));
-  return { value, addresses: new Set(value.addresses.map(addressKey)), networks };
+  const places = value.addresses.map(placeOf);
+  return {
+    value,
+    addresses: new Set(places.map(({ address }) => address)),
+    identities: new Set(places.map(addressIdentity)),
+    networks: new Set(value.addresses.map(({ ip }) => parseNetwork(ip))),
+  };
 }
 
 /** 0: they are not the same instance. A router id counts on one network only, and a name only where nothing else decides. */
 function likeness(a: Traits, b: Traits): number {
-  const hasAddress = !a.addresses.isDisjointFrom(b.addresses);
   const hasId = a.value.routerId === b.value.routerId && isSix(a.value) === isSix(b.value);
+  // The device of a link-local address may have another name on each node.
+  const compared = hasId ? 'addresses' : 'identities';
+  const hasAddress = !a[compared].isDisjointFrom(b[compared]);
   const hasNetwork = !a.networks.isDisjointFrom(b.networks);
   const hasDevice = a.value.device === b.value.device;
   const hasName = a.value.name === b.value.name;
@@ -77,21 +93,46 @@ function isSix({ addresses }: Instance): boolean {
   return addresses[0]?.ip.includes(':') === true;
 }
 
-/** The cluster knows an address without its device, so it cannot have `fe80::1` on two networks. */
+/** The first node of an instance decides on its addresses. Names of devices are compared within one node where that is possible. */
 function withFreeAddresses(
-  instance: Instance,
-  taken: Map<string, Address>,
+  { node, value: instance }: OfNode<Instance>,
+  on: SharedInstance['on'],
+  taken: Map<string, readonly Use[]>,
   remarks: Remarks,
 ): Instance {
+  const counts = (use: Use): boolean => {
+    const isFirst = use.node === use.on[0]?.node;
+    if (isLinkLocal(use.address))
+      return use.node === node || (isFirst && use.on !== on && node === on[0]?.node);
+    return use.on === on ? use.node === node : isFirst;
+  };
   const addresses = instance.addresses.filter((address) => {
-    const other = taken.get(addressKey(address));
-    if (other === undefined) taken.set(addressKey(address), address);
+    const own = { ...placeOf(address), node, on };
+    const uses = taken.get(own.address) ?? [];
+    const other = uses.find((use) => counts(use) && mayBeSameAddress(use, own));
+    if (other === undefined) taken.set(own.address, [...uses, own]);
     else {
-      const place = ({ device }: Address): string => (device === undefined ? '' : ` on ${device}`);
+      const place = ({ device }: Address | Use): string =>
+        device === undefined ? '' : ` on ${device}`;
       const text = `virtual_ipaddress ${address.ip}${place(address)}: a cluster can have an address only once, and has this one${place(other)}`;
       remarks.decide([], address.at, text, 'left-out');
     }
     return other === undefined;
   });
   return { ...instance, addresses };
+}
+
+/** An address of the first node in the instance of another one. Repeated addresses pair by their device, or else in their order. */
+export function counterpartOf(
+  address: Address,
+  first: Instance,
+  other: Instance,
+): Address | undefined {
+  const [own = [], others = []] = [first, other].map(({ addresses }) =>
+    addresses.filter(({ ip }) => ip === address.ip),
+  );
+  const hasSameNames = others.every(({ device }) => own.some((it) => it.device === device));
+  return hasSameNames
+    ? others.find(({ device }) => device === address.device)
+    : others[own.indexOf(address)];
 }

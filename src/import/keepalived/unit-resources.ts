@@ -3,6 +3,7 @@ import type { Names } from '../names.ts';
 import type { Instance, NetworkEntry } from './node-settings.ts';
 import { type OfNode, type Parameters, withVariants } from './per-node.ts';
 import type { Remarks } from './remarks.ts';
+import { counterpartOf } from './shared-instances.ts';
 import type { TestedServices } from './tested-services.ts';
 import { type SharedInstance, trackingsOf, type Unit } from './units.ts';
 
@@ -117,7 +118,10 @@ function addressResources(
     const usual = addresses[0];
     const parameters = on.map(({ node, value }): OfNode<Parameters> => {
       const { device = usual?.device, label } =
-        value.addresses.find(({ ip }) => ips.includes(ip)) ?? {};
+        addresses
+          .values()
+          .map((it) => counterpartOf(it, first, value))
+          .find(Boolean) ?? {};
       const { announceS } = value;
       return {
         node,

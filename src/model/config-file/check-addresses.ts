@@ -1,3 +1,4 @@
+import { isLinkLocal } from '../address-identity.ts';
 import { readAddressList } from '../address-list.ts';
 import { type AgentSpec, agentName } from '../agent-spec.ts';
 import type { KnownAgent } from '../agents/known-agent.ts';
@@ -5,6 +6,7 @@ import { knownAgent } from '../agents/known-agents.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
+import { areApart } from '../link-local-uses.ts';
 import { networkOf } from '../networks.ts';
 import { allPrimitives } from '../resources.ts';
 import type { LateProblem } from './problem-at.ts';
@@ -40,20 +42,27 @@ export function addressProblems(
   const former = before === undefined ? [] : addressProblems(before, members);
   const known = new Set(former.map(textOf));
   const owners = ownersOf(config, members);
-  const all = floatingAddresses(config);
+  const all = allPrimitives(config).flatMap((primitive) =>
+    floatingOf(primitive).map((floating) => ({ ...floating, primitive })),
+  );
   const byAddress = Map.groupBy(all, ({ address }) => keyOf(address));
   // Of a range the first address stands for all.
   const found = new Map<string, LateProblem>();
-  for (const { id, path, address } of all) {
+  for (const { id, path, address, primitive } of all) {
     if (found.has(id)) continue;
     const owner = owners.get(keyOf(address));
-    const other = byAddress.get(keyOf(address))?.find((floating) => floating.id !== id);
+    const other = byAddress
+      .get(keyOf(address))
+      ?.find((it) => it.id !== id && !areApart(address, primitive, it.primitive));
     if (owner !== undefined) {
       const message = `${address} is the address of the node ${owner}`;
       found.set(id, { path, message, hint: 'use a free address' });
     } else if (other !== undefined) {
       const message = `${address} is also the address of the resource ${other.id}`;
-      found.set(id, { path, message, hint: 'an address can be in one resource only' });
+      const hint = isLinkLocal(address)
+        ? 'both need the agent address, each with its own `device`, and no common `mac-device`'
+        : 'an address can be in one resource only';
+      found.set(id, { path, message, hint });
     }
   }
   return [...found.values()].filter((problem) => !known.has(textOf(problem)));

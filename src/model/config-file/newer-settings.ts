@@ -1,7 +1,9 @@
 import { parseDocument } from 'yaml';
+import { LINK_LOCAL_LEVEL } from '../address-identity.ts';
 import { parseDuration } from '../duration.ts';
 import { isNewerReady } from '../health/ready-check.ts';
 import { kindNamed } from '../kinds/kinds.ts';
+import { repeatedLinkLocals } from '../link-local-uses.ts';
 import { CHECK_LINE_LEVEL } from '../settings/health.ts';
 import { hasShortTimes, SHORT_TIMES_LEVEL } from '../short-times.ts';
 import { FEATURE_LEVEL } from '../version.ts';
@@ -10,6 +12,7 @@ import { entriesOf, fieldOf } from './fields.ts';
 import type { Path } from './findings.ts';
 import { configJsonSchema } from './json-schema.ts';
 import type { LateProblem } from './problem-at.ts';
+import { readConfig } from './read-config.ts';
 import { LEVEL_KEYWORD } from './shape-parts.ts';
 
 /** The parts of a JSON schema that lead to its keys and words. */
@@ -59,6 +62,7 @@ function needsAbove(level: number, text: string): readonly NewerValue[] {
     ...featureConfigs.flatMap((feature) => feature.newerValues?.(file) ?? []),
     ...parameterNeeds(file),
     ...timeNeeds(file),
+    ...linkLocalNeeds(text),
   ];
   return [...keys, ...values.filter((need) => need.level > level && !isBelowKey(need))];
 }
@@ -83,6 +87,14 @@ function keysAbove(
     const inner = Object.hasOwn(properties, key) ? properties[key] : others;
     return typeof inner === 'object' ? keysAbove(level, inner, item, [...path, key]) : [];
   });
+}
+
+/** An older heart removes a link-local address from all devices. Templates count, so a text that has one is read as a whole. */
+function linkLocalNeeds(text: string): readonly NewerValue[] {
+  const read = /fe[89ab][\da-f]:/i.test(text) ? readConfig(text) : undefined;
+  if (read?.kind !== 'valid') return [];
+  const ids = new Set(repeatedLinkLocals(read.config).map(({ id }) => id));
+  return [...ids].map((id) => ({ path: ['resources', id, 'with', 'ip'], level: LINK_LOCAL_LEVEL }));
 }
 
 function timeNeeds(file: unknown): readonly NewerValue[] {

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { addressIdentity } from '../../model/address-identity.ts';
 import { networkOf } from '../../model/networks.ts';
 import { type Device, type DeviceAddress, findDevice, isFloating } from './devices.ts';
 
@@ -136,10 +137,10 @@ export function takeCommands(
   taken: readonly Place[],
   devices: readonly Device[],
 ): readonly string[] {
-  return taken.flatMap(({ address }) =>
-    formsOf(address, devices)
+  return taken.flatMap((place) =>
+    formsOf(place, devices)
       .filter((form) => !isFloating(form))
-      .map(({ prefix, device }) => {
+      .map(({ address, prefix, device }) => {
         const life = isIPv6(address) ? 'nodad valid_lft 1 preferred_lft 0' : lifetime(1);
         return `addr replace ${address}/${prefix} dev ${device} ${life}`;
       }),
@@ -154,8 +155,8 @@ export function releaseCommands(
   held: readonly Place[],
   devices: readonly Device[],
 ): { readonly commands: readonly string[]; readonly cleanups: readonly string[] } {
-  const present = held.flatMap(({ address, prefix }) => {
-    const forms = formsOf(address, devices);
+  const present = held.flatMap(({ address, prefix, device }) => {
+    const forms = formsOf({ address, prefix, device }, devices);
     const [first] = forms;
     return first === undefined ? [] : [{ address, prefix, device: first.device, forms }];
   });
@@ -171,13 +172,21 @@ export function releaseCommands(
   return { commands, cleanups: [...others, ...networksOf(present).map(forgetRoute)] };
 }
 
-function formsOf(
-  address: string,
-  devices: readonly Device[],
-): readonly (DeviceAddress & { readonly device: string })[] {
+/** An address as a device has it. */
+export type Form = DeviceAddress & { readonly device: string };
+
+export function allForms(devices: readonly Device[]): readonly Form[] {
   return devices.flatMap(({ name: device, addresses }) =>
-    addresses.filter((it) => it.address === address).map((it) => ({ ...it, device })),
+    addresses.map((it) => ({ ...it, device })),
   );
+}
+
+export function formsOf(place: Place, devices: readonly Device[]): readonly Form[] {
+  return devices
+    .flatMap(({ name: device, addresses }) =>
+      addresses.filter((it) => it.address === place.address).map((it) => ({ ...it, device })),
+    )
+    .filter((form) => addressIdentity(form) === addressIdentity(place));
 }
 
 /** Removes the route of a network in which floating addresses were alone. */

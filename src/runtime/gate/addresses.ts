@@ -1,7 +1,11 @@
 import { writeFileSync } from 'node:fs';
+import { addressIdentity } from '../../model/address-identity.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import {
+  allForms,
+  type Form,
   forgetRoute,
+  formsOf,
   hasNetwork,
   holdCommands,
   isDisordered,
@@ -11,7 +15,7 @@ import {
   settleCommands,
   takeCommands,
 } from './address-forms.ts';
-import { type Device, type DeviceAddress, isFloating, readDevices } from './devices.ts';
+import { type Device, findDevice, isFloating, readDevices } from './devices.ts';
 import { type IpAnswer, IpBatch } from './ip-batch.ts';
 import { readText } from './proc.ts';
 
@@ -79,7 +83,7 @@ export class Addresses {
   /** The result of the last looks after renewals, how often in a row, and the renewals since the last one. */
   #steady = { shown: '', looks: 0, renewals: 0 };
   #isAtWork = false;
-  /** Addresses that were set here and not removed since. */
+  /** Addresses that were set here and not removed since, by `addressIdentity` like all sets here. */
   readonly #held = new Map<string, HeldAddress>();
   /** Addresses that are to be set: one may turn out to be the host's own. */
   readonly #asked = new Set<string>();
@@ -100,12 +104,12 @@ export class Addresses {
    * set is refused.
    */
   set(held: HeldAddress, done: AddressDone): void {
-    this.#asked.add(held.address);
+    this.#asked.add(addressIdentity(held));
     this.#settings.push({ held, done, isRetry: false });
     this.#work();
   }
 
-  /** Takes an address away, wherever it is on this host; one that is not there is no error. */
+  /** Takes an address away, a link-local one from its device and any other from all. One that is not there is no error. */
   remove(held: HeldAddress, done: AddressDone): void {
     this.removeAll([held], ([left]) => done(left?.error));
   }
@@ -124,7 +128,7 @@ export class Addresses {
    * it is set.
    */
   renew(held: readonly HeldAddress[], forMs: number = 0): void {
-    const known = held.filter(({ address }) => this.#held.has(address));
+    const known = held.filter((item) => this.#held.has(addressIdentity(item)));
     if (known.length > 0) {
       const { commands, routes } = holdCommands(known, this.#devices, forMs);
       this.#ip.post([...commands, ...routes.values()]);
@@ -134,8 +138,8 @@ export class Addresses {
       this.#renewed = isSteady ? [] : known;
       this.#renewedFor = this.#devices;
     }
-    const isAsked = ({ address }: HeldAddress): boolean =>
-      this.#held.has(address) || this.#asked.has(address);
+    const isAsked = (item: HeldAddress): boolean =>
+      this.#held.has(addressIdentity(item)) || this.#asked.has(addressIdentity(item));
     for (const item of held) if (!isAsked(item)) this.set(item, () => {});
     this.#work();
   }
@@ -162,7 +166,7 @@ export class Addresses {
   #release(): void {
     const releases = this.#releases.splice(0);
     const held = releases.flatMap((release) => release.held);
-    for (const { address } of held) this.#held.delete(address);
+    for (const item of held) this.#held.delete(addressIdentity(item));
     this.#renewed = [];
     this.#run(['addr show'], (look) => {
       const { commands, cleanups } = releaseCommands(held, readDevices(look.shown));
@@ -194,11 +198,11 @@ export class Addresses {
       const devices = readDevices(look.shown);
       this.#devices = devices;
       const wanted = this.#withoutLeaving(settings).filter(({ held, done }) => {
-        const isOurs = held.takes === true || this.#held.has(held.address);
-        const device = isOurs ? undefined : ownDevice(held.address, devices);
-        if (device === undefined) this.#held.set(held.address, held);
+        const isOurs = held.takes === true || this.#held.has(addressIdentity(held));
+        const device = isOurs ? undefined : ownDevice(held, devices);
+        if (device === undefined) this.#held.set(addressIdentity(held), held);
         else done(`${held.address} is a static address of this host (${device})`);
-        this.#asked.delete(held.address);
+        this.#asked.delete(addressIdentity(held));
         return device === undefined;
       });
       const places = wanted.map(({ held }) => held);
@@ -223,19 +227,17 @@ export class Addresses {
       this.#settings.push(...this.#withoutLeaving([{ held, done, isRetry: true }]));
       return;
     }
-    this.#asked.delete(held.address);
-    if (error !== undefined) this.#held.delete(held.address);
+    this.#asked.delete(addressIdentity(held));
+    if (error !== undefined) this.#held.delete(addressIdentity(held));
     done(error === undefined ? undefined : plain(error));
   }
 
   /** Answers those whose address is to be taken away, and leaves them out. */
   #withoutLeaving(settings: readonly Setting[]): Setting[] {
-    const leaving = new Set(
-      this.#removals.flatMap(({ held }) => held.map(({ address }) => address)),
-    );
+    const leaving = new Set(this.#removals.flatMap(({ held }) => held.map(addressIdentity)));
     return settings.filter(({ held, done }) => {
-      if (!leaving.has(held.address)) return true;
-      this.#asked.delete(held.address);
+      if (!leaving.has(addressIdentity(held))) return true;
+      this.#asked.delete(addressIdentity(held));
       done('it was taken away again');
       return false;
     });
@@ -243,34 +245,45 @@ export class Addresses {
 
   #remove(removals: readonly Removal[]): void {
     const all = removals.flatMap(({ held }) => held);
-    const leaving = new Set(all.map(({ address }) => address));
-    for (const held of all) if (held.takes) this.#held.set(held.address, held);
+    const leaving = new Set(all.map(addressIdentity));
+    for (const held of all) if (held.takes) this.#held.set(addressIdentity(held), held);
     this.#run(['addr show'], (look) => {
       const devices = readDevices(look.shown);
       const order = devices
         .filter(isDisordered)
         .flatMap((device) => reorderCommands(device, leaving));
-      const deletions = devices.flatMap(({ name, addresses }) =>
-        addresses
-          .filter((it) => leaving.has(it.address) && this.#isOurs(it))
-          .map(({ address, prefix }) => `addr del ${address}/${prefix} dev ${name}`),
-      );
-      const staying = [...this.#held.values()].filter(({ address }) => !leaving.has(address));
+      const forms = allForms(devices).filter((it) => this.#isOurs(it));
+      const renamed = this.#renamed(all, forms, devices);
+      const deletions = forms
+        .filter((it) => leaving.has(addressIdentity(it)) || renamed.includes(it))
+        .map(({ address, prefix, device }) => `addr del ${address}/${prefix} dev ${device}`);
+      const staying = [...this.#held.values()].filter((it) => !leaving.has(addressIdentity(it)));
       const { routes } = holdCommands(staying, devices);
       this.#run([...routes.values(), ...order, ...deletions, 'addr show'], (answer) => {
         const isUnknown = look.isCutOff || answer.isCutOff;
-        const there = readDevices(answer.shown).flatMap(({ addresses }) =>
-          addresses.filter((it) => this.#isOurs(it)).map(({ address }) => address),
-        );
+        const there = allForms(readDevices(answer.shown))
+          .filter((it) => this.#isOurs(it))
+          .map(addressIdentity);
         const left = new Set(isUnknown ? leaving : there);
         const [words = 'still there'] = answer.errors.values();
         for (const address of leaving) if (!left.has(address)) this.#held.delete(address);
         for (const { held, done } of removals) {
-          const standing = held.filter(({ address }) => left.has(address));
+          const standing = held.filter((item) => left.has(addressIdentity(item)));
           done(standing.map((item) => ({ held: item, error: plain(words) })));
         }
       });
     });
+  }
+
+  /** The forms of leaving addresses whose device has another name now, which gives a link-local one another identity. */
+  #renamed(
+    leaving: readonly HeldAddress[],
+    forms: readonly Form[],
+    devices: readonly Device[],
+  ): readonly Form[] {
+    const isHeld = (it: HeldAddress | Form): boolean => this.#held.has(addressIdentity(it));
+    const lost = leaving.filter((it) => isHeld(it) && findDevice(it.device, devices) === undefined);
+    return forms.filter((it) => !isHeld(it) && lost.some(({ address }) => address === it.address));
   }
 
   /** After a renewal: the host may have lost its own address, or have one again. */
@@ -319,15 +332,14 @@ export class Addresses {
     });
   }
 
-  #isOurs(it: DeviceAddress): boolean {
-    return isFloating(it) || this.#held.has(it.address);
+  #isOurs(it: Form): boolean {
+    return isFloating(it) || this.#held.has(addressIdentity(it));
   }
 }
 
 /** The device that has an address by the host's own configuration. */
-function ownDevice(address: string, devices: readonly Device[]): string | undefined {
-  const isOwn = (it: DeviceAddress): boolean => it.address === address && !isFloating(it);
-  return devices.find(({ addresses }) => addresses.some(isOwn))?.name;
+function ownDevice(held: HeldAddress, devices: readonly Device[]): string | undefined {
+  return formsOf(held, devices).find((it) => !isFloating(it))?.device;
 }
 
 /** The kernel's words without their usual beginning. */

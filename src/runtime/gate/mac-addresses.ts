@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { addressIdentity } from '../../model/address-identity.ts';
 import { macSettings } from '../../model/readiness/kernel-settings.ts';
 import { ensureSetting } from '../kernel-settings.ts';
 import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';
@@ -27,14 +28,15 @@ export class MacAddresses extends Addresses {
 
   override set(held: HeldAddress, done: AddressDone): void {
     if (held.virtualMac === undefined) return super.set(held, done);
-    this.#users.set(held.address, held);
+    this.#users.set(addressIdentity(held), held);
     const ended: AddressDone = (error) => {
       if (error === undefined) return done(undefined);
-      if (this.#users.get(held.address) === held) this.#users.delete(held.address);
+      if (this.#users.get(addressIdentity(held)) === held)
+        this.#users.delete(addressIdentity(held));
       void this.#inTurn(() => this.#deleteUnused([held])).then(() => done(error));
     };
     void this.#made(held).then((error) => {
-      if (!this.#users.has(held.address)) done('it was taken away again');
+      if (!this.#users.has(addressIdentity(held))) done('it was taken away again');
       else if (error === undefined) super.set(held, ended);
       else ended(error);
     });
@@ -45,10 +47,10 @@ export class MacAddresses extends Addresses {
     done: (left: readonly LeftAddress[]) => void,
   ): void {
     // A restarted agent does not know the device of an address.
-    const known = held.map((item) => this.#users.get(item.address) ?? item);
+    const known = held.map((item) => this.#users.get(addressIdentity(item)) ?? item);
     const virtual = known.filter(({ virtualMac }) => virtualMac !== undefined);
     if (virtual.length === 0) return super.removeAll(held, done);
-    for (const { address } of virtual) this.#users.delete(address);
+    for (const item of virtual) this.#users.delete(addressIdentity(item));
     super.removeAll(held, (left) => {
       void this.#inTurn(() => this.#deleteUnused(virtual)).then((more) => done([...left, ...more]));
     });

@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.ts';
+import { addressIdentity } from '../../model/address-identity.ts';
 import { readAddressList } from '../../model/address-list.ts';
 import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Outside } from '../../model/outside.ts';
-import { virtualMacOf } from '../../model/virtual-mac.ts';
+import { deviceOfAddresses, virtualMacOf } from '../../model/virtual-mac.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 import { IpBatch } from '../gate/ip-batch.ts';
@@ -18,6 +19,7 @@ import {
   readAddressParameters,
   readAnnounce,
 } from './address-parameters.ts';
+import { findAddresses, isThere, seenBy, unfollowed } from './address-places.ts';
 import { AddressWatch } from './address-watch.ts';
 import { AnnouncementRounds } from './announcement-rounds.ts';
 import { Announcements } from './announcements.ts';
@@ -184,8 +186,8 @@ export class AddressAgent {
 
   /** An announcement of an address that this host does not have would take the clients from its owner. */
   #announceIfPresent(held: readonly HeldAddress[]): void {
-    const present = new Set(this.#watch.present.map(({ address }) => address));
-    this.#announcements.announceOnce(held.filter(({ address }) => present.has(address)));
+    const present = new Set(this.#watch.present.map(addressIdentity));
+    this.#announcements.announceOnce(held.filter((item) => present.has(addressIdentity(item))));
   }
 
   devices(): Promise<readonly Device[]> {
@@ -216,7 +218,7 @@ export class AddressAgent {
       case 'monitor':
         return await this.#monitor(operation);
       case 'start': {
-        const devices = await this.#lookForStart(operation);
+        const devices = seenBy(operation.parameters, await this.#lookForStart(operation));
         const read = this.#readParameters(operation, devices);
         if ('held' in read) return await this.#start(operation, read, devices, signal);
         if (read.mayPass) {
@@ -240,7 +242,8 @@ export class AddressAgent {
   #lookForStart(operation: Operation): Promise<readonly Device[]> {
     return this.#looks.take(operation.instance, (devices) => {
       const read = this.#readParameters(operation, devices);
-      return 'held' in read && !read.held.some(({ address }) => isThere(address, devices));
+      const seen = seenBy(operation.parameters, devices);
+      return 'held' in read && !read.held.some(({ address }) => isThere(address, seen));
     });
   }
 
@@ -307,10 +310,15 @@ export class AddressAgent {
 
   /** An address of the host's own configuration among these, in words: the cluster neither sets nor removes it. */
   #ownOfHost(addresses: readonly string[], devices: readonly Device[]): string | undefined {
-    const held = new Set(this.#watch.held.map(({ address }) => address));
-    const asked = new Set(addresses.filter((address) => !held.has(address)));
+    const held = new Set(this.#watch.held.map(addressIdentity));
+    const asked = new Set(addresses);
     for (const device of devices) {
-      const own = device.addresses.find((item) => asked.has(item.address) && !isFloating(item));
+      const own = device.addresses.find(
+        (item) =>
+          asked.has(item.address) &&
+          !isFloating(item) &&
+          !held.has(addressIdentity({ address: item.address, device: device.name })),
+      );
       if (own === undefined) continue;
       const place = `${this.#options.node} (${device.name})`;
       return `${own.address} is a static address of ${place}: remove it there, or choose another floating address`;
@@ -329,13 +337,13 @@ export class AddressAgent {
     for (let asked = missing.map(onParent); asked.length > 0; ) {
       const holders = await this.#holders.find(asked, operation);
       if (signal?.aborted) return [ocf.error, 'cancelled', 'cancelled'];
-      asked = asked.filter((item) => holders.has(item.address));
+      asked = asked.filter((item) => holders.has(addressIdentity(item)));
       const [first] = asked;
       if (first === undefined) return undefined;
       if (performance.now() >= until) {
         const { address, device } = first;
         const others = asked.length === 1 ? '' : `, and ${asked.length - 1} more are in use`;
-        const holder = holders.get(address);
+        const holder = holders.get(addressIdentity(first));
         return [
           ocf.error,
           `${address} is in use on the network of ${device} by ${holder}${others}`,
@@ -365,9 +373,9 @@ export class AddressAgent {
   async #stop(operation: Operation): Promise<Answer> {
     const { instance, parameters } = operation;
     const addresses = addressesOf(parameters);
-    // Only for the text of the answer: the heart itself decides which address it may remove. So an unreadable list does
+    // The heart itself knows the devices, and decides which address it may remove. So an unreadable list does
     // not let a stop fail, in contrast to a start or a monitor.
-    const devices = await this.#devices.look().catch(() => []);
+    const devices = seenBy(parameters, await this.#devices.look().catch(() => []));
     const takes = outsideOf(operation, devices) && ({ takes: true } as const);
     const own =
       typeof addresses === 'string' || takes ? undefined : this.#ownOfHost(addresses, devices);
@@ -378,7 +386,7 @@ export class AddressAgent {
       addresses.map((address) => {
         const known = followed.find((held) => held.address === address);
         return heart.removeAddress(
-          known ?? { instance, address, prefix: 32, device: 'lo', ...takes },
+          known ?? { ...unfollowed(instance, address, parameters, devices), ...takes },
         );
       }),
     );
@@ -401,7 +409,7 @@ export class AddressAgent {
     const { instance, parameters } = operation;
     const addresses = addressesOf(parameters);
     if (typeof addresses === 'string') return [ocf.notConfigured, addresses];
-    let devices = await this.#devices.look();
+    let devices = seenBy(parameters, await this.#devices.look());
     const outside = outsideOf(operation, devices);
     if (outside !== undefined) {
       const { addresses: found, obstacle } = outside;
@@ -418,7 +426,7 @@ export class AddressAgent {
     let found = findAddresses(instance, addresses, devices);
     if (found.length < addresses.length && this.#watch.isFollowing(instance)) {
       await this.#watch.restore(instance);
-      devices = await this.#devices.look();
+      devices = seenBy(parameters, await this.#devices.look());
       found = findAddresses(instance, addresses, devices);
     }
     const there = new Set(found.map(({ address }) => address));
@@ -432,7 +440,7 @@ export class AddressAgent {
     const [first] = found;
     if (first === undefined) return [ocf.notRunning, `${nameOf(addresses)} is not set`];
     if (lost.length > 0) return [ocf.error, `${nameOf(lost)} is not set`];
-    const given = virtualMacOf(parameters)?.device ?? parameters.device;
+    const given = deviceOfAddresses(parameters);
     const wanted = given === undefined ? undefined : (findDevice(given, devices)?.name ?? given);
     const misplaced = found.find(({ device }) => device !== (wanted ?? device));
     if (misplaced !== undefined) {
@@ -473,7 +481,7 @@ export class AddressAgent {
       return `${dark.device} has no carrier: ${dark.address} is unreachable`;
     }
     const rivals = found.flatMap(({ address, device }) => {
-      const mac = this.#conflicts.holderOf(address);
+      const mac = this.#conflicts.holderOf({ address, device });
       return mac === undefined
         ? []
         : [`${address} is in use on the network of ${device} by ${mac} too`];
@@ -522,30 +530,8 @@ function nameOf(addresses: readonly string[]): string {
   return addresses.length < 2 ? first : `${first} and ${addresses.length - 1} more`;
 }
 
-/** Finds addresses on this host. An address with two prefix lengths is returned once, with that of its network. */
-function findAddresses(
-  instance: InstanceId,
-  addresses: readonly string[],
-  devices: readonly Device[],
-): readonly HeldAddress[] {
-  const wanted = new Set(addresses);
-  const found = new Map<string, HeldAddress>();
-  for (const { name: device, addresses: present } of devices) {
-    for (const { address, prefix } of present) {
-      const known = found.get(address);
-      if (!wanted.has(address) || (known !== undefined && known.prefix < prefix)) continue;
-      found.set(address, { instance, address, prefix, device });
-    }
-  }
-  return [...found.values()];
-}
-
 function isOnLink({ isRouted }: HeldAddress): boolean {
   return isRouted !== true;
-}
-
-function isThere(address: string, devices: readonly Device[]): boolean {
-  return devices.some((device) => device.addresses.some((item) => item.address === address));
 }
 
 /** Wrong parameters are wrong on every try; a network may come. */

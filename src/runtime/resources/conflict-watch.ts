@@ -1,3 +1,4 @@
+import { addressIdentity, type PlacedAddress } from '../../model/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { HolderQuestions } from './holder-questions.ts';
 
@@ -44,17 +45,18 @@ export class ConflictWatch {
   }
 
   follow(held: HeldAddress): void {
-    if (!this.#held.has(held.address)) this.#held.set(held.address, held);
+    if (!this.#held.has(addressIdentity(held))) this.#held.set(addressIdentity(held), held);
   }
 
-  forget({ address }: HeldAddress): void {
-    this.#held.delete(address);
-    this.#conflicts.delete(address);
+  forget(held: HeldAddress): void {
+    const key = addressIdentity(held);
+    this.#held.delete(key);
+    this.#conflicts.delete(key);
   }
 
   /** The other host with that address. */
-  holderOf(address: string): string | undefined {
-    return this.#conflicts.get(address)?.mac;
+  holderOf(place: PlacedAddress): string | undefined {
+    return this.#conflicts.get(addressIdentity(place))?.mac;
   }
 
   close(): void {
@@ -68,8 +70,8 @@ export class ConflictWatch {
     const asked = [...this.#held.values()].slice(0, batchMax);
     if (asked.length === 0) return;
     for (const item of asked) {
-      this.#held.delete(item.address);
-      this.#held.set(item.address, item);
+      this.#held.delete(addressIdentity(item));
+      this.#held.set(addressIdentity(item), item);
     }
     this.#isAsking = true;
     const holders = await this.#questions.ask(asked);
@@ -79,22 +81,22 @@ export class ConflictWatch {
 
   #judge(asked: readonly HeldAddress[], holders: ReadonlyMap<string, string>): void {
     for (const item of asked) {
-      if (!this.#held.has(item.address)) continue; // It was taken away meanwhile.
-      this.#judgeOne(item, holders.get(item.address));
+      if (!this.#held.has(addressIdentity(item))) continue; // It was taken away meanwhile.
+      this.#judgeOne(item, holders.get(addressIdentity(item)));
     }
   }
 
   #judgeOne(item: HeldAddress, mac: string | undefined): void {
-    const { address } = item;
-    const before = this.#conflicts.get(address);
+    const key = addressIdentity(item);
+    const before = this.#conflicts.get(key);
     if (mac !== undefined) {
-      this.#conflicts.set(address, { mac, silences: 0 });
+      this.#conflicts.set(key, { mac, silences: 0 });
       this.#options.onConflict(item);
       if (mac !== before?.mac) this.#options.onChange(item, mac);
     } else if (before !== undefined && before.silences + 1 < silencesMax) {
-      this.#conflicts.set(address, { ...before, silences: before.silences + 1 });
+      this.#conflicts.set(key, { ...before, silences: before.silences + 1 });
     } else if (before !== undefined) {
-      this.#conflicts.delete(address);
+      this.#conflicts.delete(key);
       this.#options.onChange(item, undefined);
     }
   }

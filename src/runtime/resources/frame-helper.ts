@@ -42,7 +42,7 @@ while (my $line = <STDIN>) {
   print join(' ', $state, map {
     my ($address, $frame) = split /:/; $frame = pack('H*', $frame);
     my $isHere = length $address == 8 ? setsockopt($inet, 0, 32, pack('H*', $address))
-      : ($six //= { map { $_ => 1 } text('/proc/net/if_inet6') =~ /^(\w+)/mg })->{$address};
+      : ($six //= { map { $_ => 1 } text('/proc/net/if_inet6') =~ /^(\w+) .* \Q$device\E$/mg })->{$address};
     my $place = pack('S a2 i x12', 17, substr($frame, 12, 2), $index);
     !$isHere ? 99 : send($sockets{$device}, $frame, 0x40, $place) ? 0 : $! + 0;
   } $state eq $expected ? @items : ()), "\n";

@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import { addressIdentity } from '../../model/address-identity.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { readDevices } from '../gate/devices.ts';
@@ -27,7 +28,7 @@ interface Neighbour {
 /** The states of a neighbour that has answered; one that an administrator wrote down (`PERMANENT`) has not. */
 const answeredStates: readonly string[] = ['REACHABLE', 'STALE', 'DELAY', 'PROBE'];
 
-/** Hardware addresses of the hosts that answer, by address. */
+/** Hardware addresses of the hosts that answer, by `addressIdentity`. */
 type Holders = ReadonlyMap<string, string>;
 
 /** What decides how long the start of an address waits for an answer. */
@@ -85,7 +86,7 @@ export class HolderCheck {
     if (prepared === undefined) return false;
     this.#prepared.delete(keyOf(item)); // It counts for one start.
     if (prepared.untilMs < performance.now()) return false;
-    return !(await prepared.holders).has(item.address);
+    return !(await prepared.holders).has(addressIdentity(item));
   }
 
   /**
@@ -105,12 +106,16 @@ export class HolderCheck {
     const holders = new Map<string, string>();
     await this.#run([...forget, ...ask]);
     for (let round = 1; ; ) {
-      const { shown } = await this.#run(devices.map((device) => `neigh show dev ${device}`));
-      for (const { dst, lladdr, state = [] } of shown as readonly Neighbour[]) {
-        const hasAnswered = state.some((item) => answeredStates.includes(item));
-        if (lladdr !== undefined && hasAnswered) holders.set(dst, lladdr);
+      // The list of one device does not name it.
+      for (const device of devices) {
+        const { shown } = await this.#run([`neigh show dev ${device}`]);
+        for (const { dst: address, lladdr, state = [] } of shown as readonly Neighbour[]) {
+          const hasAnswered = state.some((item) => answeredStates.includes(item));
+          if (lladdr !== undefined && hasAnswered)
+            holders.set(addressIdentity({ address, device }), lladdr);
+        }
       }
-      const isKnown = asked.every(({ address }) => holders.has(address));
+      const isKnown = asked.every((item) => holders.has(addressIdentity(item)));
       const elapsedMs = performance.now() - begun;
       if (isKnown || elapsedMs >= patienceMs) {
         this.#ip.post(forget);

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { addressIdentity } from '../../model/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { programPath } from '../run-program.ts';
 import { arpFunctions } from './arping.ts';
@@ -10,7 +11,7 @@ const answerMs = 30_000;
  * Questions that claim nothing, for one second, and that this host does not answer itself: by arping(8), for IPv6 by
  * ndisc6. That one also hears what this host announces meanwhile, so its own hardware address is left out.
  *
- * Reads lines `ADDRESS DEVICE …`. Prints `ADDRESS HARDWARE-ADDRESS` for each answer, and `done` after the last one. Ends
+ * Reads lines `ADDRESS DEVICE …`. Prints `ADDRESS DEVICE HARDWARE-ADDRESS` for each answer, and `done` after the last one. Ends
  * after an hour, because the other program called arping may have been installed.
  */
 const script = `set -f
@@ -19,7 +20,7 @@ ask() {
   case $1 in
     *:*) ndisc6 -q -m -r 2 -w 500 "$1" "$2" | grep -ivxf "/sys/class/net/$2/address" ;;
     *) ask_arp "$2" "$1" ;;
-  esac | while read -r mac; do echo "$1 $mac"; done
+  esac | while read -r mac; do echo "$1 $2 $mac"; done
 }
 left=360
 while [ $left -gt 0 ] && read -r line; do
@@ -29,7 +30,7 @@ while [ $left -gt 0 ] && read -r line; do
   wait
   echo 'done'
 done`;
-const answerPattern = /^(\S+) ([0-9A-Fa-f:]+)$/;
+const answerPattern = /^(\S+) (\S+) ([0-9A-Fa-f:]+)$/;
 
 interface Asked {
   readonly holders: Map<string, string>;
@@ -51,7 +52,7 @@ export class HolderQuestions {
   }
 
   /**
-   * Hardware addresses of the other holders, by address; undefined: nothing is known, such as without memory for a
+   * Hardware addresses of the other holders, by `addressIdentity`; undefined: nothing is known, such as without memory for a
    * process. One question at a time.
    */
   ask(held: readonly HeldAddress[]): Promise<ReadonlyMap<string, string> | undefined> {
@@ -110,9 +111,9 @@ export class HolderQuestions {
 
   #read(line: string): void {
     if (line === 'done') return this.#asked?.done(this.#asked.holders);
-    const [, address, mac] = answerPattern.exec(line) ?? [];
+    const [, address, device, mac] = answerPattern.exec(line) ?? [];
     if (address !== undefined && mac !== undefined) {
-      this.#asked?.holders.set(address, mac.toLowerCase());
+      this.#asked?.holders.set(addressIdentity({ address, device }), mac.toLowerCase());
     }
   }
 }

@@ -1,4 +1,5 @@
 import { isIP, isIPv4 } from 'node:net';
+import { isLinkLocal } from '../../model/address-identity.ts';
 import type { Seeking } from '../../model/outside.ts';
 import { type Device, type DeviceAddress, findDevice, isFloating } from '../gate/devices.ts';
 
@@ -74,7 +75,8 @@ function isOfHost(
   if (links.includes(form.address) || form.lifetimeS !== undefined) return true;
   if (isDisarmed) return false;
   const family = addresses.filter(
-    ({ address, scope }) => isIP(address) === isIP(form.address) && scope !== 'link',
+    ({ address, scope }) =>
+      isIP(address) === isIP(form.address) && (scope !== 'link' || isLinkLocal(form.address)),
   );
   // The kernel lists the oldest IPv4 address first.
   const own = isIPv4(form.address) ? family.slice(0, 1) : family;

@@ -1,5 +1,6 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
+import { addressIdentity } from '../../model/address-identity.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { arpFunctions } from './arping.ts';
@@ -62,9 +63,9 @@ export class ProgramAnnouncer {
 
   /** Reminders go after everything else that waits, and leave out the addresses that wait already. */
   announce(held: readonly HeldAddress[], isReminder: boolean): void {
-    const waiting = new Set(isReminder ? this.#queue.map(({ address }) => address) : []);
+    const waiting = new Set(isReminder ? this.#queue.map(addressIdentity) : []);
     for (const item of held) {
-      if (!waiting.has(item.address)) this.#queue.push(announcementOf(item, isReminder));
+      if (!waiting.has(addressIdentity(item))) this.#queue.push(announcementOf(item, isReminder));
     }
     this.#runNext();
   }

@@ -11,7 +11,7 @@ import type { Order } from '../../../src/model/status.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { alpha, beta, configOf, gamma, StoreWorld } from './store-world.ts';
 
-/** A service on a host. As with a real agent, the parameter `service` identifies it, whatever its resource is called. */
+/** A service on a host. As with a real agent, the parameter `service` or `device` identifies it, whatever its resource is called. */
 interface Service {
   isOutside: boolean;
   isPromoted: boolean;
@@ -158,7 +158,7 @@ export class RunWorld {
 
   #find(instance: InstanceId, node: NodeId) {
     const work = workOf(this.state, instance, node) ?? expect.fail(`${instance} has no definition`);
-    const name = work.primitive.parameters.service ?? '';
+    const name = work.primitive.parameters.service ?? work.primitive.parameters.device ?? '';
     return {
       name,
       isInGate: isBound(instance, work.shape),

@@ -148,13 +148,37 @@ describe('names mean nothing to VRRP', () => {
   });
 });
 
-test.each([
-  ['link-local', /line 7: virtual_ipaddress fe80::1\/64 on eth2: .* on eth1/],
-  ['link-local-instances', /line 14: virtual_ipaddress fe80::1\/64 on eth2: .* on eth1/],
-])('the second use of an address in "%s" gets a warning', (name, warning) => {
-  const { resources, warnings } = imported(pair(name));
-  expect(Object.values(resources)).toMatchObject([{ with: { ip: 'fe80::1/64', device: 'eth1' } }]);
-  expect(warnings).toMatch(warning);
+describe.each(['link-local', 'link-local-instances'])('fe80::1 on two devices in "%s"', (name) => {
+  const on = (device: string) => ({ agent: 'address', with: { ip: 'fe80::1/64', device } });
+
+  test('becomes two resources', () => {
+    const { resources, warnings } = imported(pair(name));
+    expect(Object.values(resources)).toMatchObject([on('eth1'), on('eth2')]);
+    expect(JSON.stringify(resources)).not.toContain('variants');
+    expect(warnings).toBe('');
+  });
+
+  test('may have other names of the devices on the second node', () => {
+    const edit: Edit = (text) => text.replace('eth2', 'eth3').replace('eth1', 'eth2');
+    const { resources, warnings } = imported(pair(name, edit));
+    expect(Object.values(resources)).toMatchObject(
+      ['eth2', 'eth3'].map((device) => ({ variants: [{ with: { device } }] })),
+    );
+    expect(warnings).toBe('');
+  });
+
+  test('has notify scripts that follow one device', () => {
+    const edit: Edit = (text) => text.replaceAll('priority', 'notify_master /bin/up\npriority');
+    expect(Object.values(imported(both(name, edit)).resources).at(-1)).toMatchObject({
+      with: { follows: 'fe80::1', 'follows-device': 'eth2' },
+    });
+  });
+
+  test('differs from a global address, whose second use gets a warning', () => {
+    const { resources, warnings } = imported(both(name, (text) => text.replaceAll('fe80', 'fd00')));
+    expect(Object.values(resources)).toMatchObject([{ with: { device: 'eth1' } }]);
+    expect(warnings).toMatch(/line \d+: virtual_ipaddress fd00::1\/64 on eth2: .* on eth1/);
+  });
 });
 
 describe('a line of the second node that is not in the result has a note', () => {

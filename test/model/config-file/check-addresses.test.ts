@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { featureConfig as notify } from '../../../src/features/notify/config.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { addressProblems } from '../../../src/model/config-file/check-addresses.ts';
+import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
 import { problemsAt } from '../../../src/model/config-file/problem-at.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -63,4 +65,43 @@ test('servers behind a load balancer may have its address on their loopback devi
   const servers = '  at-servers: { agent: address, with: { ip: 10.77.0.100/32, device: lo } }';
   const balancer = '  balancer: { agent: address, with: { ip: 10.77.0.100/24 } }\n';
   expect(problems(`${balancer}${servers}`)).toEqual([]);
+});
+
+const routers = `  one: { agent: address, with: { ip: "fe80::1/64", device: eth0 } }
+  two: { agent: address, with: { ip: "FE80:0::1/64", device: eth1 } }
+`;
+
+test('a link-local address may be on two devices, from feature level 22 on', () => {
+  expect(problems(routers)).toEqual([]);
+  const text = `cluster: shop\nresources:\n${routers}`;
+  expect(newerSettings(text, { level: 21 }).map(({ path }) => path[1])).toEqual(['one', 'two']);
+  expect(newerSettings(text, { level: 22 })).toEqual([]);
+  expect(newerSettings(text.replace('::1', '::2'), { level: 21 })).toEqual([]);
+});
+
+test.each([
+  ['on one device', 'eth1', 'eth0'],
+  ['on a device and its label', 'eth1', '"eth0:1"'],
+  ['without a device', ', device: eth1', ''],
+  ['on one macvlan', /device/g, 'mac: virtual, mac-device: gw, device'],
+  [
+    'on one device of one node',
+    'eth1 }',
+    'eth1 }, variants: [{ when: node = beta, with: { device: eth0 } }]',
+  ],
+  ['with another agent', 'address', '"ocf:heartbeat:IPaddr2"'],
+  ['that is global', /fe80/gi, 'fd00'],
+])('a repeated IPv6 address %s is refused', (_, from, to) => {
+  expect(problems(routers.replace(from, to))).toHaveLength(2);
+});
+
+test('notify scripts of a repeated address get a warning unless they name the device', () => {
+  const hazards = (more: string) =>
+    notify.hazards?.(
+      read(
+        `cluster: shop\nresources:\n${routers}  role: { agent: notify, with: { follows: "fe80::1", ${more} } }`,
+      ),
+    );
+  expect(hazards('')).toMatchObject([{ hint: 'name one with `follows-device`' }]);
+  expect(hazards('follows-device: eth0')).toEqual([]);
 });

@@ -1,9 +1,11 @@
 /** What a new configuration means for the runs that began under an earlier one. */
 
+import { LINK_LOCAL_LEVEL, type PlacedAddress } from '../../../model/address-identity.ts';
 import { cloneShapeOf } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { repeatedLinkLocals } from '../../../model/link-local-uses.ts';
 import { allPrimitives, primitiveById } from '../../../model/resources.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Neighbours, stopOrderOf } from '../../../model/runs/neighbours.ts';
@@ -65,16 +67,19 @@ class Change {
   /** The primitives that this change gives a key of an identity, by that key; and the added ones by their agent. */
   readonly #byKey: ReadonlyMap<string, readonly { readonly id: ResourceId }[]>;
   readonly #byAgent: ReadonlyMap<string | undefined, readonly PrimitiveConfig[]>;
+  readonly #repeated: readonly PlacedAddress[];
   #stopOrder: Neighbours | undefined;
 
   constructor(state: State, before: ClusterConfig, config: ClusterConfig) {
     this.#state = state;
     this.#before = before;
     this.#config = config;
+    this.#repeated =
+      state.level < LINK_LOCAL_LEVEL ? [] : [before, config].flatMap(repeatedLinkLocals);
     const all = allPrimitives(config);
     this.added = all.filter(({ id }) => primitiveById(before, id) === undefined);
     this.#byKey = Map.groupBy(
-      all.flatMap((primitive) => newKeys(before, primitive)),
+      all.flatMap((primitive) => newKeys(before, primitive, this.#repeated)),
       ({ key }) => key,
     );
     this.#byAgent = Map.groupBy(this.added, (primitive) => identityOf(primitive).alike);
@@ -95,8 +100,10 @@ class Change {
   /** Whether the change gives the service of a former definition to another primitive. */
   isPassedOn(definition: Definition): boolean {
     const present = primitiveById(this.#config, definition.id);
-    const kept = new Set(present && identityOf(present).keys);
-    return identityOf(definition).keys.some((key) => !kept.has(key) && this.#byKey.has(key));
+    const kept = new Set(present && identityOf(present, this.#repeated).keys);
+    return identityOf(definition, this.#repeated).keys.some(
+      (key) => !kept.has(key) && this.#byKey.has(key),
+    );
   }
 
   #has(id: ResourceId): boolean {
@@ -113,7 +120,7 @@ class Change {
       .flatMap((name) => primitiveById(this.#before, name) ?? []);
     const own = started ?? last;
     const same = [...(own ? [own] : []), ...renamed]
-      .flatMap((definition) => identityOf(definition).keys)
+      .flatMap((definition) => identityOf(definition, this.#repeated).keys)
       .flatMap((key) => this.#byKey.get(key) ?? []);
     const alike = renamed
       .flatMap((definition) => identityOf(definition).alike ?? [])
@@ -142,10 +149,15 @@ class Change {
 function newKeys(
   before: ClusterConfig,
   primitive: PrimitiveConfig,
+  repeated: readonly PlacedAddress[],
 ): readonly { readonly id: ResourceId; readonly key: string }[] {
   const { id } = primitive;
   const former = primitiveById(before, id);
   if (former !== undefined && changeOf(former, primitive) === 'none') return [];
-  const known = new Set(former && identityOf(former).keys);
-  return identityOf(primitive).keys.flatMap((key) => (known.has(key) ? [] : [{ id, key }]));
+  // Without a device it has had only one of the repeated addresses, and the log does not say which.
+  const own = former?.parameters.device === undefined ? [] : repeated;
+  const known = new Set(former && identityOf(former, own).keys);
+  return identityOf(primitive, repeated).keys.flatMap((key) =>
+    known.has(key) ? [] : [{ id, key }],
+  );
 }

@@ -1,9 +1,11 @@
 // The rules of nftables for each duty, as text.
 
+import { placeOfIdentity } from '../../../model/address-identity.ts';
 import type { Duty } from '../model/protocol.ts';
 
 /** Where the addresses of a duty are on this host. */
 export interface Place {
+  /** Each as its `addressIdentity`. */
   readonly addresses: readonly string[];
   /** The device with the cable, also below a virtual MAC. */
   readonly device: string;
@@ -78,14 +80,16 @@ export function silence(places: readonly Place[]): Chain {
  * forgets the attempt: the repeated SYN must find the NAT rule of a container that has started meanwhile.
  */
 function noRefusals(place: Place): Chain {
-  const rules = matches(place, 'saddr').map(
+  const rules = matches(place, 'saddr', 'oifname').map(
     ({ match }) => `oif != lo ${match} tcp flags & rst == rst tcp sequence 0 drop`,
   );
   return { name: 'refusals', hook: 'postrouting priority 200', rules };
 }
 
 function noNewClients(place: Place): Chain {
-  const rules = matches(place, 'daddr').map(({ match }) => `iif != lo ${match} ${SYN} drop`);
+  const rules = matches(place, 'daddr', 'iifname').map(
+    ({ match }) => `iif != lo ${match} ${SYN} drop`,
+  );
   return { name: 'clients', hook: 'prerouting priority -300', rules };
 }
 
@@ -133,14 +137,26 @@ function ingressOf({ device }: Place): string {
   return `ingress device "${device}" priority 0`;
 }
 
+/** @param side limits a link-local address to its network, in a chain that sees all devices */
 function matches(
-  { addresses }: Place,
+  place: Place,
   field: 'saddr' | 'daddr',
+  side?: 'iifname' | 'oifname',
 ): readonly { readonly family: string; readonly match: string }[] {
-  return [...Map.groupBy(addresses, familyOf)].map(([family, some]) => ({
-    family,
-    match: `${family} ${field} { ${some.join(', ')} }`,
-  }));
+  const limitOf = (device: string | undefined): string => {
+    if (device === undefined) return '';
+    // The chain of a device also sees the tagged frames of its VLANs.
+    if (side === undefined) return 'ether type ip6 ';
+    return `${side} { "${[...new Set([device, place.device])].join('", "')}" } `;
+  };
+  return [...Map.groupBy(place.addresses, familyOf)].flatMap(([family, all]) =>
+    [...Map.groupBy(all.map(placeOfIdentity), ({ device }) => limitOf(device))].map(
+      ([limit, some]) => ({
+        family,
+        match: `${limit}${family} ${field} { ${some.map(({ address }) => address).join(', ')} }`,
+      }),
+    ),
+  );
 }
 
 function familyOf(address: string): 'ip' | 'ip6' {

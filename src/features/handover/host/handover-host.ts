@@ -1,4 +1,5 @@
 import { isIPv4 } from 'node:net';
+import { addressIdentity, isLinkLocal, placeOfIdentity } from '../../../model/address-identity.ts';
 import { instanceId } from '../../../model/ids.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { type IpAnswer, IpBatch } from '../../../runtime/gate/ip-batch.ts';
@@ -131,7 +132,8 @@ export class HandoverHost {
     const { duty, place } = item;
     const found = await openConnections(place.addresses, this.#options.hasPublishedPorts());
     if (found === undefined) throw new Error('ss does not list the connections');
-    for (const [address, connections] of found) {
+    for (const [identity, connections] of found) {
+      const { address } = placeOfIdentity(identity);
       const elements = [...connections]
         .map(endsOf)
         .map(({ peer, peerPort, port }) => [peer, peerPort, address, port].join(' . '));
@@ -193,8 +195,8 @@ function countedOf({ duty, place: { addresses } }: Active): readonly Counted[] {
 /** Each stands behind the route that the kernel has while the address is set. A link-local address needs its device. */
 function routes(verb: 'replace' | 'del', kept: readonly Active[], ip: IpBatch): Promise<IpAnswer> {
   const commands = kept.flatMap(({ place: { addresses, device } }) =>
-    addresses.map((address) => {
-      const on = address.startsWith('fe80:') ? device : 'lo';
+    addresses.map(placeOfIdentity).map(({ address }) => {
+      const on = isLinkLocal(address) ? device : 'lo';
       return `route ${verb} local ${address} dev ${on} metric 77 ${ownRoutes}`;
     }),
   );
@@ -210,7 +212,7 @@ function placeOf({ resource, parameters }: Duty, devices: readonly Device[]): Pl
   const { mac = '', addresses = [] } = findDevice(name, devices) ?? {};
   if (!/^(?:[\da-f]{2}:){5}[\da-f]{2}$/.test(mac)) throw new Error(`${name} is no Ethernet device`);
   return {
-    addresses: read.held.map(({ address }) => address),
+    addresses: read.held.map(addressIdentity),
     device: name,
     mac,
     virtualMac: read.held[0]?.virtualMac?.mac,

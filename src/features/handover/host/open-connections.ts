@@ -1,3 +1,4 @@
+import { placeOfIdentity } from '../../../model/address-identity.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { listConnections, sourceFilter } from '../../wake/host/connection-list.ts';
 import type { Connections } from '../../wake/model.ts';
@@ -43,5 +44,8 @@ export function isBusy(line: string, quietMs: number): boolean {
 
 /** Needs a kernel with INET_DIAG_DESTROY. Otherwise the new owner resets the clients, and the server's own timeouts end the rest. */
 export async function resetConnections(addresses: readonly string[]): Promise<void> {
-  await runProgram(['ss', '-HtnK', sourceFilter(addresses)]);
+  for (const [device, some] of Map.groupBy(addresses, (it) => placeOfIdentity(it).device)) {
+    const on = device === undefined ? [] : ['and', 'dev', device];
+    await runProgram(['ss', '-HtnK', sourceFilter(some), ...on]);
+  }
 }

@@ -1,8 +1,10 @@
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
+import { mayBeSameAddress } from '../../../model/address-identity.ts';
 import { keyOf } from '../../../model/config-file/check-addresses.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
-import { type DeviceAddress, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
+import { allForms } from '../../../runtime/gate/address-forms.ts';
+import { findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { lookAtDevices } from '../../../runtime/resources/host-devices.ts';
 import { type KernelEvent, KernelEvents } from '../../../runtime/resources/kernel-events.ts';
@@ -35,11 +37,18 @@ export class NodeWatch {
     this.#processes = new Processes({ ...around, recordDirectory });
   }
 
-  async facts({ address, process, devices, checks }: NotifyParameters): Promise<SeenFacts> {
+  async facts({
+    address,
+    device: given,
+    process,
+    devices,
+    checks,
+  }: NotifyParameters): Promise<SeenFacts> {
     const found = await lookAtDevices();
-    const isSame = (it: DeviceAddress): boolean =>
-      address !== undefined && keyOf(it.address) === keyOf(address);
-    const held = found.flatMap(({ addresses }) => addresses).filter(isSame);
+    const device = given && (findDevice(given, found)?.name ?? given);
+    const held = allForms(found).filter(
+      (it) => address !== undefined && mayBeSameAddress(it, { address, device }),
+    );
     const results = checks.map(({ resource, isReversed }) => {
       const passes = this.#passes(resource);
       return passes === undefined ? undefined : passes !== isReversed;

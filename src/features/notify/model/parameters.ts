@@ -1,3 +1,4 @@
+import { plainAddress } from '../../../model/address-identity.ts';
 import { isAddress } from '../../../model/ip-address.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
 import type { State } from './states.ts';
@@ -6,6 +7,8 @@ import type { State } from './states.ts';
 export interface NotifyParameters {
   /** The floating address without its prefix length. */
   readonly address: string | undefined;
+  /** Its device; undefined: any. */
+  readonly device?: string | undefined;
   /** The resource of the kind `process` that is followed in place of an address. */
   readonly process: string | undefined;
   readonly devices: readonly string[];
@@ -16,7 +19,8 @@ export interface NotifyParameters {
 export function readNotifyParameters(texts: Texts): NotifyParameters {
   const { follows = '' } = texts;
   return {
-    address: isAddress(follows) ? follows.split('/')[0] : undefined,
+    address: isAddress(follows) ? plainAddress(follows) : undefined,
+    device: texts['follows-device'],
     process: isAddress(follows) ? undefined : follows,
     devices: listOf(texts.devices),
     checks: listOf(texts.checks).map((word) => ({

@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
+import { addressIdentity, placeOfIdentity } from '../../../model/address-identity.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
 
@@ -35,9 +36,9 @@ export async function listConnections(
   return readConnections(addresses, lines, tracked);
 }
 
-/** The filter of ss(8) for the sockets of these local addresses. */
+/** The filter of ss(8) for the sockets of these local addresses, on any device. */
 export function sourceFilter(addresses: readonly string[]): string {
-  return `( ${addresses.map((address) => `src [${address}]`).join(' or ')} )`;
+  return `( ${addresses.map((it) => `src [${placeOfIdentity(it).address}]`).join(' or ')} )`;
 }
 
 /** Ubuntu's kernels do not have the file. */
@@ -50,7 +51,7 @@ function trackedConnections(): Promise<string> {
 
 /** An IPv6 socket has IPv4 addresses as `::ffff:192.0.2.1`; a socket that is bound to a device has `%eth0`. */
 const socketLine =
-  /^\S+ +\d+ +\d+ +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?(?:%\S+)?:(\d+) +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?:(\d+)\s/gm;
+  /^\S+ +\d+ +\d+ +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?(?:%(\S+))?:(\d+) +\[?(?:::ffff:(?=\d+\.))?([\da-f.:]+)\]?:(\d+)\s/gm;
 /** The direction of the client, and the source of the replies. */
 const trackedLine = / ESTABLISHED src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+) /g;
 
@@ -68,8 +69,9 @@ export function readConnections(
     connections.add(connectionOf(port, peer, peerPort));
     count += 1;
   };
-  for (const [, address, port, peer, peerPort] of sockets.matchAll(socketLine)) {
-    add(address, port, peer, peerPort);
+  for (const [, address = '', device, port, peer = '', peerPort] of sockets.matchAll(socketLine)) {
+    if (found.has(addressIdentity({ address: peer, device }))) continue;
+    add(found.has(address) ? address : addressIdentity({ address, device }), port, peer, peerPort);
   }
   for (const [, peer, address, peerPort, port, replier] of tracked.matchAll(trackedLine)) {
     if (replier !== address) add(shortened(address), port, shortened(peer), peerPort);

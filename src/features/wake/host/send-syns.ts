@@ -37,7 +37,9 @@ export function sendSyns(port: number, targets: readonly SynTarget[]): void {
     const request = new TCPConnectWrap();
     request.oncomplete = Boolean; // It is always cancelled.
     if (address.includes(':')) {
-      if (handle.bind6(address, port, 0) === 0) handle.connect6(request, peer, peerPort);
+      // Without a device, libuv takes the first one of the host for a link-local peer.
+      const scoped = peer + address.replace(/^[^%]*/, '');
+      if (handle.bind6(address, port, 0) === 0) handle.connect6(request, scoped, peerPort);
     } else if (handle.bind(address, port) === 0) handle.connect(request, peer, peerPort);
     handle.close();
   }

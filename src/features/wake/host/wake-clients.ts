@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { placeOfIdentity } from '../../../model/address-identity.ts';
 import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { type Connection, type Connections, endsOf } from '../model.ts';
@@ -99,7 +100,7 @@ async function untilListening(port: number | undefined): Promise<void> {
  * of the client's next connection.
  */
 function rewrites(port: number, clients: readonly Client[], numbers: string): readonly string[] {
-  const addresses = new Set(clients.map(({ address }) => address));
+  const addresses = new Set(clients.map(({ address }) => placeOfIdentity(address).address));
   const changes = `notrack tcp sport set ${port} ${numbers} ${noOptions} ${onlyAck}`;
   return fromAddresses([...addresses]).map(
     (source) => `${source} tcp flags & (syn | ack) == syn ${changes}`,
