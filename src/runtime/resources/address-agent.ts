@@ -424,7 +424,8 @@ export class AddressAgent {
     if (own !== undefined) return [ocf.notRunning, own];
     if (operation.seeks?.isDisarmed) return [ocf.notRunning, `${nameOf(addresses)} is not set`];
     let found = findAddresses(instance, addresses, devices);
-    if (found.length < addresses.length && this.#watch.isFollowing(instance)) {
+    const isOff = found.some(({ device }) => findDevice(device, devices)?.isUp === false);
+    if ((isOff || found.length < addresses.length) && this.#watch.isFollowing(instance)) {
       await this.#watch.restore(instance);
       devices = seenBy(parameters, await this.#devices.look());
       found = findAddresses(instance, addresses, devices);

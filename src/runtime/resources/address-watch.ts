@@ -41,6 +41,8 @@ interface Watched {
   readonly gate: GateNumber;
   /** The device had an address of the host's own when this one was last seen there. */
   hadOwn: boolean;
+  /** The device of its virtual MAC was switched off at the last look. */
+  isOff?: boolean;
   /** Set while it waits for the host's own address. */
   waiting?: NodeJS.Timeout | undefined;
   /** When it was restored recently, on the monotonic clock. */
@@ -203,6 +205,7 @@ export class AddressWatch {
   #carrier(device: string, isThere: boolean, here: readonly Watched[]): void {
     const { announcements, onDoubt, onNetwork, onCarrier } = this.#options;
     onCarrier();
+    void this.#restoreMissing(here.filter(({ held }) => held.virtualMac !== undefined));
     const held = here.map((watched) => watched.held);
     if (isThere) {
       const present = here.filter(this.#isPresent);
@@ -224,7 +227,9 @@ export class AddressWatch {
         ({ name, addresses }) =>
           name === held.device && addresses.some(({ address }) => address === held.address),
       );
-    await Promise.all(watched.filter((item) => !isThere(item)).map((item) => this.#restore(item)));
+    for (const item of watched) item.isOff = isSwitchedOff(item.held, devices);
+    const missing = watched.filter((item) => item.isOff || !isThere(item));
+    await Promise.all(missing.map((item) => this.#restore(item)));
   }
 
   #restore(watched: Watched): Promise<void> {
@@ -239,7 +244,7 @@ export class AddressWatch {
    * on the address are not restarted.
    */
   async #setAgain(watched: Watched): Promise<void> {
-    const { held, gate } = watched;
+    const { held, gate, isOff } = watched;
     const isFollowed = (): boolean =>
       this.#watched.get(keyOf(held)) === watched && gate !== this.#pausedGate;
     if (isFollowed() && (await this.#lacksOwn(watched))) return await this.#wait(watched);
@@ -257,7 +262,7 @@ export class AddressWatch {
     if (!isFollowed()) return; // It was stopped or paused meanwhile.
     if (error === undefined) {
       this.#options.announcements.announce([held]);
-      this.#reports.add(held);
+      this.#reports.add(held, isOff);
       // A monitor may have called it degraded.
       if (hasWaited) this.#options.onDoubt(held.instance, `${held.address} is set again`);
     } else {
@@ -310,6 +315,15 @@ export class AddressWatch {
     watched.waiting = undefined;
     this.#watched.delete(keyOf(watched.held));
   }
+}
+
+/** The macvlan is the cluster's own, and the heart switches it on when it sets an address. The device below belongs to the host. */
+function isSwitchedOff({ device, virtualMac }: HeldAddress, devices: readonly Device[]): boolean {
+  if (virtualMac === undefined) return false;
+  return (
+    findDevice(device, devices)?.isUp === false &&
+    findDevice(virtualMac.parent, devices)?.isUp === true
+  );
 }
 
 /** Events of the kernel are read within this time. */

@@ -7,6 +7,7 @@ const togetherMs = 250;
 interface Gathered {
   readonly addresses: Set<string>;
   readonly device: string;
+  readonly wasOff: boolean;
   readonly timer: NodeJS.Timeout;
 }
 
@@ -19,15 +20,15 @@ export class RestoreReports {
     this.#report = report;
   }
 
-  /** The address was deleted, and has been set again. */
-  add({ instance, address, device }: HeldAddress): void {
+  /** The address was deleted, or its device switched off, and it has been set again. */
+  add({ instance, address, device }: HeldAddress, wasOff: boolean = false): void {
     const known = this.#gathered.get(instance);
     if (known !== undefined) {
       known.addresses.add(address);
       return;
     }
     const timer = setTimeout(() => this.#flush(instance), togetherMs).unref();
-    this.#gathered.set(instance, { addresses: new Set([address]), device, timer });
+    this.#gathered.set(instance, { addresses: new Set([address]), device, wasOff, timer });
   }
 
   close(): void {
@@ -40,6 +41,11 @@ export class RestoreReports {
     this.#gathered.delete(instance);
     const [first, ...others] = found?.addresses ?? [];
     if (found === undefined || first === undefined) return;
+    if (found.wasOff)
+      return this.#report(
+        instance,
+        `${found.device} was switched off and has been switched on again`,
+      );
     const text =
       others.length === 0
         ? `${first} was removed from ${found.device} and has been restored`

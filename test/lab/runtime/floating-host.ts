@@ -1,8 +1,9 @@
 import { constants, getPriority, setPriority } from 'node:os';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
-import { Addresses, type HeldAddress } from '../../../src/runtime/gate/addresses.ts';
+import type { HeldAddress } from '../../../src/runtime/gate/addresses.ts';
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { MacAddresses } from '../../../src/runtime/gate/mac-addresses.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import type { TwoNetworks } from './network.ts';
@@ -13,7 +14,7 @@ const renewMs = 300;
 
 /** The address agent of a host with its heart, in the left one of two networks. */
 export class FloatingHost {
-  readonly #heart: Addresses;
+  readonly #heart: MacAddresses;
   readonly #agent: AddressAgent;
   readonly #renewal: NodeJS.Timeout;
   #held: readonly HeldAddress[] = [];
@@ -27,7 +28,7 @@ export class FloatingHost {
     // A heart has real-time priority: on a busy machine its addresses do not end for want of a renewal.
     setPriority(constants.priority.PRIORITY_HIGHEST);
     const inside = networks.in(networks.left);
-    this.#heart = new Addresses(new IpBatch([...inside, 'ip']));
+    this.#heart = new MacAddresses(new IpBatch([...inside, 'ip']));
     this.#renewal = setInterval(() => {
       this.#heart.renew(this.#held);
       this.#renewals += 1;
@@ -51,13 +52,17 @@ export class FloatingHost {
     });
   }
 
-  perform(action: Operation['action'], ip: string): Promise<OperationResult> {
+  perform(
+    action: Operation['action'],
+    ip: string,
+    more: Operation['parameters'] = {},
+  ): Promise<OperationResult> {
     return this.#agent.perform({
       id: 1,
       instance: instanceId('vip'),
       agent: { kind: 'address' },
       action,
-      parameters: { ip },
+      parameters: { ip, ...more },
       meta: {},
       timeoutMs: 10_000,
       incarnation: 5,
