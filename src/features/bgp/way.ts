@@ -4,6 +4,7 @@ import { families, familyOf, sessionAttribute } from './model.ts';
 
 export const addressWay: AddressWay = {
   names: ['bgp'],
+  missesNeighbours: true,
   // A route for a network in which the host has its own address would never be withdrawn.
   problems: ({ device = 'lo' }) =>
     device === 'lo'

@@ -14,6 +14,8 @@ export interface AddressWay {
   readonly names: readonly string[];
   /** Packets may go to another node for a while, and a move does not help then. So other nodes do not judge a service by it. */
   readonly followsLater?: true;
+  /** Only routers follow it, so a host in the same network as the address does not. */
+  readonly missesNeighbours?: true;
   /** Further parameters of the address, each with its `level`. They are refused without one of `names`. */
   readonly parameters?: readonly KindParameter[];
   /** Mistakes in the values. Called only if `via` is one of `names`. */
