@@ -1,13 +1,14 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { missingConnections } from '../../src/model/connections.ts';
 import type { Host } from '../lab/host.ts';
+import { inFamily } from '../lab/ip-family.ts';
 import type { ObserverHandle } from '../lab/observer-handle.ts';
 import { floatingIp, holdfast, TestCluster, webConfig } from './cluster.ts';
 
 /** From the fault to the first answer of another node: 3 s, and as much again for a busy machine. */
 const MOVE_MAX_MS = 6000;
 /** The client of the lab is on the path of the floating address. */
-const gateway = '10.77.0.254';
+const gateway = inFamily('10.77.0.254');
 
 describe('a node loses a connection of the floating address, and keeps its other path', () => {
   let cluster: TestCluster;
@@ -15,14 +16,17 @@ describe('a node loses a connection of the floating address, and keeps its other
   let since = 0;
 
   beforeAll(async () => {
-    const config = webConfig('default').replace('options: {', `options: { reach: ${gateway},`);
+    const config = inFamily(webConfig('default')).replace(
+      'options: {',
+      `options: { reach: ${gateway},`,
+    );
     cluster = await TestCluster.up({ name: `reach-${process.pid % 100_000}`, config });
   });
   afterAll(() => cluster?.down());
   beforeEach(async () => {
     await untilConnected();
     since = await cluster.lastEvent();
-    observer = await cluster.lab.observe({ address: floatingIp });
+    observer = await cluster.lab.observe({ address: inFamily(floatingIp) });
     await observer.waitForAnswer();
   });
   afterEach(() => cluster.lab.heal());

@@ -2,32 +2,43 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
+import { virtualMacOf } from '../../src/model/virtual-mac.ts';
 import type { Host } from '../lab/host.ts';
+import { byFamily, inFamily } from '../lab/ip-family.ts';
 import { Lab } from '../lab/lab.ts';
 import { nodePath } from '../lab/project.ts';
 import { clientName } from '../lab/topology.ts';
 import type { Unit } from '../lab/unit.ts';
 import { agentUnit, TestCluster } from './cluster.ts';
+import { startRadvd } from './ipv6/manual-routers.ts';
 import { exampleFile } from './services/example.ts';
 import type { StreamReport } from './stream-peers.ts';
 
-export const lanIp = '10.77.0.100';
-export const wanIp = '10.77.2.100';
-export const lanMac = '02:68:0a:4d:00:64';
+export const lanIp: string = inFamily('10.77.0.100');
+export const wanIp: string = inFamily('10.77.2.100');
+export const lanMac: string = byFamily(
+  '02:68:0a:4d:00:64',
+  virtualMacOf({ ip: lanIp, mac: 'virtual' })?.mac ?? '',
+);
 /** In no network of the client, which reaches it through the gateway alone. */
-const serverIp = '10.99.0.1';
+const serverIp = inFamily('10.99.0.1');
 const peers = [nodePath, join(import.meta.dirname, 'stream-peers.ts')];
 
 /** A file of examples/firewall-pair in the lab, whose first two paths are the links of the cluster. */
 export function pairFile(file: string): string {
-  return exampleFile('firewall-pair', file)
+  const text = exampleFile('firewall-pair', file)
     .replaceAll('203.0.113.', '10.77.2.')
     .replaceAll('eth0', 'net0')
     .replaceAll('eth1', 'net2')
     .replaceAll('eth2', 'net1');
+  const six = inFamily(text)
+    .replace(`${lanIp}/64`, '"$&, fe80::1/64"')
+    .replace(/, label: "[^"]*"/, '')
+    .replaceAll(/\bip (?=saddr|to)/g, 'ip6 ');
+  return byFamily(text, six);
 }
 
-/** The example between a client with a fixed ARP entry for its gateway, and a server. */
+/** The example between a client with a fixed ARP entry for its gateway, and a server. With IPv6 the client has its route from radvd. */
 export class FirewallPair {
   readonly cluster: TestCluster;
 
@@ -52,15 +63,22 @@ export class FirewallPair {
       const server = lab.host('server');
       await server.execOrThrow(['ip', 'address', 'add', serverIp, 'dev', 'lo']);
       await server.startUnit({ name: 'stream', argv: [...peers, 'serve', serverIp] });
-      const client = `ip route add ${serverIp} via ${lanIp}; ip neigh replace ${lanIp} lladdr ${lanMac} dev net0 nud permanent`;
-      await lab.execOutside(['sh', '-ec', client]);
+      const fixed = `ip neigh replace ${byFamily(lanIp, 'fe80::1')} lladdr ${lanMac} dev net0 nud permanent`;
+      await lab.execOutside(['sh', '-ec', fixed]);
+      let routers: readonly Unit[] = [];
       const setUp = firewallUnit(server);
       for (const host of [...nodes, ...spares].map((node) => lab.host(node))) {
         await host.writeFile('/etc/nftables.conf', pairFile('nftables.conf'));
         await host.execOrThrow(setUp.argv);
+        if (byFamily(false, true)) routers = [await startRadvd(host, ['gw-lan'])];
       }
       const cluster = await TestCluster.among(lab, nodes, config);
-      for (const host of cluster.hosts) host.enableUnits([setUp, await agentUnit()]);
+      for (const host of cluster.hosts) host.enableUnits([setUp, ...routers, await agentUnit()]);
+      const route = byFamily(
+        `ip route add ${serverIp} via ${lanIp}`,
+        `until ip route get ${serverIp}; do sleep 0.2; done`,
+      );
+      await lab.execOutside(['timeout', '25', 'sh', '-c', route]);
       return new FirewallPair(cluster);
     } catch (error) {
       await lab.down();
@@ -89,7 +107,7 @@ export class FirewallPair {
 function firewallUnit(server: Host): Unit {
   const script = `sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.rp_filter=1
 nft -f /etc/nftables.conf
-ip route add ${serverIp} via ${server.address(2)}`;
+ip route add ${serverIp} via ${inFamily(server.address(2))}`;
   return { name: 'firewall', argv: ['sh', '-ec', script] };
 }
 

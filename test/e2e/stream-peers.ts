@@ -7,7 +7,7 @@
  * For each line of its input, `fetch` prints a `StreamReport` about the time since the last one, as soon as both arrive.
  */
 import { createSocket } from 'node:dgram';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, isIPv6 } from 'node:net';
 import { createInterface } from 'node:readline';
 
 export interface StreamReport {
@@ -30,7 +30,7 @@ function serve(address: string): void {
     const timer = setInterval(() => connection.write(line), EVERY_MS);
     connection.on('error', () => {}).on('close', () => clearInterval(timer));
   }).listen(PORT, address);
-  const socket = createSocket('udp4').bind(PORT, address);
+  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4').bind(PORT, address);
   socket.on('message', (message, from) => socket.send(message, from.port, from.address));
 }
 
@@ -64,7 +64,9 @@ function fetch(address: string): void {
     .on('error', ({ message }) => {
       error = message;
     });
-  const socket = createSocket('udp4').on('message', () => datagrams.arrived());
+  const socket = createSocket(isIPv6(address) ? 'udp6' : 'udp4').on('message', () =>
+    datagrams.arrived(),
+  );
   setInterval(() => {
     socket.send('?', PORT, address, () => {});
     if (askedMs === undefined) return;

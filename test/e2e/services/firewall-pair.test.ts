@@ -2,13 +2,14 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { prepareAsRoot, routerPackages } from '../../../build/prepare.ts';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { Host } from '../../lab/host.ts';
+import { byFamily, inFamily } from '../../lab/ip-family.ts';
 import { follow } from '../../remedies/follow.ts';
 import { holdfast, type TestCluster } from '../cluster.ts';
 import { type Download, FirewallPair, lanIp, lanMac, pairFile, wanIp } from '../firewall-pair.ts';
 
 const patience = { timeout: 60_000, interval: 200 };
 const RETURN_MS = 6000;
-const six = { ip: 'fd77::100', mac: '00:00:5e:00:02:33' };
+const six = { ip: 'fd77::100', mac: '00:00:5e:00:02:34' };
 
 /** The example with a shorter delay, and an IPv6 address with the MAC address of VRRP. */
 const config = pairFile('cluster.yaml')
@@ -64,12 +65,20 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
     const macs = (text: string): readonly string[] => [
       ...new Set(text.match(/(?:[\da-f]{2}:){5}[\da-f]{2}/g)),
     ];
-    expect(macs(await outside(`arping -b -c 2 -I net0 ${lanIp}`))).toEqual([lanMac]);
-    expect(macs(await outside(`arping -b -c 2 -I net0 ${alpha.address()}`))).toEqual([alpha.mac()]);
+    const ask = (ip: string): string =>
+      byFamily(`arping -b -c 2 -I net0 ${ip}`, `ndisc6 -m ${ip} net0`);
+    expect(macs(await outside(ask(lanIp)))).toEqual([lanMac]);
+    expect(macs(await outside(ask(inFamily(alpha.address()))))).toEqual([alpha.mac()]);
     expect(macs(await outside(`ndisc6 -m ${six.ip} net0`))).toEqual([six.mac]);
     expect(await outside(`ping -c 1 -W 5 ${six.ip}`)).toContain(' 1 received');
     expect(
-      await alpha.execOrThrow(['ip', '-o', 'address', 'show', 'label', 'gw-lan:gw']),
+      await alpha.execOrThrow([
+        'ip',
+        '-o',
+        'address',
+        'show',
+        ...byFamily(['label', 'gw-lan:gw'], ['gw-lan']),
+      ]),
     ).toContain(lanIp);
     expect([await macsOn(alpha), await macsOn(bravo)]).toEqual([3, 0]);
     expect((await download.report()).seenAs).toBe(wanIp);
@@ -98,7 +107,7 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
     expect(await failbackDelayMs()).toBeGreaterThanOrEqual(RETURN_MS);
   });
 
-  it('keeps its devices through a restart of holdfast, and makes a deleted one again', async () => {
+  it('keeps its devices through a restart of holdfast, and repairs one that is deleted or switched off', async () => {
     const device = (): Promise<string> => alpha.execOrThrow(['ip', '-o', 'link', 'show', 'gw-lan']);
     const before = await device();
     const heart = (await alpha.unit('holdfast'))?.mainPid;
@@ -107,6 +116,9 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
     await cluster.untilCalm();
     expect(await device()).toBe(before);
     await alpha.execOrThrow(['ip', 'link', 'delete', 'gw-lan']);
+    await untilThrough(alpha);
+    await alpha.execOrThrow(['ip', 'link', 'set', 'gw-lan', 'down']);
+    await expect.poll(device, patience).toContain('LOWER_UP');
     await untilThrough(alpha);
     expect((await cluster.untilCalm()).facts.failures).toEqual([]);
   });
@@ -127,24 +139,28 @@ describe('examples/firewall-pair', { timeout: 240_000 }, () => {
 
   it('takes the device and the address of keepalived over, and leaves a foreign device alone', async () => {
     const vrrp = `vrrp_instance old { interface net0; virtual_router_id 51; priority 255; advert_int 1
-use_vmac; virtual_ipaddress { 10.77.0.110/24 label vrrp.51:old } }`;
+use_vmac; virtual_ipaddress { ${inFamily('10.77.0.110/24')}${byFamily(' label vrrp.51:old', '')} } }`;
     await alpha.writeFile('/etc/old.conf', vrrp.replaceAll(/; |(?<=\{) | (?=\})/g, '\n'));
     await alpha.startUnit({ name: 'old', argv: ['keepalived', '-nlP', '-f', '/etc/old.conf'] });
     const shown = async (): Promise<string> =>
-      (await alpha.exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'vrrp.51'])).stdout;
-    await expect.poll(shown, patience).toContain('10.77.0.110');
+      (await alpha.exec(['ip', '-o', 'address', 'show', 'dev', 'vrrp.51', 'scope', 'global']))
+        .stdout;
+    await expect.poll(shown, patience).toContain(inFamily('10.77.0.110'));
     const [index] = (await shown()).split(':');
     // On any other signal it removes both.
     const end =
       'kill -STOP $(cat /run/keepalived.pid); kill -KILL $(cat /run/vrrp.pid /run/keepalived.pid)';
     await alpha.execOrThrow(['sh', '-c', end]);
-    const parameters = 'mac: "00:00:5e:00:01:33", mac-device: vrrp.51, label: "vrrp.51:old"';
+    const parameters = byFamily(
+      'mac: "00:00:5e:00:01:33", mac-device: vrrp.51, label: "vrrp.51:old"',
+      'mac: "00:00:5e:00:02:33", mac-device: vrrp.51',
+    );
     const more = `  old: { agent: address, with: { ip: 10.77.0.110/24, device: net0, ${parameters} } }
   wrong: { agent: address, with: { ip: 10.77.0.111/24, mac: virtual, mac-device: net1 } }\ngroups:`;
-    await cluster.configure(config.replace('groups:', more));
+    await cluster.configure(config.replace('groups:', inFamily(more)));
     await expect
       .poll(shown, patience)
-      .toMatch(new RegExp(`^${index}: .*vrrp.51:old.*valid_lft 1sec`));
+      .toMatch(new RegExp(`^${index}: .*${byFamily('vrrp.51:old', 'inet6')}.*valid_lft 1sec`));
     await cluster.until('the start fails', ({ facts }) =>
       facts.failures.some(({ reason }) => reason.includes('macvlan device cannot be made')),
     );

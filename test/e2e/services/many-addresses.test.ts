@@ -1,19 +1,25 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../../lab/host.ts';
+import { byFamily, inFamily } from '../../lab/ip-family.ts';
 import { TestCluster } from '../cluster.ts';
 import { exampleConfig, exampleHosts } from './example.ts';
 import { siteFile } from './site.ts';
 
 /** On the path that has none of the hundred: there, the observer's questions come from many addresses. */
-const main = '10.77.0.100';
+const main = inFamily('10.77.0.100');
+const hundred = Array.from({ length: 100 }, (_, at) => inFamily(`10.77.1.${110 + at}`));
 
 let cluster: TestCluster;
 beforeAll(async () => {
   cluster = await TestCluster.up({
     name: `many-${process.pid % 100_000}`,
     hosts: exampleHosts,
-    config: exampleConfig('many-addresses'),
-    prepare: (host: Host) => host.writeFile('/etc/nginx/sites-enabled/default', siteFile),
+    config: inFamily(exampleConfig('many-addresses')),
+    prepare: (host: Host) =>
+      host.writeFile(
+        '/etc/nginx/sites-enabled/default',
+        siteFile.replace('80', byFamily('80', '[::]:80')),
+      ),
   });
 });
 afterAll(async () => {
@@ -22,10 +28,8 @@ afterAll(async () => {
 
 /** How many of the hundred addresses a host has. */
 async function countOn(host: Host): Promise<number> {
-  const text = await host.execOrThrow(['ip', '-o', '-4', 'address', 'show', 'dev', 'net1']);
-  return [...text.matchAll(/inet 10\.77\.1\.(\d+)\//g)].filter(
-    ([, number]) => Number(number) >= 110,
-  ).length;
+  const text = await host.execOrThrow(['ip', '-o', 'address', 'show', 'dev', 'net1']);
+  return hundred.filter((address) => text.includes(` ${address}/`)).length;
 }
 
 async function counts(): Promise<readonly number[]> {
@@ -35,8 +39,8 @@ async function counts(): Promise<readonly number[]> {
 describe('examples/many-addresses', () => {
   it('has all hundred on one host, and each answers', async () => {
     expect((await counts()).toSorted((a, b) => a - b)).toEqual([0, 0, 100]);
-    const script = `for n in $(seq 110 209); do
-      curl -s -m 5 http://10.77.1.$n/ || echo "10.77.1.$n does not answer"
+    const script = `for ip in ${hundred.join(' ')}; do
+      curl -s -m 5 "http://${byFamily('$ip', '[$ip]')}/" || echo "$ip does not answer"
     done | sort | uniq -c`;
     const { stdout } = await cluster.lab.execOutside(['/bin/sh', '-c', script]);
     expect(stdout.trim()).toBe(`100 ${(await cluster.activeHost()).name}`);

@@ -7,6 +7,7 @@ import { Addresses, type HeldAddress } from '../../../src/runtime/gate/addresses
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
+import { byFamily, inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
 import { promptMs, until } from './support.ts';
 
@@ -31,6 +32,8 @@ describe('floating IPs between two hosts', () => {
 
   beforeAll(() => {
     networks = new TwoNetworks();
+    // Tests unplug the cable by switching that device off.
+    networks.run(networks.right, 'sysctl', '-qw', 'net.ipv6.conf.net0.keep_addr_on_down=1');
   });
   afterAll(() => networks.remove());
 
@@ -73,7 +76,7 @@ describe('floating IPs between two hosts', () => {
   });
   afterEach(async () => {
     clearInterval(renewal);
-    await perform('stop', { ip: '10.99.0.50' });
+    await perform('stop', { ip: inFamily('10.99.0.50') });
     agent.close();
     launcher.close();
     heart.close();
@@ -106,13 +109,13 @@ describe('floating IPs between two hosts', () => {
   }
 
   test('a prepared start sets a free address, and refuses one that has become static meanwhile', async () => {
-    const parameters = { ip: '10.99.0.50' };
+    const parameters = { ip: inFamily('10.99.0.50') };
     agent.prepare(operationOf('start', parameters));
     expect(await perform('start', parameters)).toMatchObject({ exitCode: 0 });
     await perform('stop', parameters);
     agent.prepare(operationOf('start', parameters));
     await agent.devices();
-    const own = ['10.99.0.50/24', 'dev', 'net0'];
+    const own = [inFamily('10.99.0.50/24'), 'dev', 'net0'];
     networks.ip(networks.left, 'addr', 'add', ...own);
     renews = false;
     const answer = await perform('start', parameters);
@@ -174,24 +177,26 @@ describe('floating IPs between two hosts', () => {
   });
 
   test('an address that somebody deletes is there again immediately, and that is told', async () => {
-    const ip = '10.99.0.50';
+    const ip = inFamily('10.99.0.50');
     await perform('start', { ip });
-    networks.ip(networks.left, 'addr', 'del', `${ip}/24`, 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
     expect(await until(() => mended.length > 0)).toBeLessThan(promptMs);
-    expect(mended).toEqual(['vip: 10.99.0.50 was removed from net0 and has been restored']);
+    expect(mended).toEqual([
+      inFamily('vip: 10.99.0.50 was removed from net0 and has been restored'),
+    ]);
     expect(await perform('monitor', { ip })).toMatchObject({ exitCode: 0 });
     expect(gone).toEqual([]);
   });
 
   test('a monitor that comes before a deleted address is set again waits for that', async () => {
-    const ip = '10.99.0.50';
+    const ip = inFamily('10.99.0.50');
     renews = false;
     await perform('start', { ip });
     let answer = (): void => {};
     setting = new Promise((resolve) => {
       answer = resolve;
     });
-    networks.ip(networks.left, 'addr', 'del', `${ip}/24`, 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
     await until(() => setCalls === 2);
     const monitor = perform('monitor', { ip });
     // Without waiting it would have answered by then that the address is not set.
@@ -202,43 +207,43 @@ describe('floating IPs between two hosts', () => {
   });
 
   test('addresses that are taken away together are told together', async () => {
-    const ip = '10.99.0.224-10.99.0.239/24';
+    const ip = inFamily('10.99.0.224-10.99.0.239/24');
     renews = false; // Or they would be there again before anybody looked.
     expect(await perform('start', { ip })).toMatchObject({ exitCode: 0 });
-    networks.ip(networks.left, 'addr', 'flush', 'dev', 'net0', 'to', '10.99.0.224/28');
+    networks.ip(networks.left, 'addr', 'flush', 'dev', 'net0', 'to', inFamily('10.99.0.224/28'));
     await until(() => mended.length > 0);
     expect(mended[0]).toMatch(
-      /^vip: 10\.99\.0\.\d+ and \d+ more were removed from net0 and have been restored$/,
+      /^vip: (?:10\.99\.0\.\d+|fd99::\w+) and \d+ more were removed from net0 and have been restored$/,
     );
     await perform('stop', { ip });
   });
 
   test('an address that the heart does not set again is told as gone', async () => {
-    const ip = '10.99.0.50';
+    const ip = inFamily('10.99.0.50');
     renews = false;
     await perform('start', { ip });
     refusal = 'the gate is shut';
-    networks.ip(networks.left, 'addr', 'del', `${ip}/24`, 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
     expect(await until(() => gone.length > 0)).toBeLessThan(promptMs);
-    expect(gone).toEqual(['vip: 10.99.0.50 was removed from net0: the gate is shut']);
+    expect(gone).toEqual([inFamily('vip: 10.99.0.50 was removed from net0: the gate is shut')]);
   });
 
   test('an address that is taken away again and again has failed', async () => {
-    const ip = '10.99.0.50';
+    const ip = inFamily('10.99.0.50');
     renews = false;
     await perform('start', { ip });
     for (let times = 1; times <= 6; times += 1) {
-      networks.ip(networks.left, 'addr', 'del', `${ip}/24`, 'dev', 'net0');
+      networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
       await until(() => mended.length + gone.length === times);
     }
     expect(mended).toHaveLength(5);
     expect(gone).toEqual([
-      'vip: 10.99.0.50 was removed from net0: removed 5 times within a minute',
+      inFamily('vip: 10.99.0.50 was removed from net0: removed 5 times within a minute'),
     ]);
   });
 
   test('an address whose link is unplugged says so, and is announced again when it comes back', async () => {
-    const ip = '10.99.0.54';
+    const ip = inFamily('10.99.0.54');
     await perform('start', { ip });
     networks.ip(networks.right, 'link', 'set', 'net0', 'down');
     await until(() => networks.ip(networks.left, 'link', 'show', 'net0').includes('NO-CARRIER'));
@@ -255,15 +260,15 @@ describe('floating IPs between two hosts', () => {
   });
 
   test('all of many addresses are announced when their link comes back', async () => {
-    const addresses = Array.from({ length: 50 }, (_, at) => `10.99.0.${100 + at}`);
-    await perform('start', { ip: '10.99.0.100-10.99.0.149/24' });
+    const addresses = Array.from({ length: 50 }, (_, at) => inFamily(`10.99.0.${100 + at}`));
+    await perform('start', { ip: inFamily('10.99.0.100-10.99.0.149/24') });
     networks.ip(networks.right, 'link', 'set', 'net0', 'down');
     await until(() => doubts.includes('net0 has lost its carrier'));
     networks.ip(networks.right, 'link', 'set', 'net0', 'up');
     const stale = ['lladdr', '02:00:00:00:00:99', 'dev', 'net0', 'nud', 'stale'];
     for (const ip of addresses) networks.ip(networks.right, 'neigh', 'replace', ip, ...stale);
     await until(() => !networks.ip(networks.right, 'neigh', 'show').includes('00:99'));
-    await perform('stop', { ip: '10.99.0.100-10.99.0.149/24' });
+    await perform('stop', { ip: inFamily('10.99.0.100-10.99.0.149/24') });
   });
 
   test.each(['net0:1', 'enp1s0', undefined])(
@@ -287,55 +292,56 @@ describe('floating IPs between two hosts', () => {
   );
 
   test('an address of the host itself is neither taken over nor removed', async () => {
-    const own = { ip: '10.99.0.1/24' };
-    const reason =
-      '10.99.0.1 is a static address of left (net0): remove it there, or choose another floating address';
+    const own = { ip: inFamily('10.99.0.1/24') };
+    const reason = inFamily(
+      '10.99.0.1 is a static address of left (net0): remove it there, or choose another floating address',
+    );
     expect(await perform('monitor', own)).toMatchObject({ exitCode: 7, reason });
     expect(await perform('start', own)).toMatchObject({ exitCode: 1, reason });
     expect(await perform('stop', own)).toMatchObject({ exitCode: 0, reason });
     expect(setCalls).toBe(0);
     const shown = networks.ip(networks.left, 'addr', 'show', 'dev', 'net0', 'permanent');
-    expect(shown).toContain(' 10.99.0.1/24 ');
+    expect(shown).toContain(inFamily(' 10.99.0.1/24 '));
   });
 
   test('an address whose network comes late is an ordinary failure, and possible as soon as that is there', async () => {
-    const late = { ip: '10.50.0.100/24' };
+    const late = { ip: inFamily('10.50.0.100/24') };
     expect(await perform('start', late)).toMatchObject({
       exitCode: 1,
-      reason: 'no network of this host contains 10.50.0.100: set a device and a prefix',
+      reason: inFamily('no network of this host contains 10.50.0.100: set a device and a prefix'),
     });
     // The cluster stops what has failed, before it tries elsewhere.
     expect(await perform('stop', late)).toMatchObject({ exitCode: 0 });
     expect(possible).toEqual([]);
-    networks.ip(networks.left, 'addr', 'add', '10.50.0.1/24', 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'add', inFamily('10.50.0.1/24'), 'dev', 'net0');
     await until(() => possible.length > 0);
-    expect(possible).toEqual(['net0 can now hold 10.50.0.100']);
+    expect(possible).toEqual([inFamily('net0 can now hold 10.50.0.100')]);
     expect(await perform('start', late)).toMatchObject({ exitCode: 0 });
     expect(await perform('stop', late)).toMatchObject({ exitCode: 0 });
-    networks.ip(networks.left, 'addr', 'del', '10.50.0.1/24', 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', inFamily('10.50.0.1/24'), 'dev', 'net0');
   });
 
   test('events go on after the process that follows them was killed', async () => {
-    const ip = '10.99.0.50';
+    const ip = inFamily('10.99.0.50');
     renews = false;
     await perform('start', { ip });
     const follower = childrenOf(process.pid).find((pid) => commandOf(pid).includes('monitor'));
     process.kill(Number(follower), 'SIGKILL');
-    networks.ip(networks.left, 'addr', 'del', `${ip}/24`, 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
     await until(() => mended.length > 0);
   });
 
   test('an address is taken away from wherever it is, whatever this host would choose now', async () => {
-    const ip = '10.99.0.55';
+    const ip = inFamily('10.99.0.55');
     // As the heart sets it for the devices of its host: the floating address stays when the host's own one is removed.
     networks.run(networks.left, 'sysctl', '-qw', 'net.ipv4.conf.net0.promote_secondaries=1');
     await perform('start', { ip });
-    networks.ip(networks.left, 'addr', 'del', '10.99.0.1/24', 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'del', inFamily('10.99.0.1/24'), 'dev', 'net0');
     await until(() => networks.ip(networks.left, 'addr', 'show', 'dev', 'net0').includes(ip));
     expect(await perform('monitor', { ip })).toMatchObject({ exitCode: 0 });
     expect(await perform('stop', { ip })).toMatchObject({ exitCode: 0 });
     expect(await perform('monitor', { ip })).toMatchObject({ exitCode: 7 });
-    networks.ip(networks.left, 'addr', 'add', '10.99.0.1/24', 'dev', 'net0');
+    networks.ip(networks.left, 'addr', 'add', inFamily('10.99.0.1/24'), 'dev', 'net0');
   });
 
   test('a hundred addresses of one resource are there, watched and gone within a moment each', async () => {
@@ -360,13 +366,14 @@ describe('floating IPs between two hosts', () => {
   });
 
   test('neighbours that remember another host for the last of a hundred addresses are corrected with the first', async () => {
-    const ip = '10.99.0.100-10.99.0.199/24';
+    const ip = inFamily('10.99.0.100-10.99.0.199/24');
     const stale = ['lladdr', '02:00:00:00:00:99', 'dev', 'net0', 'nud', 'stale'];
-    networks.ip(networks.right, 'neigh', 'replace', '10.99.0.199', ...stale);
+    networks.ip(networks.right, 'neigh', 'replace', inFamily('10.99.0.199'), ...stale);
     await perform('start', { ip });
     // All in turn, some at a time, took half a minute.
     await until(
-      () => !networks.ip(networks.right, 'neigh', 'show', '10.99.0.199').includes('00:99'),
+      () =>
+        !networks.ip(networks.right, 'neigh', 'show', inFamily('10.99.0.199')).includes('00:99'),
       15_000,
     );
     await perform('stop', { ip });
@@ -374,18 +381,20 @@ describe('floating IPs between two hosts', () => {
 
   test('of many addresses those that somebody has are told with his hardware address', async () => {
     const mac = /link\/ether (\S+)/.exec(networks.ip(networks.right, 'link', 'show', 'net0'))?.[1];
-    for (const ip of ['10.99.0.211', '10.99.0.212']) {
-      networks.ip(networks.right, 'addr', 'add', `${ip}/24`, 'dev', 'net0');
+    for (const ip of [inFamily('10.99.0.211'), inFamily('10.99.0.212')]) {
+      networks.ip(networks.right, 'addr', 'add', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
     }
-    expect(await perform('start', { ip: '10.99.0.210-215/24' })).toMatchObject({
+    expect(await perform('start', { ip: inFamily('10.99.0.210-10.99.0.215/24') })).toMatchObject({
       exitCode: 1,
-      reason: `10.99.0.211 is in use on the network of net0 by ${mac}, and 1 more are in use`,
+      reason: inFamily(
+        `10.99.0.211 is in use on the network of net0 by ${mac}, and 1 more are in use`,
+      ),
     });
     expect(setCalls).toBe(0);
   });
 
   test('neighbours are corrected again and again where that is asked for', async () => {
-    const ip = '10.99.0.56';
+    const ip = inFamily('10.99.0.56');
     await perform('start', { ip, announce: '1s' });
     // After the announcements that follow a start.
     await new Promise((resolve) => setTimeout(resolve, 5_200));
@@ -420,10 +429,12 @@ describe('floating IPs between two hosts', () => {
   );
 
   test('parameters that cannot be are told', async () => {
-    expect(await perform('start', { ip: '10.99.0.50', device: 'no device' })).toMatchObject({
+    expect(
+      await perform('start', { ip: inFamily('10.99.0.50'), device: 'no device' }),
+    ).toMatchObject({
       exitCode: 6,
     });
-    expect(await perform('stop', { ip: '10.1.1.1' })).toMatchObject({ exitCode: 0 });
+    expect(await perform('stop', { ip: inFamily('10.1.1.1') })).toMatchObject({ exitCode: 0 });
   });
 });
 

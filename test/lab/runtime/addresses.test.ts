@@ -16,6 +16,7 @@ import {
 } from '../../../src/runtime/gate/addresses.ts';
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
 import { type KernelEvent, KernelEvents } from '../../../src/runtime/resources/kernel-events.ts';
+import { byFamily, inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
 import { promptMs, until } from './support.ts';
 
@@ -26,6 +27,7 @@ const v4: HeldAddress = {
   device: 'net0',
 };
 const v6: HeldAddress = { ...v4, address: 'fd99::50', prefix: 64 };
+const vip = byFamily(v4, v6);
 
 describe('addresses that the heart holds', () => {
   let networks: TwoNetworks;
@@ -115,18 +117,18 @@ describe('addresses that the heart holds', () => {
   }
 
   test('what goes wrong is told in the words of the kernel', async () => {
-    expect(await set({ ...v4, device: 'nope' })).toBe('Cannot find device "nope"');
-    expect(await set(v4)).toBeUndefined();
+    expect(await set({ ...vip, device: 'nope' })).toBe('Cannot find device "nope"');
+    expect(await set(vip)).toBeUndefined();
   });
 
   test('removing an address that is not there is no error', async () => {
-    expect(await remove({ ...v4, address: '10.99.0.60' })).toBeUndefined();
+    expect(await remove({ ...vip, address: inFamily('10.99.0.60') })).toBeUndefined();
   });
 
   test('a hundred are taken away in one go, also after `ip` was killed', async () => {
     const many = Array.from({ length: 100 }, (_, at) => ({
-      ...v4,
-      address: `10.99.0.${100 + at}`,
+      ...vip,
+      address: inFamily(`10.99.0.${100 + at}`),
     }));
     expect(await Promise.all(many.map(set))).toEqual(many.map(() => undefined));
     const removeAll = (): Promise<readonly LeftAddress[]> =>
@@ -140,8 +142,8 @@ describe('addresses that the heart holds', () => {
 
   test('each answer belongs to its own request', async () => {
     const many = Array.from({ length: 40 }, (_, i) => ({
-      ...v4,
-      address: `10.99.0.${100 + i}`,
+      ...vip,
+      address: inFamily(`10.99.0.${100 + i}`),
       device: i % 3 === 0 ? 'nope' : 'net0',
     }));
     const answers = await Promise.all(many.map(set));
@@ -165,28 +167,28 @@ describe('addresses that the heart holds', () => {
   });
 
   test('one that is taken away before it was set is not set afterwards', async () => {
-    const other = { ...v4, address: '10.99.0.61' };
+    const other = { ...vip, address: inFamily('10.99.0.61') };
     // The first one keeps `ip` busy: what follows has to wait for its turn.
-    const answers = [set(other), set(v4), remove(v4)];
+    const answers = [set(other), set(vip), remove(vip)];
     expect(await Promise.all(answers)).toEqual([undefined, 'it was taken away again', undefined]);
-    expect(isThere(v4)).toBe(false);
-    const last = [set(other), remove(v4), set(v4)];
+    expect(isThere(vip)).toBe(false);
+    const last = [set(other), remove(vip), set(vip)];
     expect(await Promise.all(last)).toEqual([undefined, undefined, undefined]);
-    expect(isThere(v4)).toBe(true);
-    await Promise.all([remove(v4), remove(other)]);
+    expect(isThere(vip)).toBe(true);
+    await Promise.all([remove(vip), remove(other)]);
   });
 
   test('a new ip process takes over when the old one was killed', async () => {
-    await set(v4);
-    await remove(v4);
+    await set(vip);
+    await remove(vip);
     networks.killIp(networks.left);
-    expect(await set(v4)).toBeUndefined();
-    expect(isThere(v4)).toBe(true);
-    await remove(v4);
+    expect(await set(vip)).toBeUndefined();
+    expect(isThere(vip)).toBe(true);
+    await remove(vip);
   });
 
   test('a device that was made again under its old name is found', async () => {
-    const bridge = { ...v4, device: 'br9', address: '10.98.0.5' };
+    const bridge = { ...vip, device: 'br9', address: inFamily('10.98.0.5') };
     for (let i = 0; i < 2; i += 1) {
       networks.ip(networks.left, 'link', 'add', 'br9', 'type', 'bridge');
       expect(await set(bridge)).toBeUndefined();

@@ -5,10 +5,11 @@ import { resourceId } from '../../../src/model/ids.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import { ReachWatch } from '../../../src/runtime/resources/reach-watch.ts';
+import { inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
 
-const vip = { resource: resourceId('vip'), parameters: { ip: '10.99.0.50' } };
+const vip = { resource: resourceId('vip'), parameters: { ip: inFamily('10.99.0.50') } };
 
 describe('the connections of a host that holds no address', () => {
   let networks: TwoNetworks;

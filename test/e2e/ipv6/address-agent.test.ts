@@ -1,0 +1,4 @@
+import { switchToIpv6 } from '../../lab/ip-family.ts';
+
+switchToIpv6();
+await import('../../lab/runtime/address-agent.test.ts');
