@@ -222,7 +222,7 @@ export class Addresses {
 
   #answer({ held, done, isRetry }: Setting, { errors, isCutOff }: IpAnswer, at: number): void {
     const error = isCutOff ? (errors.get(0) ?? 'ip ended') : errors.get(at);
-    if (error !== undefined && !isRetry && (isCutOff || /device/i.test(error))) {
+    if (error !== undefined && !isRetry && (isCutOff || /device|interface/i.test(error))) {
       this.#ip.restart(); // It may remember the number that the device had before it was made again.
       this.#settings.push(...this.#withoutLeaving([{ held, done, isRetry: true }]));
       return;
