@@ -30,12 +30,14 @@ ExecStart=/bin/sh -ec '${script}'
   return [{ path: `${units}/${name}`, text }, enabled(name, 'sysinit', `/${units}`)];
 }
 
-/** The settings of its own network become writable, and udev applies sysctl.d to each new device. `/sys` stays read-only. */
+/** The settings and devices of its own network become writable, and udev applies sysctl.d to each new device. The rest stays read-only. */
 const withUdev: readonly DiskFile[] = [
   ...atBoot(
     'lab-settings.service',
     'systemd-sysctl.service systemd-udevd.service ufw.service',
-    'mount --bind /proc/sys/net /proc/sys/net; mount -o remount,bind,rw /proc/sys/net',
+    ['/proc/sys/net', '/sys/devices/virtual/net']
+      .map((it) => `mount --bind ${it} ${it}; mount -o remount,rw ${it}`)
+      .join('; '),
   ),
   {
     path: `${units}/systemd-udevd.service.d/lab.conf`,
