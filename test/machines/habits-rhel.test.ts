@@ -90,6 +90,22 @@ ${opened.replace('--permanent', '--permanent --zone=internal --add-port=3780/udp
     );
     await expect.poll(() => zoneOn(alpha), promised).toBe('no zone');
   });
+
+  test('a port that only the default zone has open is not closed without a person', async () => {
+    await sh(
+      alpha,
+      `for net in net0 net1; do nmcli connection modify $net connection.zone internal; done
+firewall-cmd --zone=public --add-port=8080/tcp`,
+    );
+    await gateway.applyAgain();
+    await follow(alpha, {
+      code: 'need-unmet',
+      proposes:
+        'on alpha: firewall-offline-cmd --zone=internal --change-interface=gw-lan && firewall-cmd --reload',
+      first: async () => expect(await zoneOn(alpha)).toBe('no zone'),
+    });
+    await gateway.moveTo(alpha);
+  });
 });
 
 describeWebServer({ ...system, prepared: opened });

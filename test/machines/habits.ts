@@ -63,6 +63,11 @@ export class Gateway {
     await this.reader.next('holdfast cluster create');
   }
 
+  async applyAgain(): Promise<void> {
+    await this.alpha.writeFile('/srv/site.yaml', config);
+    await sh(this.alpha, 'holdfast apply -f /srv/site.yaml --yes --wait');
+  }
+
   /** Which ways answer a client that has forgotten its neighbours. */
   async answering(): Promise<readonly string[]> {
     const { lab, desk } = this.reader;

@@ -32,9 +32,8 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, a virtual MAC gets the zone of firewalld that its parent device has, in place of the default zone',
-        remedy:
-          'if only the default zone allows its service, first [bind the device to that one](host-needs.md#firewalld)',
+          'After `--finish`, a virtual MAC gets the zone of firewalld that its parent device has, unless the default zone has other open ports',
+        remedy: 'to keep the default zone, first [bind the device to it](host-needs.md#firewalld)',
         concerns: 'addresses',
       },
       {

@@ -36,7 +36,7 @@ class NeedsWatch implements Port {
   constructor(around: PortAround) {
     this.#around = around;
     this.#keeper = new HostKeeper({
-      runDirectory: around.directories.run,
+      stateDirectory: around.directories.state,
       devices: () => around.resources.devices(),
       onChange: () => void this.#lookAgain(),
     });

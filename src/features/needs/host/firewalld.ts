@@ -21,6 +21,11 @@ const changes: readonly string[] = [
   ),
 ];
 
+/** Distributions ship their default zone with these. */
+const stock: ReadonlySet<string> = new Set(
+  ['ssh', 'dhcpv6-client', 'cockpit'].map((it) => `services ${it}`),
+);
+
 /** firewalld by D-Bus, because firewall-cmd starts Python for each question. An answer is undefined if it does not run or answer. */
 export class Firewalld {
   readonly #onChange: () => void;
@@ -39,6 +44,17 @@ export class Firewalld {
 
   defaultZone(): Promise<string | undefined> {
     return this.#call(path, name, 'getDefaultZone');
+  }
+
+  /** Whether a zone accepts everything that the administrator has opened in another one. */
+  async covers(zone: string, other: string): Promise<boolean> {
+    const [own, others] = await Promise.all(
+      [zone, other].map(async (it) =>
+        openingsIn(await this.#value(path, `${name}.zone`, 'getZoneSettings2', it)),
+      ),
+    );
+    if (own === undefined || others === undefined) return false;
+    return own.has('target ACCEPT') || others.difference(stock).isSubsetOf(own);
   }
 
   /** The device need not exist. This lasts until the next reload. */
@@ -74,11 +90,17 @@ export class Firewalld {
   }
 
   async #call(
+    ...call: readonly [string, string, string, ...string[]]
+  ): Promise<string | undefined> {
+    return (await this.#value(...call))?.toString();
+  }
+
+  async #value(
     object: string,
     part: string,
     member: string,
     ...args: readonly string[]
-  ): Promise<string | undefined> {
+  ): Promise<unknown> {
     const bus = this.#connected();
     if (bus === undefined) return undefined;
     try {
@@ -88,7 +110,7 @@ export class Firewalld {
         ANSWER_MS,
       );
       const call = { destination: String(owner), path: object, interface: part, member, args };
-      return String((await bus.call(call, ANSWER_MS))[0]);
+      return (await bus.call(call, ANSWER_MS))[0];
     } catch (error) {
       if (!(error instanceof BusError)) this.#silentUntilMs = performance.now() + ANSWER_MS;
       return undefined;
@@ -113,4 +135,15 @@ export class Firewalld {
     this.#bus = bus;
     return bus;
   }
+}
+
+/** The entries of a zone that let packets in, such as `ports 80,tcp`. */
+function openingsIn(settings: unknown): ReadonlySet<string> | undefined {
+  if (settings === undefined) return undefined;
+  const lists = ['services', 'ports', 'source_ports', 'forward_ports', 'protocols', 'rules_str'];
+  return new Set(
+    Object.entries(Object(settings)).flatMap(([key, value]) =>
+      lists.includes(key) || value === 'ACCEPT' ? [value].flat().map((it) => `${key} ${it}`) : [],
+    ),
+  );
 }

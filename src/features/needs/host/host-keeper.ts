@@ -1,6 +1,7 @@
 import { compareVersions } from '../../../model/condition-holds.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import type { AddressPlace, HostNeed, UnmetNeed } from '../../../model/readiness/host-needs.ts';
+import { virtualMacOf } from '../../../model/virtual-mac.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { programVersion } from '../../../runtime/program-version.ts';
 import { programLack, type Trouble } from '../../../runtime/readiness/find-lacks.ts';
@@ -12,7 +13,7 @@ import { ufwTrouble } from './ufw.ts';
 import { Zones } from './zones.ts';
 
 export interface KeeperOptions {
-  readonly runDirectory: string;
+  readonly stateDirectory: string;
   readonly devices: () => Promise<readonly Device[]>;
   /** The host may have forgotten what was set. */
   readonly onChange: () => void;
@@ -34,7 +35,7 @@ export class HostKeeper {
   constructor(options: KeeperOptions) {
     this.#options = options;
     this.#firewalld = new Firewalld(options.onChange);
-    this.#zones = new Zones(this.#firewalld, options.runDirectory);
+    this.#zones = new Zones(this.#firewalld, options.stateDirectory);
   }
 
   /** Returns the needs that stay unmet. */
@@ -47,7 +48,9 @@ export class HostKeeper {
     if (rights.isArmed) {
       const needs = uses.map(({ need }) => need);
       this.#settings.shareWithUdev(needs.filter((it) => it.kind === 'own-setting'));
-      await this.#zones.keepOnly(needs.flatMap((it) => (it.kind === 'zone' ? it.device : [])));
+      await this.#zones.keepOnly(
+        declared.flatMap((it) => virtualMacOf(it.primitive.parameters)?.device ?? []),
+      );
     }
     const answers = new Map<string, Trouble | undefined>();
     const unmet = new Map<string, UnmetNeed & { readonly resources: ResourceId[] }>();

@@ -1,4 +1,5 @@
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -11,10 +12,11 @@ export class Zones {
   /** Lines `DEVICE ZONE`, by which the next agent knows the bindings of this one from those of the administrator. */
   readonly #file: string;
   readonly #bound: Map<string, string>;
+  #saving: Promise<void> = Promise.resolve();
 
-  constructor(firewalld: Firewalld, runDirectory: string) {
+  constructor(firewalld: Firewalld, stateDirectory: string) {
     this.#firewalld = firewalld;
-    this.#file = join(runDirectory, 'firewall-zones');
+    this.#file = join(stateDirectory, 'firewall-zones');
     const lines = [...(readText(this.#file) ?? '').matchAll(/^(\S+) (\S+)$/gm)];
     this.#bound = new Map(lines.map(([, device = '', zone = '']) => [device, zone]));
   }
@@ -30,12 +32,13 @@ export class Zones {
     if (below === undefined || usual === undefined) return undefined;
     const [present, wanted] = [own || usual, below || usual];
     if (present === wanted) return undefined;
-    if (mayBind) await firewalld.bind(device, wanted);
+    // A device from an earlier release or from keepalived may have clients that rely on the default zone.
+    if (mayBind && (this.#bound.has(device) || (await firewalld.covers(wanted, present))))
+      await firewalld.bind(device, wanted);
     const found = await firewalld.zoneOf(device);
     if (found === undefined) return undefined;
     if (found === wanted) {
-      this.#bound.set(device, wanted);
-      this.#save();
+      this.#note(device, wanted);
       journal('info', `agent: ${device} is now in the zone ${wanted} of firewalld, like ${parent}`);
       return undefined;
     }
@@ -50,14 +53,18 @@ export class Zones {
     for (const [device, zone] of this.#bound) {
       if (devices.includes(device) || existsSync(`/proc/sys/net/ipv4/conf/${device}`)) continue;
       await this.#firewalld.unbind(device, zone);
-      this.#bound.delete(device);
-      this.#save();
+      this.#note(device, undefined);
     }
   }
 
-  #save(): void {
-    const lines = [...this.#bound].map(([device, zone]) => `${device} ${zone}\n`);
-    if (lines.length === 0) rmSync(this.#file, { force: true });
-    else writeFileSync(this.#file, lines.join(''));
+  /** No repair waits for the disk. */
+  #note(device: string, zone: string | undefined): void {
+    if (this.#bound.get(device) === zone) return;
+    if (zone === undefined) this.#bound.delete(device);
+    else this.#bound.set(device, zone);
+    const text = [...this.#bound].map((line) => `${line.join(' ')}\n`).join('');
+    this.#saving = this.#saving
+      .then(() => (text === '' ? rm(this.#file, { force: true }) : writeFile(this.#file, text)))
+      .catch((error: unknown) => journal('warning', `agent: ${this.#file} is not saved: ${error}`));
   }
 }
