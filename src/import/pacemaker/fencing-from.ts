@@ -54,7 +54,9 @@ export function withFencing(config: ClusterConfig, from: FencingFrom): ClusterCo
     ([, { agent }]) => kindOf(agent).fenceAgent === undefined,
   );
   const named = new Set([...left, ...[...templates, ...tags].map(([name]) => name)]);
-  const rules = config.rules.filter((rule) => isKept(rule, named, from));
+  const isKept = (rule: Rule): boolean => ruleNames(rule).every((name) => named.has(name));
+  const rules = config.rules.filter(isKept);
+  for (const rule of config.rules) if (!isKept(rule)) noteRule(rule, devices, from);
   const { templates: _, tags: __, ...rest } = config;
   return {
     ...rest,
@@ -102,13 +104,18 @@ function withoutDevices(resource: ResourceConfig): ResourceConfig | undefined {
   return of?.kind === 'primitive' || of?.kind === 'group' ? { ...resource, of } : undefined;
 }
 
-function isKept(rule: Rule, known: ReadonlySet<string>, { index, notes }: Source): boolean {
-  if (ruleNames(rule).every((name) => known.has(name))) return true;
-  // Where a device may not run is said by `run-on`.
-  if (bannedNode(rule) !== undefined) return false;
+/** Says what has become of a rule about a fence device. */
+function noteRule(rule: Rule, devices: readonly FenceDevice[], { index, notes }: Source): void {
+  const node = bannedNode(rule);
+  const device = devices.find(({ id }) => ruleNames(rule).some((name) => name === id));
   const place = notes.at(index.get(rule.id), 'fencing');
-  place.leftOut(`rule ${rule.id}: fence devices have no place; see run-on`);
-  return false;
+  if (node === undefined || device === undefined) {
+    place.leftOut(`rule ${rule.id}: fence devices have no place; see run-on`);
+  } else if (device.runners !== undefined) {
+    place.adapted(`rule ${rule.id} has become \`run-on\` of ${device.id}`);
+  } else if (device.targets.length === 1 && device.targets[0]?.node === node) {
+    place.adapted(`rule ${rule.id}: not needed, because a node never fences itself`);
+  } else place.leftOut(`rule ${rule.id}: with it no node could run ${device.id}`);
 }
 
 /** The node that a rule forbids without a condition. */

@@ -223,6 +223,23 @@ test('a node from which a rule bans a device does not run it', () => {
   expect(config.fencing?.devices[0]?.runners).toEqual(['bravo']);
 });
 
+test.each([
+  ['alpha', ['alpha'], 'rule not-alpha: not needed, because a node never fences itself'],
+  ['alpha,bravo', ['alpha'], 'rule not-alpha has become `run-on`'],
+  ['alpha', ['alpha', 'bravo'], 'rule not-bravo: with it no node could run power'],
+])('a rule that bans a device for %s from %j gets a comment', (list, banned, words) => {
+  const { said } = imported({
+    ...on,
+    resources: fence('power', 'fence_ipmilan', { pcmk_host_list: list }),
+    constraints: banned
+      .map(
+        (node) => `<rsc_location id="not-${node}" rsc="power" node="${node}" score="-INFINITY"/>`,
+      )
+      .join(''),
+  });
+  expect(said).toContainEqual(expect.stringContaining(words));
+});
+
 describe('two nodes', () => {
   const boards = ['alpha', 'bravo']
     .map((name) => fence(`ipmi-${name}`, 'fence_ipmilan', { pcmk_host_list: name }))
