@@ -17,6 +17,7 @@ export interface Remark {
   readonly kind: 'adapted' | 'left-out';
   readonly text: string;
   readonly line: number;
+  readonly needsDecision?: true;
 }
 
 /** Name of what stands between elements, where only elements belong. Its text is the attribute `text`. */

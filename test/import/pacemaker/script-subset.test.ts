@@ -60,6 +60,30 @@ Adding web ip (kind: Mandatory) (Options: first-action=start)`;
   });
 
   test.each([
+    'resource remove web',
+    'resource disable web',
+    'resource ban web alpha',
+    'resource meta web target-role=Stopped',
+    'resource update web meta target-role=stopped',
+    'constraint location web avoids alpha',
+    'constraint location web prefers alpha=-INFINITY',
+    'constraint location web rule score=-INFINITY not_defined pingd',
+    'constraint colocation add ip with web -INFINITY',
+    'constraint colocation delete web ip',
+    'node standby alpha',
+  ])('pcs %s under a condition is left to the user', (command) => {
+    const { config, notes } = read(`${together}\n[ -f x ] && pcs ${command}`);
+    expect(config).toEqual(read(together).config);
+    expect(notes).toContainEqual(
+      expect.objectContaining({ kind: 'left-out', line: 3, needsDecision: true }),
+    );
+  });
+
+  test('a command that adds something under a condition is read', () => {
+    expect(read(`[ -f x ] && ${together}`).config).toEqual(read(together).config);
+  });
+
+  test.each([
     [`run() { "$@"; }\nrun ${together}`, '3: run may change the configuration'],
     [`output=$(${together} 2>&1) || echo "$output"`, '2: a substitution may change'],
     [`P=pcs; f() { $P resource delete web; }\nx=\`f\``, '3: a substitution may change'],

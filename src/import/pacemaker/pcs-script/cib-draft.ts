@@ -29,8 +29,8 @@ export class CibDraft {
     return this.#configuration.children.length === 0;
   }
 
-  remark(kind: Remark['kind'], text: string): void {
-    this.#remarks.set(`${this.line} ${text}`, { kind, text, line: this.line });
+  remark(kind: Remark['kind'], text: string, more: Pick<Remark, 'needsDecision'> = {}): void {
+    this.#remarks.set(`${this.line} ${text}`, { kind, text, line: this.line, ...more });
   }
 
   /** An element that is in no place yet. Its id must be free. */

@@ -14,6 +14,7 @@ import { resourceCommands } from './resource-commands.ts';
 import { cibHint, mistakeAt } from './script-mistake.ts';
 import { followScript, type PcsCall } from './shell-commands.ts';
 import { UNKNOWN } from './shell-variables.ts';
+import { takesAway } from './takes-away.ts';
 
 const commands: ReadonlyMap<string, PcsCommand> = new Map(
   Object.entries({ ...resourceCommands, ...constraintCommands, ...clusterCommands }),
@@ -132,6 +133,12 @@ function carryOut(
   if (words.some((word) => /(?:^|=)[“”‘’]|^[–—]/.test(word))) {
     throw mistakeAt(call.line, 'typographic quotes or dashes; type them again');
   }
+  const doubt = `${name} in line ${call.line} depends on a condition`;
+  if (call.isConditional && takesAway(key, words.slice(length))) {
+    const text = `${doubt}, and would delete, stop or ban something. If it should apply, write it without the condition, or ${cibHint}`;
+    draft.remark('left-out', text, { needsDecision: true });
+    return false;
+  }
   try {
     refuseUnreadOptions(key, options);
     command(draft, words.slice(length), { options, metadataOf });
@@ -140,12 +147,7 @@ function carryOut(
     draft.remark('left-out', `${name}: ${error.message}`);
     return false;
   }
-  if (call.isConditional) {
-    draft.remark(
-      'adapted',
-      `${name} in line ${call.line} depends on a condition, and was read as if that held`,
-    );
-  }
+  if (call.isConditional) draft.remark('adapted', `${doubt}, and was read as if that held`);
   return true;
 }
 
