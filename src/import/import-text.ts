@@ -8,11 +8,9 @@ import {
   type Node,
   parseDocument,
 } from 'yaml';
-import { canonicalJson } from '../base/canonical-json.ts';
 import { filledLines, wordsToWrap } from '../base/wrap-words.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { tightLists } from '../model/config-file/edit-text.ts';
-import { writeConfig } from '../model/config-file/write-config.ts';
+import { documentText, writeConfig } from '../model/config-file/write-config.ts';
 import { linesText, type Note } from './notes.ts';
 
 export interface Imported {
@@ -29,7 +27,7 @@ export function importedText(
   { config, notes }: Imported,
   original: string = 'a Pacemaker configuration',
 ): string {
-  const document = parseDocument(writeConfig(config));
+  const document = parseDocument(writeConfig(config), { uniqueKeys: false });
   const comments = new Map<Node, string[]>();
   const general: string[] = [];
   for (const note of notes.toSorted(byKind)) {
@@ -42,10 +40,7 @@ export function importedText(
   const head = `Imported from ${original}. Check it with \`holdfast config check\`.`;
   document.commentBefore = commentText([...linesOf('adapted', head), ...general]);
   spaceSections(document);
-  const text = document.toString({ lineWidth: 0 });
-  const tight = tightLists(text);
-  const isSame = canonicalJson(parseDocument(tight).toJS()) === canonicalJson(document.toJS());
-  return isSame ? tight : text;
+  return documentText(document);
 }
 
 /** Comments of people are first. */

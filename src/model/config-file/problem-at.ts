@@ -15,8 +15,13 @@ export function problemsAt(
   found: readonly LateProblem[],
   file?: string,
 ): readonly ConfigProblem[] {
+  if (found.length === 0) return [];
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    uniqueKeys: false,
+  });
   const findings = new Findings(document, lines, file);
   for (const { path, message, hint } of found) findings.add(path, message, hint);
   return findings.list();

@@ -43,10 +43,17 @@ export function writeConfig(config: ClusterConfig): string {
     },
   });
   if (isMap(document.contents)) document.contents.flow = false;
+  return documentText(document);
+}
+
+/** The text of a document, without spaces inside the brackets of lists unless that would change a value. */
+export function documentText(document: Document): string {
   const text = document.toString({ lineWidth: 0 });
   const tight = tightLists(text);
-  const isSame = canonicalJson(parseDocument(tight).toJS()) === canonicalJson(document.toJS());
-  return isSame ? tight : text;
+  if (tight === text) return text;
+  // The check of the keys takes a time that grows with the square of their number.
+  const read = parseDocument(tight, { uniqueKeys: false });
+  return canonicalJson(read.toJS()) === canonicalJson(document.toJS()) ? tight : text;
 }
 
 /** Whether a map can be read in one line: without line ends in its values, and not too long. */

@@ -39,6 +39,7 @@ export default class ImportPacemaker extends ClusterCommand {
 /** A script of pcs is read twice: the first time shows which agents it needs the advice of. */
 async function importer(): Promise<(text: string) => ImportedCib | Promise<ImportedCib>> {
   const { importCib } = await import('../../../import/pacemaker/import-cib.ts');
+  const { parseCib } = await import('../../../import/pacemaker/parse-cib.ts');
   const nowS = Math.floor(Date.now() / 1000);
   const withAdvice = async (text: string, agents: Iterable<string>): Promise<ImportedCib> => {
     const { installedMetadata } = await import('../../installed-metadata.ts');
@@ -47,8 +48,8 @@ async function importer(): Promise<(text: string) => ImportedCib | Promise<Impor
   };
   return (text) => {
     const agents = new Set<string>();
-    const first = importCib(text, nowS, (provider, type) => void agents.add(`${provider}/${type}`));
-    return agents.size === 0 ? first : withAdvice(text, agents);
+    parseCib(text, (provider, type) => void agents.add(`${provider}/${type}`));
+    return agents.size === 0 ? importCib(text, nowS) : withAdvice(text, agents);
   };
 }
 

@@ -19,6 +19,8 @@ export class CibDraft {
   readonly #byId = new Map<string, Draft>();
   /** By line and text, because a loop repeats them. */
   readonly #remarks = new Map<string, Remark>();
+  /** For a wanted id, the suffix below which none is free. */
+  readonly #suffixes = new Map<string, number>();
   readonly #configuration = this.make('configuration');
 
   get cib(): Element {
@@ -60,6 +62,7 @@ export class CibDraft {
     if (parent === undefined) return;
     parent.children = parent.children.filter((child) => child !== element);
     element.parent = undefined;
+    this.#suffixes.clear();
     for (const [id] of idsIn(element)) this.#byId.delete(id);
   }
 
@@ -88,9 +91,11 @@ export class CibDraft {
   /** The id that pcs would choose. */
   freeId(wanted: string): string {
     const id = wanted.replaceAll(/[^\w.-]/g, '');
-    let free = id;
-    for (let i = 1; this.#byId.has(free); i += 1) free = `${id}-${i}`;
-    return free;
+    if (!this.#byId.has(id)) return id;
+    let suffix = this.#suffixes.get(id) ?? 1;
+    while (this.#byId.has(`${id}-${suffix}`)) suffix += 1;
+    this.#suffixes.set(id, suffix);
+    return `${id}-${suffix}`;
   }
 
   /** Changes the first set of that name, such as `meta_attributes`. An empty value removes its pair. */

@@ -48,9 +48,10 @@ function subjectOf(draft: CibDraft, word = ''): { readonly name: string; readonl
 /** A new score for a resource and a node replaces the former one. */
 function addPlace(draft: CibDraft, place: Attributes): void {
   if (!scorePattern.test(place.score ?? '')) throw new Refused('a score is missing');
+  const { id, node, rsc, 'rsc-pattern': pattern } = place;
   const isSame = (other: Pairs): boolean =>
-    ['node', 'rsc', 'rsc-pattern'].every((key) => other[key] === place[key]);
-  removeAll(draft, 'rsc_location', (other) => other.id === place.id || isSame(other));
+    other.rsc === rsc && other.node === node && other['rsc-pattern'] === pattern;
+  removeAll(draft, 'rsc_location', (other) => other.id === id || isSame(other));
   add(draft, 'rsc_location', place);
 }
 
