@@ -21,13 +21,6 @@ export const knownCases: readonly KnownCase[] = [
     cause: 'just after a new join, a node omits a copy that has outlived its membership',
   },
   {
-    seed: 1642004,
-    profile: 'night',
-    says: 'but all is quiet',
-    cause:
-      'the screens are read during an election with a split vote, when the judge already counts the cluster as quiet',
-  },
-  {
     seed: 260526869,
     profile: 'night',
     says: 'but .task-dump does not run on bravo',

@@ -45,6 +45,8 @@ const LEASE_MARGIN_MS = 2000;
 /** Time between two looks at power and faults of the hosts. */
 const HOSTS_MS = 100;
 
+const changesOfLeader: readonly string[] = ['stepped-down', 'election-started', 'election-won'];
+
 export interface TruthParts {
   readonly seed: number;
   readonly names: readonly string[];
@@ -185,6 +187,9 @@ export class TruthChecker extends Observer {
       this.#unsaved[host]?.written(effect.write.unreported, this.#simulation().now);
     if (effect.kind !== 'note') return;
     const { note } = effect;
+    // Connections recover some time after a fault, so a leader may step down when all is healed.
+    if (note.kind === 'raft' && changesOfLeader.includes(note.note.kind))
+      this.#disturbed(this.#simulation().now);
     const known = this.#members.get(host);
     if (note.kind === 'join-asked' && known !== undefined) {
       this.#members.set(host, { ...known, isJoining: true });
