@@ -27,8 +27,8 @@ type Down = Extract<Command, { readonly kind: 'down' }>;
  * except resources that may overlap, from a lost or silent node.
  */
 export class TakeoverChecker extends Observer {
-  /** The index of the last join with a paused gate. */
-  #pausedJoin = 0;
+  /** For each node, the index of its last join with a paused gate. */
+  readonly #pausedJoins = new Map<NodeId, number>();
   #simulation: Simulation | undefined;
   /** Losses and takeovers that were seen, so that a quiet run is not taken for a proof. */
   losses = 0;
@@ -88,7 +88,7 @@ export class TakeoverChecker extends Observer {
       command.previous === (this.#incarnation.get(command.node) ?? 0)
     ) {
       this.#joined(simulation, command.node, command.previous);
-      if (command.isPaused) this.#pausedJoin = entry.index;
+      if (command.isPaused) this.#pausedJoins.set(command.node, entry.index);
       this.#lostNodes.delete(command.node);
       this.#incarnation.set(command.node, entry.index);
       this.#joinedAt.set(command.node, this.#lastPower(simulation, command.node));
@@ -104,9 +104,10 @@ export class TakeoverChecker extends Observer {
     if (command.kind === 'order') {
       for (const order of command.orders) {
         // H7: the store refuses a takeover if the paused owner has joined since the decision. If it did not, there would be two owners.
-        const isOvertaken = order.takeover && this.#pausedJoin > command.decision;
-        if (order.action === 'start' && isExclusive(order.instance) && !isOvertaken) {
-          this.#started(simulation, order.instance, order.node);
+        const hasResumed = (node: NodeId): boolean =>
+          order.takeover && (this.#pausedJoins.get(node) ?? 0) > command.decision;
+        if (order.action === 'start' && isExclusive(order.instance)) {
+          this.#started(simulation, order.instance, order.node, hasResumed);
         }
         if (order.takeover) this.takeovers += 1;
       }
@@ -214,13 +215,18 @@ export class TakeoverChecker extends Observer {
     }
   }
 
-  #started(simulation: Simulation, instance: Parameters<typeof isExclusive>[0], to: NodeId): void {
+  #started(
+    simulation: Simulation,
+    instance: InstanceId,
+    to: NodeId,
+    hasResumed: (node: NodeId) => boolean,
+  ): void {
     const { world } = simulation;
     this.#checkProof(instance, to);
     this.#givenUp.delete(`${instance} ${to}`);
     for (const host of world.activeOn(instance)) {
-      const name = simulation.names[host];
-      if (name === to || world.isExcused(host, instance)) continue;
+      const name = simulation.host(host).id;
+      if (name === to || hasResumed(name) || world.isExcused(host, instance)) continue;
       if (world.mayOverlap(host, instance) || world.kernel(host).item(instance)?.byHand) continue;
       this.#simulation?.found(
         'safety',
