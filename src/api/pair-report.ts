@@ -15,6 +15,8 @@ export interface Takeover {
   readonly to: NodeId;
   /** Why clients would get no service on `to`; absent: they would. */
   readonly obstacle?: string;
+  /** The checks that fail on `to`, and only lower its score for the address; absent: none. */
+  readonly failedChecks?: readonly ResourceId[];
 }
 
 /** The fields of the status by the state that a node assumes while it continues alone. */

@@ -33,10 +33,11 @@ function takeoverText(status: StatusReport, id: string): string {
   if (sights.includes('gone')) return '; no other node could take over';
   const takeover = pair?.takeovers.find(({ resource }) => resource === id);
   if (takeover === undefined || sights.includes('unknown')) return '';
-  const { to, obstacle } = takeover;
-  return obstacle === undefined
-    ? `; ${to} could take over`
-    : `; ${to} could not take over: ${obstacle}`;
+  const { to, obstacle, failedChecks } = takeover;
+  if (obstacle !== undefined) return `; ${to} could not take over: ${obstacle}`;
+  if (failedChecks === undefined) return `; ${to} could take over`;
+  const verb = failedChecks.length === 1 ? 'fails' : 'fail';
+  return `; ${listText(failedChecks)} ${verb} on ${to}, which would take over despite that`;
 }
 
 /** A clone of a check that runs. Its result says more than its two rows of the table. */

@@ -148,6 +148,19 @@ describe('the status of a stateless pair', () => {
     expect(await text('status')).toMatch(/alpha could not take over: .*web/);
   });
 
+  test('names a check that fails on the other node, and only lowers its score', async () => {
+    const check = '  proxy: { agent: check, with: { command: "true", attribute: proxy } }';
+    const config = `${site.replace('groups:', `${check}\ngroups:`)}clones: { proxies: { of: proxy } }
+rules: [prefer: { resource: site, when: proxy = ok, score: 20 }]\n`;
+    const { cluster, here, text } = await pair(0, config);
+    const what = { name: 'proxy', value: 'failed', scope: 'incarnation', by: 'test' } as const;
+    cluster.askAndWait(0, { kind: 'set-attribute', node: here.id, ...what }, 500);
+    cluster.run(500);
+    expect(await text('status')).toContain(
+      '192.0.2.10 is on bravo; proxy fails on alpha, which would take over despite that',
+    );
+  });
+
   test('has no tables on a node that was removed while it was off', async () => {
     const { cluster, here, other } = await pair(0);
     const status = { ...statusOf(cluster, here), removedBy: other.id };

@@ -1,7 +1,9 @@
 import type { PairReport, Takeover } from '../../../api/pair-report.ts';
 import { explainNodes } from '../../../explain/explain-nodes.ts';
+import { checksByAttribute } from '../../../model/check-attribute.ts';
+import { attributeTests } from '../../../model/condition-outcomes.ts';
 import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
-import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { chainTo, settingsOf } from '../../../model/resource-settings.ts';
 import { allPrimitives } from '../../../model/resources.ts';
@@ -70,8 +72,31 @@ function takeoversOf(
     if (last !== undefined) return { resource, from, to, obstacle: causesText(last.causes) };
     const fault = guard.faultOn(resource, to);
     if (fault !== undefined) return { resource, from, to, obstacle: causesText([fault]) };
-    if (verdict?.chosen) return { resource, from, to };
+    if (verdict?.chosen) {
+      const failedChecks = failedChecksOn(to, chain, snapshot);
+      return { resource, from, to, ...(failedChecks.length > 0 && { failedChecks }) };
+    }
     const obstacle = verdict?.possible === false ? verdict.text : `${resource} would not start`;
     return { resource, from, to, obstacle };
   });
+}
+
+/** The checks that fail on a node, and that a rule about one of these resources reads. */
+function failedChecksOn(
+  node: NodeId,
+  resources: readonly ResourceId[],
+  { config, status }: Snapshot,
+): readonly ResourceId[] {
+  const { attributes } = status.members.find((it) => it.node === node) ?? {};
+  const tests = config.rules.flatMap((rule) =>
+    'when' in rule &&
+    rule.when !== undefined &&
+    'resource' in rule &&
+    resources.includes(rule.resource)
+      ? attributeTests(rule.when)
+      : [],
+  );
+  return [...checksByAttribute(config)]
+    .filter(([name]) => attributes?.[name] === 'failed' && tests.some((it) => it.name === name))
+    .map(([, { id }]) => id);
 }
