@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { evidenceLines } from '../../../src/features/adopt/cli/evidence-lines.ts';
 import type { Evidence } from '../../../src/features/adopt/model.ts';
 import type { Host } from '../host.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
-import type { ClusterShape } from '../support/cluster.ts';
+import { type ClusterShape, statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
 
 function watching(shape: ClusterShape = {}): Disarmable {
@@ -72,6 +73,20 @@ describe('the evidence of a cluster that watches', () => {
     expect(lines()).toContain(': 2 failovers, ');
     expect(lines()).toMatch(/stopped on bravo\n.* restarted it on bravo: .*\n.*notice the fault/);
   });
+
+  it.each([0, 1])(
+    'does not say that a service runs on the node of a pair that is off (%i)',
+    (off) => {
+      const cluster = watching({ nodes: 2 });
+      const [from, to] = [cluster.host(off), cluster.host(1 - off)];
+      cluster.stopByHand(cluster.host(0));
+      cluster.startByHand(from);
+      cluster.run(5000);
+      failOver(cluster, from, to);
+      const codes = problemsOf(statusOf(cluster, to)).map(({ code }) => code);
+      expect(codes).not.toContain('resource-started-outside');
+    },
+  );
 
   it('has a move of a service, and no restart in place', () => {
     const cluster = watching();

@@ -5,6 +5,7 @@ import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import type { Host } from '../host.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import { Cluster, type ClusterShape, services, statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
 
 class Site extends Cluster {
   constructor(shape: ClusterShape = {}) {
@@ -64,6 +65,18 @@ it('a failover works at the lower level', () => {
   site.lower();
   site.ownerOf('vip').powerOff();
   site.untilActive(services, 3000);
+});
+
+it('a cluster that watches goes back without an action, and can take over afterwards', () => {
+  const site = new Disarmable({ watching: 'keepalived' }).startBeside();
+  site.changes.clear();
+  const answer = site.request({ kind: 'lower-level', level: LOWEST_LEVEL, dryRun: false });
+  expect(answer).toMatchObject({ kind: 'done', changed: true });
+  site.run(5000);
+  expect(site.changes.byCluster).toEqual([]);
+  site.arm('keepalived');
+  site.untilWhole(5000);
+  for (const name of services) expect(site.ownersOf(name)).toEqual([0]);
 });
 
 it('a node that is off keeps the level up', () => {
