@@ -6,6 +6,7 @@ import { settingsOf } from '../../../model/resource-settings.ts';
 import { endedServices, servicesIn } from '../../../model/services-in.ts';
 import type { Fault } from '../../../provision/remote/fault.ts';
 import type { Outlook } from '../model.ts';
+import type { AdoptedHost } from './adopted-host.ts';
 import { managedUnits } from './boot-units.ts';
 import { dependentFaults } from './dependent-units.ts';
 import { fault, warning } from './faults.ts';
@@ -56,7 +57,11 @@ export async function hostFaults(
     ...managed.map((host) => dependentFaults(host, manager, managedUnits(config))),
     ...reached.map((host) => bootFaults(host, status.facts.members)),
   ]);
-  return found.flat();
+  const text = `does not run ${manager.title}, so a change of its configuration since the import is not noticed`;
+  const fix = ({ isBlocked }: AdoptedHost): string =>
+    isBlocked ? 'holdfast adopt undo' : `systemctl start ${manager.units[0]}`;
+  const idle = managed.filter((host) => host.manager === 'off');
+  return [...found.flat(), ...idle.map((it) => warning(it.host, text, fix(it)))];
 }
 
 /** The devices whose last test has not passed on every node that may have to run them. `isFresh`: periodic tests do not count. */

@@ -19,6 +19,8 @@ export async function pacemakerStops(node: string): Promise<readonly string[] | 
     runProgram(['crm_mon', '--output-as=xml'], { timeoutMs }),
     runProgram(['sh', '-c', simulation, 'sh', node, String(isQuorate)], { timeoutMs }),
   ]);
+  // Without one of its nodes it survives less than usual, which must not become the measure for holdfast.
+  if (/<node [^>]* online="false"/.test(before.stdout)) return undefined;
   return before.exitCode === 0 && after.exitCode === 0
     ? endedResources(before.stdout, after.stdout)
     : undefined;
