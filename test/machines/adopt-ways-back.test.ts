@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { AdoptedPair } from './adopted-pair.ts';
-import { startKeepalivedPair } from './former-pairs.ts';
+import { startKeepalivedPair, startPacemakerPair } from './former-pairs.ts';
 import { floatingIp, until } from './machine-cluster.ts';
 
 const nothing = { alpha: '', bravo: '' };
@@ -179,6 +179,48 @@ describe('the way back', () => {
     await pair.untilServed();
     expect(await adoption.traces()).toEqual(nothing);
     expect(await pair.run(111, 'adopt', 'finish', '--yes')).toContain('alpha: was removed');
+  });
+});
+
+describe('a pair of Pacemaker', () => {
+  const pair = new AdoptedPair({
+    name: 'adopt-back',
+    manager: 'pacemaker',
+    start: (lab) => startPacemakerPair(lab, false),
+  });
+
+  test('finish does not take a Pacemaker that is stopped on one node as its measure', async () => {
+    await pair.sh('bravo', 'systemctl stop pacemaker');
+    await pair.untilServed(pair.host('bravo'));
+    const output = await pair.run(111, 'adopt', 'finish', '--dry-run');
+    expect(output).toContain('alpha: would become a single point of failure');
+    await pair.sh('bravo', /does not run Pacemaker.*fix: (.*)/.exec(output)?.[1] ?? expect.fail());
+    await pair.untilWhole();
+  });
+
+  test('a service that needs Pacemaker is not given back if that would move another one', async () => {
+    const { adoption, cluster } = pair.parts;
+    const owner = (await cluster.answering()).name;
+    const unit = `[Service]\nExecStart=/bin/sh -c 'while pidof -q corosync; do sleep 1; done; exit 1'\n`;
+    for (const host of cluster.lab.hosts) await host.writeFile(`${units}/needy.service`, unit);
+    await pair.sh(
+      'alpha',
+      `cibadmin --create --scope resources --xml-text '<primitive id="needy" class="systemd" type="needy"/>'
+      crm_resource --wait`,
+    );
+    await pair.sh(
+      'alpha',
+      `cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc="ip" node="${owner}" score="1000"/>'`,
+    );
+    await pair.adopt();
+    await pair.sh('alpha', `holdfast set detect.min=3s; holdfast resource ban ip ${owner}`);
+    await pair.untilWhole();
+    const output = await pair.run(112, 'adopt', 'finish', '--yes', '--accept-outage');
+    expect(output).toMatch(/holdfast still acts, because Pacemaker would interrupt .*Move web/);
+    expect(await adoption.acting()).toEqual(['holdfast']);
+    await pair.untilServed(pair.host(owner));
+    await pair.run(0, 'adopt', 'undo', '--yes');
+    expect(await adoption.acting()).toEqual(['pacemaker']);
   });
 });
 

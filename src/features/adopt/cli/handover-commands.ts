@@ -8,7 +8,7 @@ import type { FinishReport } from '../provision/finish.ts';
 import type { HandoverReport } from '../provision/with-handover.ts';
 import { adoptedHosts, type HostFlags, hostFlags } from './adopted-hosts.ts';
 import { outlookLines } from './outlook-lines.ts';
-import { finishLines, section, undoLines } from './plan-lines.ts';
+import { aftermathLines, finishLines, section, undoLines } from './plan-lines.ts';
 
 interface Flags extends HostFlags {
   yes: boolean;
@@ -65,7 +65,7 @@ class AdoptFinish extends HandoverCommand {
       acceptsOutage: flags['accept-outage'],
       onOutlook: ({ manager }, outlook) => this.show(outlookLines(outlook, manager.title)),
       onPlan: async ({ manager, record }, { adoption }) => {
-        this.show(finishLines(adoption, manager.title));
+        this.show([...finishLines(adoption, manager.title), ...aftermathLines(manager)]);
         await confirm(
           `take over from ${manager.title}`,
           record.cluster,

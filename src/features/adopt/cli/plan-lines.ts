@@ -25,6 +25,14 @@ export function finishLines({ found, actions }: Adoption, title: string): readon
   ].map((line) => safeText(line));
 }
 
+/** What `adopt finish` does about a service that does not survive the takeover. */
+export function aftermathLines({ title, automaticReturnNote }: FormerManager): readonly string[] {
+  return [
+    `Afterwards it watches the services. If one fails or stops, it gives all back to ${title} without a further question.`,
+    automaticReturnNote,
+  ];
+}
+
 /** What `adopt undo` is going to do. */
 export function undoLines(
   { bound }: Adoption,

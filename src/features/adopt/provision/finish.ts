@@ -1,10 +1,12 @@
 import type { StatusReport } from '../../../api/requests.ts';
+import type { ResourceId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { type Fault, faultText } from '../../../provision/remote/fault.ts';
 import type { Adoption, Outlook } from '../model.ts';
 import type { StatusOfHosts } from './adoption-status.ts';
 import { brokenServices } from './aftermath.ts';
 import { noteBootScript } from './boot-units.ts';
+import { actionsOnBystanders } from './bystanders.ts';
 import { hasFault, warning } from './faults.ts';
 import { fenceFaults, hostFaults, outageFaults, stateFaults } from './finish-faults.ts';
 import { type Handover, HandoverError } from './handover.ts';
@@ -37,7 +39,7 @@ export interface FinishOptions extends HandoverOptions {
 export interface FinishReport extends HandoverReport {
   readonly plan?: Adoption | undefined;
   readonly outlook?: Outlook | undefined;
-  /** The services because of which it has given all back. */
+  /** The services that have failed or stopped after the takeover. */
   readonly broken?: readonly string[];
 }
 
@@ -86,7 +88,12 @@ export function finishAdoption(options: FinishOptions): Promise<FinishReport> {
       () => 'holdfast has taken over. Check the services: holdfast status',
     );
     if (broken.length === 0) return { ...report, outcome: 'done' };
-    return { ...report, outcome: 'incomplete', broken, failure: await giveBack(handover, broken) };
+    return {
+      ...report,
+      outcome: 'incomplete',
+      broken,
+      failure: await giveBack(handover, view, broken),
+    };
   });
 }
 
@@ -130,8 +137,15 @@ function ifPaused({ managed, manager }: Handover): readonly Fault[] {
   return paused.map(({ host }) => warning(host, text, 'holdfast adopt undo'));
 }
 
+/** The way back would interrupt services that work, which only the user may decide. */
+class HarmfulReturn extends Error {}
+
 /** The result says which manager acts now. */
-async function giveBack(handover: Handover, broken: readonly string[]): Promise<string> {
+async function giveBack(
+  handover: Handover,
+  { config }: NodeView,
+  broken: readonly ResourceId[],
+): Promise<string> {
   const { title } = handover.manager;
   const cause = `${listText(broken)} failed or stopped after the end of ${title}`;
   handover.say(`${cause}: giving the services back`);
@@ -140,12 +154,21 @@ async function giveBack(handover: Handover, broken: readonly string[]): Promise<
     const { outcome, faults } = await undoOn(handover, [], {
       dryRun: false,
       onPlan: async () => {},
-      onDisturbances: async (_, actions) => handover.say(`${title} will: ${actions.join('; ')}`),
+      onDisturbances: async (_, actions) => {
+        const harmful = actionsOnBystanders(actions, broken, config);
+        if (harmful.length > 0) throw new HarmfulReturn(harmful.join('; '));
+        handover.say(`${title} will: ${actions.join('; ')}`);
+      },
     });
     if (outcome !== 'done')
       throw new HandoverError([...faults.map(faultText), 'next: holdfast adopt undo'].join('\n'));
     return `${cause}\n${title} has the services again, and holdfast watches. The cause: holdfast events`;
   } catch (error) {
+    if (error instanceof HarmfulReturn) {
+      return `${cause}
+holdfast still acts, because ${title} would interrupt other services: ${error.message}
+The cause: holdfast status. To give the services back despite that: holdfast adopt undo`;
+    }
     if (!(error instanceof HandoverError)) throw error;
     return `${cause}, and the way back has failed\n${error.message}`;
   }

@@ -50,6 +50,8 @@ export interface FormerManager {
   readonly startsServices: boolean;
   /** The time without protection in `adopt undo`, and its other effects, as sentences. */
   readonly returnNotes: readonly string[];
+  /** What it means for the other services if `adopt finish` gives back by itself, as a sentence. */
+  readonly automaticReturnNote: string;
   /** Reads the configuration from hosts on which it runs. Changes nothing. */
   read(hosts: readonly OpenHost[]): Promise<ReadSource | { readonly faults: readonly Fault[] }>;
   /**

@@ -32,6 +32,8 @@ export const keepalived: FormerManager = {
     'keepalived starts as a backup, with its notify scripts, and becomes master after 3 × advert_int + 1 s. The addresses answer meanwhile.',
     'Unprotected: until then, usually 4 s, no manager moves an address.',
   ],
+  automaticReturnNote:
+    'keepalived then runs its notify scripts on all nodes, first notify_backup, and places the addresses by its priorities.',
 
   async read(hosts) {
     const nodes = await Promise.all(hosts.map(readKeepalived));

@@ -49,6 +49,8 @@ export const pacemaker: FormerManager = {
     'Pacemaker starts with all nodes in maintenance, and probes the services. That takes its dc-deadtime, by default 20 s, and holdfast protects them meanwhile.',
     'Unprotected: from the release by holdfast until the end of that maintenance, usually 2 s, no manager recovers a service.',
   ],
+  automaticReturnNote:
+    'If Pacemaker would then interrupt another service, holdfast keeps them all, and you decide.',
 
   async read(hosts) {
     const answers = await Promise.all(hosts.map(namesAndDependents));

@@ -1,11 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { checkSpanMs } from '../../../../src/features/adopt/provision/aftermath.ts';
+import { actionsOnBystanders } from '../../../../src/features/adopt/provision/bystanders.ts';
 import { unsavedProtocols } from '../../../../src/features/adopt/provision/next-boot.ts';
 import {
   endedResources,
   keepsQuorum,
 } from '../../../../src/features/adopt/provision/pacemaker-losses.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
+import { resourceId } from '../../../../src/model/ids.ts';
 
 describe('the protocols that a firewall forgets at a boot', () => {
   const open = 'present tcp dport 7400 accept\n';
@@ -22,6 +24,34 @@ describe('the protocols that a firewall forgets at a boot', () => {
   ])('%j', (rules, missing) => {
     expect(unsavedProtocols(rules, 7400)).toEqual(missing);
   });
+});
+
+test.each([
+  ['web', 'Recover web (alpha)', true],
+  ['web', 'Move ip (alpha -> bravo)', true],
+  ['web', 'Move db (alpha -> bravo)', false],
+  ['web', 'Move gateway (alpha -> bravo)', false],
+  ['web', "Fence (reboot) bravo 'web failed there'", false],
+  ['dump', 'Restart db (alpha)', false],
+  ['dump', 'Move db-ip (alpha -> bravo)', false],
+  ['cache', 'Demote cache:0 (Promoted -> Unpromoted alpha)', false],
+])('for a broken %s, finish allows "%s" by itself: %s', (broken, action, isAllowed) => {
+  const read = readConfig(`cluster: shop
+resources:
+  ip: { agent: address, with: { ip: 192.0.2.1/24 } }
+  db-ip: { agent: address, with: { ip: 192.0.2.2/24 } }
+  gateway: { agent: address, with: { ip: 192.0.2.3/24 } }
+  web: { agent: "systemd:nginx" }
+  db: { agent: "systemd:mariadb" }
+  dump: { agent: "systemd:dump" }
+  cache: { agent: "systemd:redis" }
+groups: { data: { members: [db-ip, db, dump] } }
+clones: { caches: { of: cache } }
+rules: [together: { dependent: web, with: ip }]
+`);
+  if (read.kind !== 'valid') expect.fail(JSON.stringify(read.problems));
+  const harmful = actionsOnBystanders([action], [resourceId(broken)], read.config);
+  expect(harmful).toEqual(isAllowed ? [] : [action]);
 });
 
 describe('the failure of a node under Pacemaker', () => {
