@@ -47,7 +47,7 @@ export function clusterBody(nodes: readonly NodeSettings[], remarks: Remarks): C
   const placed = placeUnits(units, nodes, names, remarks);
   const checks = checkResources(placed.flatMap(neededChecks), nodes, names, remarks);
   const notifiers = placed.flatMap(({ unit, parts }) =>
-    notifyResources(unit, parts, checks.attributes, names),
+    notifyResources(unit, parts, checks.attributes, names, units),
   );
   const farms = farmBodies(nodes, holdersOf(placed), names, remarks);
   noteMajority(nodes, remarks);

@@ -1,4 +1,4 @@
-import { isLinkLocal } from '../../model/address-identity.ts';
+import { isLinkLocal, plainAddress } from '../../model/address-identity.ts';
 import type { Names } from '../names.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { Script, Track, Tracking } from './node-settings.ts';
@@ -32,6 +32,7 @@ export function notifyResources(
   parts: readonly WrittenResource[],
   checks: ReadonlyMap<string, string>,
   names: Names,
+  units: readonly Unit[],
 ): readonly NotifyResource[] {
   // The address that is set last, so that a script finds all of them.
   const last = unit.members.flatMap(({ on }) => on[0]?.value.addresses ?? []).at(-1);
@@ -43,7 +44,7 @@ export function notifyResources(
       node,
       value: {
         follows,
-        ...followedDevice(unit, node),
+        ...followedDevice(unit, node, units),
         ...scriptParameters(value),
         ...faultParameters(unit, node, checks),
       },
@@ -54,12 +55,18 @@ export function notifyResources(
   });
 }
 
-/** Another instance may have the same link-local address. */
-function followedDevice({ members }: Unit, node: string | undefined): Parameters {
+/** Only for a link-local address that is repeated, because the parameter needs a higher feature level. */
+function followedDevice(
+  { members }: Unit,
+  node: string | undefined,
+  units: readonly Unit[],
+): Parameters {
   const { on = [] } = members.findLast((it) => it.on[0]?.value.addresses.length) ?? {};
   const first = on[0]?.value;
   const last = first?.addresses.at(-1);
   if (first === undefined || last === undefined || !isLinkLocal(last.ip)) return {};
+  const all = units.flatMap((it) => it.members).flatMap((it) => it.on[0]?.value.addresses ?? []);
+  if (all.filter(({ ip }) => plainAddress(ip) === plainAddress(last.ip)).length < 2) return {};
   const own = on.find((it) => it.node === node)?.value ?? first;
   const device = last.mac?.device ?? counterpartOf(last, first, own)?.device ?? last.device;
   return device === undefined ? {} : { 'follows-device': device };

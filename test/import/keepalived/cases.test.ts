@@ -172,6 +172,8 @@ describe.each(['link-local', 'link-local-instances'])('fe80::1 on two devices in
     expect(Object.values(imported(both(name, edit)).resources).at(-1)).toMatchObject({
       with: { follows: 'fe80::1', 'follows-device': 'eth2' },
     });
+    const single = imported(both(name, (text) => edit(text).replace('::1', '::2')));
+    expect(JSON.stringify(single.resources)).not.toContain('follows-device');
   });
 
   test('differs from a global address, whose second use gets a warning', () => {
