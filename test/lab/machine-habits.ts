@@ -66,7 +66,7 @@ export const habits: Readonly<Record<HabitName, Habits>> = {
   },
   rhel: {
     network: 'network-manager',
-    packages: ['firewalld', 'udev'],
+    packages: ['firewalld', 'netbase', 'udev'],
     files: [
       ...withUdev,
       enabled('firewalld.service', 'multi-user'),
