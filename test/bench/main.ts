@@ -32,6 +32,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   handover: async () => (await import('./handover.ts')).handover,
   'health-cost': async () => (await import('./health-cost.ts')).healthCost,
   footprint: async () => (await import('./footprint.ts')).footprint,
+  ageing: async () => (await import('./ageing.ts')).ageing,
   addresses: async () => (await import('./addresses.ts')).addresses,
   files: async () => (await import('./files.ts')).files,
   routes: async () => (await import('./routes.ts')).routes,
@@ -82,6 +83,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   agents: machinePackages,
   coordination: [...demoPackages, 'etcd-server', ...zookeeperPackages],
   tasks: [...demoPackages, ...machinePackages],
+  ageing: [...demoPackages, 'curl'],
   heart: [],
   scheduler: [],
   nodes: [],
@@ -118,7 +120,7 @@ function parsed() {
     options: {
       json: { type: 'boolean', default: false },
       runs: { type: 'string' },
-      minutes: { type: 'string', default: '10' },
+      minutes: { type: 'string' },
       seconds: { type: 'string', default: '60' },
       after: { type: 'string' },
       floor: { type: 'boolean', default: false },
@@ -152,7 +154,7 @@ async function main(): Promise<number> {
   const name = positionals[0] ?? '';
   const bench = benches[name];
   const runs = Number(values.runs ?? (name === 'hiccups' ? 1 : 5));
-  const minutes = Number(values.minutes);
+  const minutes = Number(values.minutes ?? (name === 'ageing' ? 120 : 10));
   const seconds = Number(values.seconds);
   const agents = agentsOf(name, values.agent ?? (values.machines ? 'systemd:nginx' : undefined));
   const after = values.after?.split(',').map(Number) ?? [];
