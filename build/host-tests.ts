@@ -177,4 +177,5 @@ export const leftToSoak: readonly string[] = [
   'test/lab/runtime/virtual-mac.test.ts',
   'test/lab/verbs.test.ts',
   'test/packaging/npm-install.test.ts',
+  'test/packaging/shell/shellcheck.test.ts',
 ];

@@ -16,6 +16,7 @@ export type DebianPackage =
   | 'bird2'
   | 'bridge-utils'
   | 'busybox-static'
+  | 'certbot'
   | 'chromium'
   | 'cmake'
   | 'cpio'
@@ -74,6 +75,7 @@ export type DebianPackage =
   | 'openssl'
   | 'pacemaker-resource-agents'
   | 'patroni'
+  | 'pebble'
   | 'perl'
   | 'podman'
   | 'postgresql-15'
@@ -94,6 +96,7 @@ export type DebianPackage =
   | 'resource-agents'
   | 'rpm'
   | 'runc'
+  | 'shellcheck'
   | 'spin'
   | 'sudo'
   | 'systemd'
@@ -124,6 +127,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   bird2: ['bird', 'birdc'],
   'bridge-utils': ['brctl'],
   'busybox-static': ['/usr/share/doc/busybox-static'],
+  certbot: ['certbot'],
   chromium: ['chromium'],
   cmake: ['cmake'],
   cpio: ['cpio'],
@@ -182,6 +186,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   openssl: ['openssl'],
   'pacemaker-resource-agents': ['/usr/lib/ocf/resource.d/pacemaker/Stateful'],
   patroni: ['patroni'],
+  pebble: ['pebble'],
   perl: ['perl'],
   podman: ['podman'],
   'postgresql-15': ['/usr/lib/postgresql/15/bin/pg_ctl', 'psql'],
@@ -202,6 +207,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'resource-agents': ['/usr/lib/ocf/resource.d/heartbeat/Dummy'],
   rpm: ['rpmbuild', 'rpmsign'],
   runc: ['runc'],
+  shellcheck: ['shellcheck'],
   spin: ['spin'],
   sudo: ['sudo'],
   systemd: ['systemctl', 'busctl', '/lib/systemd/systemd'],
@@ -408,6 +414,12 @@ export const rpmPackages: readonly DebianPackage[] = [
   'zypper',
 ];
 
+/** For the test of a renewal of certificates. pebble is the test server of Let's Encrypt. */
+export const certificatePackages: readonly DebianPackage[] = ['certbot', 'openssl', 'pebble'];
+
+/** For the test of all shell scripts. */
+export const shellPackages: readonly DebianPackage[] = ['shellcheck'];
+
 /** For tests of the status page. */
 export const browserPackages: readonly DebianPackage[] = ['chromium'];
 
@@ -417,6 +429,7 @@ export const modelPackages: readonly DebianPackage[] = ['spin', 'gcc', 'libc6-de
 /** Units that come with a package under other names. */
 const broughtUnits: Readonly<Partial<Record<DebianPackage, readonly string[]>>> = {
   bird2: ['bird.service'],
+  certbot: ['certbot.timer'],
   conntrackd: ['conntrackd.service'],
   'libvirt-daemon-system': ['libvirtd.service', 'libvirt-guests.service'],
   'rabbitmq-server': ['epmd.socket'],

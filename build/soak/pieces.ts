@@ -52,6 +52,8 @@ const hostPackages: readonly debian.DebianPackage[] = [
   debian.hookPackages,
   debian.importPackages,
   debian.routerPackages,
+  debian.certificatePackages,
+  debian.shellPackages,
   debian.rpmPackages,
 ].flat();
 

@@ -3,6 +3,7 @@
 # It gets the environment of Pacemaker's alert agents, the event as a sentence (HOLDFAST_TEXT) and as JSON
 # (HOLDFAST_EVENT). If its exit code is not 0, the cluster tries again and shows the last line of standard error in the
 # status.
+# shellcheck disable=SC2154 # The variables are in that environment.
 set -eu
 
 case "$CRM_alert_kind" in

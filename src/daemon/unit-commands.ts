@@ -35,7 +35,7 @@ function systemctlText(real: string, unitDirectory: string): string {
   return `#!/bin/sh
 # Ties units that a resource agent starts to the lease of this node. Written by holdfast.
 [ -n "$HOLDFAST_GATE" ] || exec ${real} "$@"
-verb= units= now=
+verb='' units='' now=''
 for word; do
   case $word in
     --user | --host* | -H* | --machine* | -M*) exec ${real} "$@" ;;
@@ -48,10 +48,10 @@ case $verb$now in
   start* | restart* | reload-or-restart* | enable1 | reenable1) ;;
   *) exec ${real} "$@" ;;
 esac
-changed= seen=' '
+changed='' seen=' '
 tie() {
   case $seen in *" $1 "*) return ;; esac
-  id= state= parts=
+  id='' state='' parts=''
   while IFS='=' read -r name value; do
     case $name in Id) id=$value ;; ActiveState) state=$value ;; ConsistsOf) parts=$value ;; esac
   done <<END
@@ -83,7 +83,7 @@ function systemdRunText(real: string): string {
   return `#!/bin/sh
 # Ties a unit that a resource agent makes to the lease of this node. Written by holdfast.
 [ -n "$HOLDFAST_GATE" ] || exec ${real} "$@"
-unit= before=
+unit='' before=''
 for word; do
   case $before in
     -u | --unit) unit=$word ;;

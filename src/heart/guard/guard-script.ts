@@ -40,7 +40,7 @@ add_below() {
 
 # The marks of processes that have left their groups are those of descendants.ts and timer-slack.ts.
 add_escaped() {
-  sessions= variables= units= files=
+  sessions='' variables='' units='' files=''
   for prefix in $traces; do
     for trace in "$prefix"*; do
       [ -e "$trace" ] || continue
@@ -83,7 +83,7 @@ put_down() {
     for group in $unit_groups; do echo 1 >"$group/cgroup.freeze"; done
     for group in $gate_groups $own_groups $unit_groups; do echo 1 >"$group/cgroup.kill"; done
   fi
-  pids= left=
+  pids='' left=''
   for group in $gate_groups $own_groups $unit_groups; do add_below "$group"; done
   add_escaped
   for pid in $pids; do
@@ -144,7 +144,7 @@ stop_gate() {
   true >"$acted"
   echo 0 >"\${open%/*}/cgroup.max.descendants"
   rmdir "$open"
-  remover= killed= kills=0
+  remover='' killed='' kills=0
   [ -z "$addresses" ] || { remove_addresses & remover=$!; }
   kill_at=$(($1 - late_ms + self_stop_ms / 2))
   [ "$now" -ge "$kill_at" ] || put_down TERM

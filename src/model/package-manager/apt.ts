@@ -13,7 +13,7 @@ const aptGet = [
 
 /** apt does not wait for the lock of its lists, which a new machine takes soon after its boot. Translations are not needed. */
 function update(flags = ''): string {
-  return `(for attempt in $(seq 60); do
+  return `(for _ in $(seq 60); do
   said=$(LC_ALL=C apt-get update -q -o Acquire::Languages=none ${flags} 2>&1) && exit
   case $said in *'Could not get lock'*) sleep 2 ;; *) break ;; esac
 done; printf '%s\\n' "$said" >&2; exit 1)`;

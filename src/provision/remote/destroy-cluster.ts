@@ -54,7 +54,7 @@ for signal in TERM 0 0 0 0 0 0 0 0 0 KILL 0 0 0; do
   kill -$signal $left 2>/dev/null
   sleep 1
 done
-echo processes $left do not end >&2
+echo processes $left 'do not end' >&2
 exit 1`;
 
 /** Ends a cluster for good: all that it runs stops, and no host remembers it. The programs stay. */

@@ -31,7 +31,7 @@ write() { "$dd" of="$1" bs=${BLOCK_BYTES} seek="$2" count=1 iflag=fullblock "$3"
 if [ -n "$dd" ]; then
   put() { write "$1" "$2" conv=sync,notrunc,nocreat oflag=direct,dsync; }
 elif dd --help 2>&1 | grep -q BusyBox; then
-  dd=dd
+  dd='dd'
   put() { get "$1" 0 1 >/dev/null && write "$1" "$2" conv=sync,notrunc,fsync oflag=direct; }
 elif command -v perl >/dev/null; then
   blocks='${perlBlocks}'

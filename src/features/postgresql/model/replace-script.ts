@@ -14,7 +14,7 @@ export const replaceCodes = { notExchangeable: 10, running: 11, conflict: 12 } a
 const script = `data=$(readlink -f "$1" || echo "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
 fresh=$data.holdfast-new former=$data.$6
 fail() { echo "$2" >&2; exit "$1"; }
-as_owner() { HOME= setpriv --reuid="$owner" --regid="$(id -g "$owner")" --init-groups --pdeathsig TERM timeout 0 "$@" 9<&-; }
+as_owner() { HOME='' setpriv --reuid="$owner" --regid="$(id -g "$owner")" --init-groups --pdeathsig TERM timeout 0 "$@" 9<&-; }
 is_complete() { [ -d "$1" ] && [ "$(stat -c %i "$1")" = "$(cat "$lock")" ]; }
 megabytes() { if [ -e "$1" ]; then du -smx "$1" | cut -f1; else echo 0; fi; }
 remove() { [ ! -e "$1" ] || find "$1" -xdev -delete; }
