@@ -13,6 +13,7 @@ const sharedNames: Names = {
   'docker.io': 'docker',
   'dovecot-core': 'dovecot',
   'iputils-arping': 'iputils',
+  'iputils-ping': 'iputils',
   'libvirt-daemon-system': 'libvirt',
   'openssh-client': 'openssh-clients',
   postgresql: 'postgresql-server',

@@ -1,5 +1,14 @@
-import { chmodSync, chownSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { endText } from '../../../base/program-end.ts';
+import { localManager } from '../../../model/package-manager/managers.ts';
 import { lookUpUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { birdDirectory, birdFile, birdUser } from '../model.ts';
@@ -14,7 +23,8 @@ let group: number | undefined;
 export async function installFile(text: string): Promise<string | undefined> {
   if (group === undefined) {
     const user = await lookUpUser(birdUser);
-    if (typeof user !== 'object') return `there is no user ${birdUser}: install the package bird2`;
+    if (typeof user !== 'object')
+      return `there is no user ${birdUser}: ${localManager(readFileSync).hint('bird2')}`;
     group = Number(user.group);
   }
   try {
