@@ -1,10 +1,12 @@
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { chainTo } from '../../model/resource-settings.ts';
+import { reservedIpHazards } from './config/reserved-ips.ts';
 import { assignedAddresses } from './model/assigned-addresses.ts';
 
 /** `via` is a parameter of addresses, so the feature has no key of its own. */
 export const featureConfig: FeatureConfig = {
   keys: [],
+  hazards: reservedIpHazards,
   check(config, root) {
     for (const { id } of assignedAddresses(config)) {
       const clone = chainTo(config.resources, id).find(({ kind }) => kind === 'clone');

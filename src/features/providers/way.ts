@@ -68,7 +68,7 @@ function exampleOf(key: string): string {
 
 /** No message repeats a value, because it may be a token in the wrong place. */
 function valueProblems(parameters: Texts): readonly ParameterProblem[] {
-  const { ip = '', endpoint, program } = parameters;
+  const { ip = '', endpoint, program, via } = parameters;
   const list = readAddressList(ip);
   const problems: ParameterProblem[] = secretKeys
     .filter((key) => key in parameters && secretOfParameter(parameters[key] ?? '') === undefined)
@@ -78,7 +78,8 @@ function valueProblems(parameters: Texts): readonly ParameterProblem[] {
       hint: `write ${key}: ${SECRET_SCHEME}${key}, and store the value: holdfast secret set ${key}`,
     }));
   if (typeof list !== 'string' && list.length > 1) {
-    const hint = 'write one resource for each address, and put them into a group';
+    const place = via === 'digitalocean' ? 'keep those of IPv4 `apart`' : 'put them into a group';
+    const hint = `write one resource for each address, and ${place}`;
     problems.push({ key: 'ip', message: 'a provider assigns one address at a time', hint });
   }
   if (endpoint !== undefined && !isSafeEndpoint(endpoint)) {

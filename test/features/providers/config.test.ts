@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { hazardLines } from '../../../src/model/config-file/config-hazards.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { healthChecks } from '../../../src/model/health/health-checks.ts';
@@ -60,5 +61,47 @@ describe('an address with a provider', () => {
       return read.kind === 'valid' && healthChecks(read.config).map(({ isRemote }) => isRemote);
     });
     expect(areRemote).toEqual([[true], [false]]);
+  });
+});
+
+describe('a Reserved IP of DigitalOcean', () => {
+  const ocean = (ip: string): string => `ip: "${ip}", via: digitalocean, token: secret://cloud`;
+  const second = (ip: string): string => `  other: { agent: address, with: { ${ocean(ip)} } }\n`;
+  const farm = (at: string): string =>
+    `farms:\n  shop: { on: [alpha], listen: ["${at}:80"], to: [10.0.0.1:80], own-addresses: false }\n`;
+  const apart = (one: string, more = ''): string =>
+    `rules: [apart: { dependent: other, with: ${one}${more} }]\n`;
+
+  function warningsWith(more: string, first = ocean('203.0.113.5')): readonly string[] {
+    const read = readConfig(fileWith(first, more));
+    return read.kind === 'valid' ? hazardLines(read.config) : expect.fail(JSON.stringify(read));
+  }
+
+  it.each([
+    ['groups: { site: { members: [ip, other] } }', /only one Reserved IP.*out of site/],
+    ['', /only one Reserved IP.*apart: \{ dependent: other, with: ip \}/],
+    [apart('ip', ', score: 100'), /only one Reserved IP/],
+  ])('has a warning if a second one can get the same node: %s', (more, warning) => {
+    expect(warningsWith(second('203.0.113.6') + more)).toEqual([expect.stringMatching(warning)]);
+  });
+
+  it.each([
+    second('2001:db8::5'),
+    second('203.0.113.6') + apart('ip'),
+    `${second('203.0.113.6')}groups: { site: { members: [ip] } }\n${apart('site')}`,
+    farm('0.0.0.0'),
+  ])('has no warning with %s', (more) => {
+    expect(warningsWith(more)).toEqual([]);
+  });
+
+  it('is not recommended for a group with another one', () => {
+    const read = readConfig(fileWith(ocean('203.0.113.5,203.0.113.6')));
+    expect(read).toMatchObject({ problems: [{ hint: expect.stringContaining('apart') }] });
+  });
+
+  it('has a warning if a farm listens at it', () => {
+    const warning = expect.stringMatching(/farm shop .* anchor address.*0\.0\.0\.0:80/);
+    expect(warningsWith(farm('203.0.113.5'))).toEqual([warning]);
+    expect(warningsWith(farm('203.0.113.5'), hetzner)).toEqual([]);
   });
 });
