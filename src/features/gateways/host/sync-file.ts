@@ -1,4 +1,3 @@
-import { isIPv6 } from 'node:net';
 import { syncDirectory, syncLock } from '../model.ts';
 
 export interface SyncPlan {
@@ -36,7 +35,6 @@ export function syncFileText({ own, device, peers, port, ignored }: SyncPlan): s
         ...(family === 'IPv4' ? [`IPv4_interface ${own}`] : []),
       ];
   const buffers = [`SndSocketBuffer ${BUFFER_BYTES}`, `RcvSocketBuffer ${BUFFER_BYTES}`];
-  const addresses = ['127.0.0.0/8', '::1', ...ignored].map((it) => `${familyOf(it)}_address ${it}`);
   return [
     '# Written by holdfast for `keep-connections`. Changes are lost.',
     ...block('Sync', [
@@ -48,20 +46,33 @@ export function syncFileText({ own, device, peers, port, ignored }: SyncPlan): s
         'Checksum yes',
       ]),
     ]),
-    ...block('General', [
-      'Systemd no',
-      'HashSize 32768',
-      'HashLimit 2097152',
-      `LockFile ${syncLock}`,
-      ...block('UNIX', [`Path ${syncDirectory}/control`]),
-      // By default it has the highest priority, and would delay the heartbeats.
-      ...block('Scheduler', ['Type RR', 'Priority 1']),
-      `NetlinkBufferSize ${BUFFER_BYTES}`,
-      `NetlinkBufferSizeMaxGrowth ${4 * BUFFER_BYTES}`,
-      ...block('Filter From Userspace', block('Address Ignore', addresses)),
-    ]),
+    ...generalLines(syncLock, `${syncDirectory}/control`, ignored),
     '',
   ].join('\n');
+}
+
+/** The file for a conntrackd that only flushes the table of the kernel. `base`: the path of its files without their endings. */
+export function purgeFileText(base: string, spared: readonly string[]): string {
+  const general = generalLines(`${base}.lock`, `${base}.control`, spared);
+  return [...block('Stats', ['LogFile no']), ...general, ''].join('\n');
+}
+
+function generalLines(lock: string, socket: string, ignored: readonly string[]): readonly string[] {
+  const addresses = [...new Set(['127.0.0.0/8', '::1', ...ignored])].map(
+    (it) => `${familyOf(it)}_address ${it}`,
+  );
+  return block('General', [
+    'Systemd no',
+    'HashSize 32768',
+    'HashLimit 2097152',
+    `LockFile ${lock}`,
+    ...block('UNIX', [`Path ${socket}`]),
+    // By default it has the highest priority, and would delay the heartbeats.
+    ...block('Scheduler', ['Type RR', 'Priority 1']),
+    `NetlinkBufferSize ${BUFFER_BYTES}`,
+    `NetlinkBufferSizeMaxGrowth ${4 * BUFFER_BYTES}`,
+    ...block('Filter From Userspace', block('Address Ignore', addresses)),
+  ]);
 }
 
 /** The number of packets that conntrackd has received, in the output of `conntrackd -s`. */
@@ -71,7 +82,7 @@ export function receivedIn(statistics: string): number | undefined {
 }
 
 function familyOf(address: string): keyof typeof groups {
-  return isIPv6(address) ? 'IPv6' : 'IPv4';
+  return address.includes(':') ? 'IPv6' : 'IPv4';
 }
 
 function block(name: string, lines: readonly string[]): readonly string[] {

@@ -26,6 +26,7 @@ import {
   syncResource,
   syncSettings,
 } from '../model.ts';
+import { FormerConnections } from './former-connections.ts';
 
 /** An address waits this long for the connections. The rest arrive while it is set. */
 const COMMIT_WAIT_MS = 1000;
@@ -38,6 +39,7 @@ const EVERY_LOOKS = 5;
 /** Writes the file of conntrackd, puts the connections of the other nodes into the kernel at a takeover, and reports silence. */
 export class ConnectionKeeper {
   readonly #around: PortAround;
+  readonly #former: FormerConnections;
   /** The last takeover of each top-level resource. */
   readonly #takeovers = new Map<ResourceId, { atMs: number; readonly done: Promise<unknown> }>();
   /** The device of this node's address on the link. */
@@ -52,6 +54,7 @@ export class ConnectionKeeper {
 
   constructor(around: PortAround) {
     this.#around = around;
+    this.#former = new FormerConnections(around, () => conntrackd('-n'));
   }
 
   look(): void {
@@ -75,6 +78,7 @@ export class ConnectionKeeper {
     }
     const top = this.#keptBy(operation);
     if (top === undefined) return;
+    this.#former.takesOver();
     const known = this.#takeovers.get(top);
     const atMs = performance.now();
     const isSame = known !== undefined && atMs - known.atMs < TAKEOVER_MS;
@@ -117,8 +121,13 @@ export class ConnectionKeeper {
       state()
         .instancesOn(node)
         .some((it) => primitiveOf(it.instance) === syncResource && works(it));
-    if (!this.#nodes().includes(self) || state().config?.nodes[self]?.standby) return undefined;
-    const written = state().actingConfig?.options.maintenance === false && (await this.#write());
+    if (!this.#nodes().includes(self)) return undefined;
+    const acts = state().actingConfig?.options.maintenance === false;
+    if (state().config?.nodes[self]?.standby) {
+      await this.#former.look(acts);
+      return undefined;
+    }
+    const written = acts && (await this.#write());
     if (typeof written === 'string') return written;
     if (written && runs(self)) await conntrackd('-k');
     const others = runs(self) ? this.#nodes().filter((node) => node !== self && runs(node)) : [];
@@ -126,6 +135,7 @@ export class ConnectionKeeper {
     const received = others.length === 0 ? undefined : receivedIn((await conntrackd('-s')).stdout);
     this.#silences = others.length > 0 && received === this.#received ? this.#silences + 1 : 0;
     this.#received = received;
+    await this.#former.look(acts && received !== undefined && this.#silences === 0);
     if (this.#silences < 2) return undefined;
     const cause =
       received === undefined
