@@ -143,6 +143,7 @@ export const leftToSoak: readonly string[] = [
   sapHanaTest,
   'test/e2e/secrets.test.ts',
   'test/e2e/services/applications.test.ts',
+  'test/e2e/services/certificate-renewal.test.ts',
   'test/e2e/services/ended-connections.test.ts',
   'test/e2e/services/container.test.ts',
   'test/e2e/services/coordination-clients.test.ts',
