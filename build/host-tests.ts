@@ -103,6 +103,8 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/disk-fencing.test.ts',
   'test/e2e/fence-troubles.test.ts',
   'test/e2e/files.test.ts',
+  'test/e2e/files-in-container.test.ts',
+  'test/e2e/host-authorities.test.ts',
   'test/e2e/fit-scripts.test.ts',
   'test/e2e/gray/all-nodes.test.ts',
   'test/e2e/gray/idle-node.test.ts',
