@@ -33,7 +33,7 @@ function bgpPort({ feed, state }: PortAround): Port<{ readonly plan: SpeakerPlan
     prepare({ action, instance }) {
       if (state().config?.bgp === undefined) return undefined;
       if (action === 'start' && primitiveOf(instance) === birdResource) {
-        const written = first.promise.then((loaded) => loaded.look());
+        const written = first.promise.then((loaded) => loaded.prepareStart());
         return Promise.race([written, after(FILE_WAIT_MS, undefined, { ref: false })]);
       }
       if (action !== 'stop') return undefined;

@@ -176,7 +176,7 @@ function peerProblems(
   });
   const slow = sessions.filter(({ lacksBfd }) => lacksBfd).map(({ node }) => node);
   if (slow.length === 0) return problems;
-  const text = `the BGP peer ${name} does not answer BFD from ${listText(slow)}, so it sends clients to a dead node for up to ${durationText(holdMs)}: switch BFD on there and allow UDP port 3784 (multihop: 4784), or set \`bfd: off\``;
+  const text = `the BGP peer ${name} does not answer BFD from ${listText(slow)}, so it sends clients to a dead node for up to ${durationText(holdMs)}: switch BFD on there and allow UDP port 3784 (multihop: 4784, with a TTL below 64, for which FRR needs \`ebgp-multihop 255\`), or set \`bfd: off\``;
   return [...problems, problem('warning', 'bgp-no-bfd', name, text, sessionsCommand(slow[0]))];
 }
 

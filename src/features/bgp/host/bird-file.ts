@@ -11,9 +11,12 @@ export interface BirdSettings {
   readonly peers: readonly BirdPeer[];
   /** The routes that may be announced. */
   readonly prefixes: readonly string[];
+  /** BIRD 3.1 warns of a password without `authentication`, and BIRD 2.0 does not know that word. */
+  readonly namesMethod?: boolean;
 }
 
 const routesMark = '# routes:';
+export const methodLine = 'authentication md5;';
 
 /** The name of a peer in BIRD, which has words of its own. */
 export function protocolName(peer: string): string {
@@ -24,7 +27,12 @@ export function protocolName(peer: string): string {
  * The file for BIRD 2 and 3. BIRD announces an address while the kernel has it on lo, so the end of the lease withdraws the
  * route without any help. It imports nothing, and has no protocol that writes to the routing table of the host.
  */
-export function birdFileText({ routerId, peers, prefixes }: BirdSettings): string {
+export function birdFileText({
+  routerId,
+  peers,
+  prefixes,
+  namesMethod = false,
+}: BirdSettings): string {
   return [
     '# Written by holdfast from `bgp:` of the configuration. Changes are lost.',
     [routesMark, ...prefixes].join(' '),
@@ -34,7 +42,7 @@ export function birdFileText({ routerId, peers, prefixes }: BirdSettings): strin
     // It has no filter: BIRD would restart it for each change of one, and withdraw all routes for a moment.
     'protocol direct floating { interface "lo"; ipv4; ipv6; }',
     ...(peers.some(({ bfdMs }) => bfdMs > 0) ? ['protocol bfd {}'] : []),
-    ...peers.flatMap((peer) => peerLines(peer, prefixes)),
+    ...peers.flatMap((peer) => peerLines(peer, prefixes, namesMethod)),
     '',
   ].join('\n');
 }
@@ -56,12 +64,17 @@ function filterOf(prefixes: readonly string[], family: Family): string {
   return own.length === 0 ? 'none' : `where net ~ [ ${own.join(', ')} ]`;
 }
 
-function peerLines(peer: BirdPeer, prefixes: readonly string[]): readonly string[] {
+function peerLines(
+  peer: BirdPeer,
+  prefixes: readonly string[],
+  namesMethod: boolean,
+): readonly string[] {
   const { name, at, as, localAs, password, bfdMs, holdMs, multihop, source } = peer;
   const lines = [
     `local ${source === undefined ? '' : `${source} `}as ${localAs};`,
     `neighbor ${at} as ${as};`,
     multihop === undefined ? 'direct;' : `multihop ${multihop};`,
+    ...(password !== undefined && namesMethod ? [methodLine] : []),
     ...(password === undefined ? [] : [`password "${password}";`]),
     ...(bfdMs === 0 ? [] : [`bfd { interval ${bfdMs} ms; multiplier 3; };`]),
     `hold time ${Math.round(holdMs / 1000)};`,

@@ -9,6 +9,7 @@ import { birdFile, birdSocket, type PeerConfig } from '../model.ts';
 import {
   type BirdPeer,
   birdFileText,
+  methodLine,
   passwordFault,
   prefixesIn,
   protocolName,
@@ -32,6 +33,9 @@ export class BirdKeeper {
   #wanted: ReadonlySet<string> = new Set(prefixesIn(this.#text));
   /** Whether the running BIRD has read the file. The former agent may have ended just before that. */
   #isRead = false;
+  /** False once the installed or the running BIRD has refused that line. */
+  #namesMethod = true;
+  #needsCheck = false;
   #refused: { readonly text: string; readonly why: string; readonly atMs: number } | undefined;
   /** By peer: why it is not in the file, the last error of its session, and since when that lacks BFD. */
   #leftOut = new Map<string, string>();
@@ -73,6 +77,12 @@ export class BirdKeeper {
     return this.#working;
   }
 
+  /** Like `look`. Another release of BIRD may have been installed since the file was checked. */
+  prepareStart(): Promise<void> {
+    this.#needsCheck = this.#text.includes(methodLine);
+    return this.look();
+  }
+
   close(): void {
     this.#isDue = false;
     this.#reported = 'closed';
@@ -100,15 +110,35 @@ export class BirdKeeper {
     this.#reported = '';
   }
 
-  async #write({ routerId, peers: configured }: SpeakerPlan): Promise<void> {
+  async #write(plan: SpeakerPlan): Promise<void> {
+    const { routerId, peers: configured } = plan;
     this.#leftOut = new Map();
     const routed = await Promise.all(configured.map((peer) => this.#withSource(peer)));
     const peers = routed.flatMap((peer) => (peer && this.#withPassword(peer)) ?? []);
-    const text = birdFileText({ routerId, peers, prefixes: [...this.#wanted] });
+    const text = birdFileText({
+      routerId,
+      peers,
+      prefixes: [...this.#wanted],
+      namesMethod: this.#namesMethod,
+    });
     const refused = this.#refused?.text === text ? this.#refused : undefined;
     if (refused !== undefined && performance.now() - refused.atMs < RETRY_MS) return;
+    const why = await this.#load(text);
+    if (this.#namesMethod && why?.includes('syntax error') && text.includes(methodLine)) {
+      this.#namesMethod = false;
+      return await this.#write(plan);
+    }
+    if (why !== undefined && why !== this.#refused?.why) {
+      journal('error', `agent: BIRD does not accept its file: ${why}`);
+    }
+    this.#refused = why === undefined ? undefined : { text, why, atMs: performance.now() };
+  }
+
+  /** Writes the file, and lets the running BIRD read it. The result is the reason of a refusal. */
+  async #load(text: string): Promise<string | undefined> {
     let why: string | undefined;
-    if (text !== this.#text || readText(birdFile) !== text) {
+    if (this.#needsCheck || text !== this.#text || readText(birdFile) !== text) {
+      this.#needsCheck = false;
       why = await installFile(text);
       if (why === undefined) [this.#text, this.#isRead] = [text, false];
     }
@@ -117,10 +147,7 @@ export class BirdKeeper {
       this.#isRead = answer !== undefined && answer.code < 8000;
       if (answer !== undefined && !this.#isRead) why = answer.lines.at(-1);
     }
-    if (why !== undefined && why !== this.#refused?.why) {
-      journal('error', `agent: BIRD does not accept its file: ${why}`);
-    }
-    this.#refused = why === undefined ? undefined : { text, why, atMs: performance.now() };
+    return why;
   }
 
   /** Undefined: the host has no route to it. */
