@@ -7,11 +7,15 @@ import { LabError } from './lab-error.ts';
 const loopMajor = 7;
 
 /** Gives a directory of a host a real file system of its own, which ends with the host. */
-export async function mountLoopDisk(host: Host, directory: string): Promise<void> {
+export async function mountLoopDisk(
+  host: Host,
+  directory: string,
+  mkfsFlags: readonly string[] = [],
+): Promise<void> {
   const name = `disk${directory.replaceAll('/', '-')}`;
   await host.execOrThrow(['truncate', '--size=32M', `/var/${name}`]);
   const image = host.diskPath(`/var/${name}`);
-  await runOrThrow(['mkfs.ext4', '-q', '-e', 'continue', image]);
+  await runOrThrow(['mkfs.ext4', '-q', '-e', 'continue', ...mkfsFlags, image]);
   const device = (await runOrThrow(['losetup', '--find', '--show', image])).trim();
   try {
     const script = `mknod /dev/${name} b ${loopMajor} ${device.replace('/dev/loop', '')}

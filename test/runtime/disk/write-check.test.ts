@@ -54,3 +54,8 @@ it('leaves a full disk to the log', async () => {
   check = new WriteCheck({ path });
   expect(await check.run()).toBeUndefined();
 });
+
+it('passes where direct writes are refused', async () => {
+  check = new WriteCheck({ path: '/dev/null' });
+  expect(await check.run()).toBeUndefined();
+});
