@@ -45,6 +45,7 @@ export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';
  */
 export const leftToSoak: readonly string[] = [
   'test/e2e/authority.test.ts',
+  'test/e2e/ageing.test.ts',
   'test/e2e/bad-input.test.ts',
   'test/e2e/bad-start.test.ts',
   'test/e2e/behind.test.ts',

@@ -33,6 +33,8 @@ export interface HostCheckUp {
     readonly freeMb: number;
     readonly freePercent: number;
     readonly freeFilesPercent: number | undefined;
+    /** Its mount point, if `lazytime` would save most writes of an idle node to flash memory. */
+    readonly eagerMount?: string | undefined;
   };
   readonly processor: {
     readonly count: number;
@@ -71,6 +73,9 @@ export interface HostCheckUp {
     readonly resource: string;
     readonly own: string;
   }[];
+  /** Older versions report neither of these. */
+  readonly replacedCode?: readonly ReplacedCode[];
+  readonly loggedChecks?: readonly LoggedChecks[];
   /** Whether a guard would end the lease without a heart. Older versions do not say. */
   readonly hasGuard?: boolean;
   /** Whether the node comes back by itself after a boot. */
@@ -79,6 +84,20 @@ export interface HostCheckUp {
   readonly enabledUnits: readonly string[];
   /** Other cluster managers at work. */
   readonly otherManagers: readonly string[];
+}
+
+/** Programs and libraries that a resource runs, and that are no longer on the disk. */
+export interface ReplacedCode {
+  readonly resource: string;
+  readonly files: readonly string[];
+}
+
+/** A log that gets a line for each health check. */
+export interface LoggedChecks {
+  readonly resource: string;
+  readonly file: string;
+  /** The files of nginx with its `access_log`. Empty: it is another server, or no command can add the filter safely. */
+  readonly nginxFiles: readonly string[];
 }
 
 export interface HostWay {

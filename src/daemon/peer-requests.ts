@@ -301,6 +301,7 @@ export class PeerRequests {
     return {
       ...{ self, version, directories, links: links(), ask },
       heartPid: process.ppid,
+      processesOf: (instance) => this.#options.resources.processesOf(instance),
       config: () => state().config,
       facts: () => state().facts(),
     };

@@ -1,6 +1,6 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import type { NodeId } from '../model/ids.ts';
+import type { InstanceId, NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/node-directories.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
 
@@ -14,6 +14,8 @@ export interface HostView {
   readonly heartPid: number | undefined;
   readonly config: () => ClusterConfig | undefined;
   readonly facts: () => ClusterStatus;
+  /** Absent without an agent. */
+  readonly processesOf?: (instance: InstanceId) => readonly number[];
   /** Asks the agent as a client would. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
 }

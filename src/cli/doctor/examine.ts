@@ -5,6 +5,7 @@ import { commandFeatures } from '../feature-commands.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { missingBecause } from '../logs/node-journal.ts';
 import { isFromSharedWitness } from '../shared-witness.ts';
+import { ageingFindings } from './ageing-findings.ts';
 import { clusterFindings } from './cluster-findings.ts';
 import { failoverFindings, strandedNow } from './failover.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
@@ -71,6 +72,7 @@ export function diagnose(examination: Examination): readonly Finding[] {
     ...failoverFindings(examination),
     ...examination.hosts.flatMap((host) => hostFindings(host, examination.status)),
     ...settingFindings(examination),
+    ...ageingFindings(examination),
     ...(examination.tested ?? []),
     ...(examination.upgraded ?? []),
   ];

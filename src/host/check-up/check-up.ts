@@ -6,6 +6,7 @@ import type { HostCheckUp, HostWay } from '../../api/host-check-up.ts';
 import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
+import { healthChecks } from '../../model/health/health-checks.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
 import { networkOf } from '../../model/networks.ts';
@@ -20,7 +21,11 @@ import { logDirectory } from '../../runtime/identity/node-file.ts';
 import { lookAtDevices } from '../../runtime/resources/host-devices.ts';
 import { runProgram } from '../../runtime/run-program.ts';
 import type { HostView } from '../host-view.ts';
+import { eagerMountOf } from './eager-mount.ts';
+import { loggedChecks } from './logged-checks.ts';
 import { measureDisk, measureLateness } from './measure.ts';
+import { ownServices } from './own-services.ts';
+import { replacedCode } from './replaced-code.ts';
 
 /** Packages whose programs the cluster runs. */
 const packageNames = [
@@ -54,12 +59,14 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
   // One after the other: a busy disk or network must not be taken for a busy processor.
   const lateMaxMs = await measureLateness();
   const fsync = await measureDisk(directories.state);
-  const [tried, names, clock, units, packages] = await Promise.all([
+  const [tried, names, clock, units, packages, services, eagerMount] = await Promise.all([
     tryWays(devices, members),
     lookUpNames([view.self, ...members.map(({ node }) => node)]),
     clockState(),
     unitState(view),
     packageVersions(),
+    serviceState(view),
+    eagerMountOf(directories.state),
   ]);
   const heard = await heardLinks(view);
   const ways = tried.map((way) => ({ ...way, hears: heard(way.peer, way.link) }));
@@ -75,7 +82,7 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
     packageManager: localManager(readFileSync).name,
     architecture: architectureOf(process.arch),
     clock,
-    disk: { directory: directories.state, ...fsync, ...space(directories.state) },
+    disk: { directory: directories.state, ...fsync, ...space(directories.state), eagerMount },
     processor: {
       count: availableParallelism(),
       load: loadavg()[0] ?? 0,
@@ -90,6 +97,7 @@ export async function checkUp(view: HostView): Promise<HostCheckUp> {
     ways,
     floatingSources: config === undefined ? [] : floatingSources(present, config),
     ...units,
+    ...services,
     hasGuard: hasGuard(directories.run),
   };
 }
@@ -188,6 +196,19 @@ async function unitState({
     enabledUnits: await those([...new Set(units)], isEnabled),
     otherManagers: await those(managers, isActive),
   };
+}
+
+async function serviceState(
+  view: HostView,
+): Promise<Pick<HostCheckUp, 'replacedCode' | 'loggedChecks'>> {
+  const config = view.config();
+  const services = ownServices(view);
+  const checked = new Set(config && healthChecks(config).map(({ server }) => server));
+  const [replaced, logged] = await Promise.all([
+    replacedCode(services),
+    loggedChecks(services.filter(({ resource }) => checked.has(resource))),
+  ]);
+  return { replacedCode: replaced, loggedChecks: logged };
 }
 
 async function those(

@@ -7,7 +7,7 @@ import { BODY_MAX, type HttpAnswer, readHttpAnswer } from './http-answer.ts';
 import { secure } from './secure.ts';
 
 /** For the filter of an access log. */
-const USER_AGENT = 'holdfast-health';
+export const USER_AGENT = 'holdfast-health';
 
 /** One request on a new connection, as a new client makes it. `node:http` would cost more memory and time. */
 export function askHttp(question: HttpQuestion, run: Attempt): void {
