@@ -182,6 +182,46 @@ describe('the way back', () => {
   });
 });
 
+describe('routers with fe80::1 on two networks', () => {
+  /** keepalived becomes master on the second network some seconds later. */
+  const instance = (net: number, priority: number): string =>
+    `vrrp_instance LAN${net} {\ninterface net${net}\nvirtual_router_id 6${net}\npriority ${priority}\nadvert_int ${1 + 3 * net}\nvirtual_ipaddress {\nfe80::1/64\n}\n}\n`;
+  const pair = new AdoptedPair({
+    name: 'adopt-local',
+    manager: 'keepalived',
+    start: (lab) =>
+      startKeepalivedPair(lab, [floatingIp], (place) =>
+        [0, 1].map((net) => instance(net, 150 - 50 * place)),
+      ),
+  });
+  const devices = () =>
+    pair.parts.cluster.onAll(`ip -o address show to fe80::1 | cut -d' ' -f2 | xargs`);
+  const onAlpha = { alpha: 'net0 net1', bravo: '' };
+
+  test('finish keeps both, and undo ends when keepalived has both again', async () => {
+    await expect.poll(devices, { timeout: 60_000 }).toEqual(onAlpha);
+    await pair.run(0, 'adopt', 'finish', '--yes');
+    expect(await devices()).toEqual(onAlpha);
+    await pair.run(0, 'adopt', 'undo', '--yes');
+    expect(await devices()).toEqual(onAlpha);
+  });
+
+  test('a removed node that never returns can be given up', async () => {
+    const { cluster, power } = pair.parts;
+    await power.switchOff('bravo');
+    await until('bravo is missed', async () =>
+      (await pair.parts.adoption.status()).peers.every(
+        ({ heard, forMs }) => !heard && forMs > 10_000,
+      ),
+    );
+    await pair.sh('alpha', 'holdfast node remove bravo --yes');
+    const refusal = await pair.run(111, 'adopt', 'finish', '--yes');
+    const words = /if it never returns: holdfast (.*)/.exec(refusal)?.[1] ?? expect.fail(refusal);
+    await pair.run(0, ...words.split(' '), ...cluster.sshFlags);
+    await pair.run(0, 'adopt', 'finish', '--dry-run');
+  });
+});
+
 describe('a pair of Pacemaker', () => {
   const pair = new AdoptedPair({
     name: 'adopt-back',

@@ -6,7 +6,11 @@ import { floatingIp, until } from './machine-cluster.ts';
 export const secondIp = '10.77.0.101';
 
 /** keepalived and nginx on both hosts. The first address prefers alpha, the second one bravo. */
-export async function startKeepalivedPair(lab: Lab, addresses: readonly string[]): Promise<void> {
+export async function startKeepalivedPair(
+  lab: Lab,
+  addresses: readonly string[],
+  more: (place: number) => readonly string[] = () => [],
+): Promise<void> {
   for (const [place, host] of lab.hosts.entries()) {
     const instances = addresses.map(
       (address, index) => `vrrp_instance VI_${index + 1} {
@@ -23,7 +27,10 @@ export async function startKeepalivedPair(lab: Lab, addresses: readonly string[]
     );
     const head = `global_defs {\n  script_user root\n}
 vrrp_script nginx_runs {\n  script "/usr/bin/pgrep -x nginx"\n  interval 2\n}\n`;
-    await host.writeFile('/etc/keepalived/keepalived.conf', `${head}${instances.join('')}`);
+    await host.writeFile(
+      '/etc/keepalived/keepalived.conf',
+      `${head}${[...instances, ...more(place)].join('')}`,
+    );
     // With the links of SysV init, `systemctl enable` and `disable` work as on an installed system.
     const links =
       'for unit in nginx keepalived; do update-rc.d -f $unit remove; update-rc.d $unit defaults; done';

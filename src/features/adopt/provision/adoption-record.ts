@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isRecord } from '../../../model/config-file/fields.ts';
@@ -55,13 +55,18 @@ function ownDirectory(): string {
   return join(process.env.XDG_STATE_HOME || join(homedir(), '.local/state'), 'holdfast/adoptions');
 }
 
-/** Keeps it for the next command of this user. The same hosts replace an earlier record. */
-export function remember(record: AdoptionRecord): void {
+function fileOf(record: AdoptionRecord): string {
   const name = createHash('sha256').update(hostsOf(record)).digest('hex').slice(0, 16);
-  const file = join(ownDirectory(), `${name}.json`);
+  return join(ownDirectory(), `${name}.json`);
+}
+
+/** Keeps it for the next command of this user, in place of the record that its nodes had before. */
+export function remember(record: AdoptionRecord, former: AdoptionRecord = record): void {
+  const file = fileOf(record);
   mkdirSync(ownDirectory(), { recursive: true, mode: 0o700 });
   writeFileSync(`${file}.new`, `${JSON.stringify(record)}\n`);
   renameSync(`${file}.new`, file);
+  if (fileOf(former) !== file) rmSync(fileOf(former), { force: true });
 }
 
 /** The adoptions that a command without `--nodes` can mean. On a node that is its own. */

@@ -89,7 +89,7 @@ export async function beginAdoption(options: BeginOptions): Promise<BeginReport>
       sshConfig: options.ssh.configFile,
     };
     await Promise.all(open.map(({ remote }) => storeOn(remote, record)));
-    remember(record);
+    remember(record, former);
     return report;
   } finally {
     for (const { remote } of open) remote.close();

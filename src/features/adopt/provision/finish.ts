@@ -10,6 +10,7 @@ import { actionsOnBystanders } from './bystanders.ts';
 import { hasFault, warning } from './faults.ts';
 import { fenceFaults, hostFaults, outageFaults, stateFaults } from './finish-faults.ts';
 import { type Handover, HandoverError } from './handover.ts';
+import { removedHostFaults } from './removed-hosts.ts';
 import { undoOn } from './undo.ts';
 import {
   cleanScript,
@@ -69,7 +70,9 @@ export function finishAdoption(options: FinishOptions): Promise<FinishReport> {
       };
     }
     const { faults, outlook } =
-      unreached.length > 0 ? { faults: unreached } : await prove(handover, view, options);
+      unreached.length > 0
+        ? { faults: [...unreached, ...removedHostFaults(handover, view.status)] }
+        : await prove(handover, view, options);
     if (hasFault(faults))
       return {
         outcome: 'unfit',

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { addressIdentity } from '../../../model/address-identity.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { allPrimitives } from '../../../model/resources.ts';
@@ -119,6 +120,10 @@ ip route show table all proto 18 | while read -r route; do ip route del $route p
 true`;
 }
 
+function formsOf(address: string, all: readonly DeviceAddress[]): readonly DeviceAddress[] {
+  return all.filter((it) => it.address === address && it.device !== 'lo');
+}
+
 function batch(commands: readonly string[]): string {
   return `ip -force -batch - <<END\n${commands.join('\n')}\nEND`;
 }
@@ -161,8 +166,11 @@ async function untilMasters(
       (host) => `${batch(of(host).map(bridge))}\nip -o address show`,
     );
     const all = readAddresses(answers.join('\n'));
-    const set = new Set(all.filter(({ device }) => device !== 'lo').map(({ address }) => address));
-    const isSet = ({ address }: DeviceAddress): boolean => set.has(address);
+    const bridged = [...bridges.values()].flat();
+    // A link-local address is back when it is on as many networks as before. Each node may have other names for their devices.
+    const isSet = ({ address }: DeviceAddress): boolean =>
+      formsOf(address, all).length >=
+      Math.max(1, new Set(formsOf(address, bridged).map(addressIdentity)).size);
     const done = handover.managed.filter((host) => of(host).some(isSet));
     await handover.each(done, (host) => {
       const removals = of(host)

@@ -4,6 +4,7 @@ import type { Fault } from '../../../provision/remote/fault.ts';
 import { restoreBoot } from './boot-units.ts';
 import { fault } from './faults.ts';
 import type { Handover } from './handover.ts';
+import { removedHostFaults } from './removed-hosts.ts';
 import { absenceFaults } from './undo-faults.ts';
 import { cleanScript, endScript, prepareScript, unblockScript } from './unit-scripts.ts';
 import {
@@ -41,8 +42,10 @@ export async function undoOn(
   const isWatching = disarmed?.manager !== undefined && disarmed.phase === 'on';
   const changed =
     !isWatching || handover.managed.some((host) => host.isPrepared || host.manager !== 'running');
-  if (!changed)
-    return { outcome: unreached.length > 0 ? 'unfit' : 'done', changed, faults: unreached };
+  if (!changed) {
+    const left = [...unreached, ...removedHostFaults(handover, view.status)];
+    return { outcome: unreached.length > 0 ? 'unfit' : 'done', changed, faults: left };
+  }
   const isActing = disarmed?.manager === undefined;
   const faults = isActing ? await faultsOf(handover, view) : [];
   if (faults.length > 0)
