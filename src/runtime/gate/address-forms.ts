@@ -20,6 +20,8 @@ export interface Place {
   readonly device: string;
   /** For IPv4. */
   readonly label?: string | undefined;
+  /** Set if the device is that of a virtual MAC. */
+  readonly virtualMac?: object | undefined;
 }
 
 export interface Holding {
@@ -101,6 +103,11 @@ export function networksOf(held: readonly Place[]): readonly string[] {
     .map(({ address, prefix, device }) => networkOn(device, address, prefix));
 }
 
+/** With its prefix, an address on a macvlan gets a route to the network. The metric 0 would win over the route of the host. */
+function metricOf(place: Place): string {
+  return place.virtualMac !== undefined && hasNetwork(place) ? 'metric 1000001 ' : '';
+}
+
 function labelled(label: string | undefined): string {
   return label === undefined ? '' : `label ${label} `;
 }
@@ -142,7 +149,7 @@ export function takeCommands(
       .filter((form) => !isFloating(form))
       .map(({ address, prefix, device }) => {
         const life = isIPv6(address) ? 'nodad valid_lft 1 preferred_lft 0' : lifetime(1);
-        return `addr replace ${address}/${prefix} dev ${device} ${life}`;
+        return `addr replace ${address}/${prefix} dev ${device} ${metricOf(place)}${life}`;
       }),
   );
 }
@@ -155,14 +162,15 @@ export function releaseCommands(
   held: readonly Place[],
   devices: readonly Device[],
 ): { readonly commands: readonly string[]; readonly cleanups: readonly string[] } {
-  const present = held.flatMap(({ address, prefix, device }) => {
-    const forms = formsOf({ address, prefix, device }, devices);
+  const present = held.flatMap((place) => {
+    const forms = formsOf(place, devices);
     const [first] = forms;
-    return first === undefined ? [] : [{ address, prefix, device: first.device, forms }];
+    return first === undefined ? [] : [{ ...place, device: first.device, forms }];
   });
-  const commands = present.map(({ address, prefix, device }) => {
+  const commands = present.map((place) => {
+    const { address, prefix, device } = place;
     const life = `valid_lft forever preferred_lft ${isIPv6(address) ? '0 nodad' : 'forever'}`;
-    return `addr replace ${address}/${prefix} dev ${device} ${life}`;
+    return `addr replace ${address}/${prefix} dev ${device} ${metricOf(place)}${life}`;
   });
   const others = present.flatMap(({ address, prefix, forms }) =>
     forms

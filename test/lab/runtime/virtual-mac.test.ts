@@ -1,4 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { releaseCommands, takeCommands } from '../../../src/runtime/gate/address-forms.ts';
+import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { FloatingHost } from './floating-host.ts';
 import { TwoNetworks } from './network.ts';
 
@@ -25,3 +27,21 @@ test.each(['10.99.0.50/24', 'fd99::50/64', 'fe80::1/64'])(
     expect(await host.perform('stop', ip, more)).toMatchObject({ exitCode: 0 });
   },
 );
+
+test('a released address with a virtual MAC does not take the traffic of its host', () => {
+  const networks = new TwoNetworks();
+  onTestFinished(() => networks.remove());
+  const ip = (line: string) => networks.ip(networks.left, ...line.split(' '));
+  const devices = () => readDevices(JSON.parse(ip('-json address show')));
+  const virtualMac = { mac: '02:68:0a:62:00:32', parent: 'net0' };
+  const held = [{ address: '10.98.0.50', prefix: 24, device: 'gw', virtualMac }];
+  // NetworkManager and DHCP give the route of the host such a metric.
+  ip('address add 10.98.0.1/24 dev net0 metric 100');
+  ip('link add gw link net0 up type macvlan');
+  ip('address add 10.98.0.50/32 dev gw valid_lft 60 preferred_lft 1');
+  const { commands, cleanups } = releaseCommands(held, devices());
+  for (const line of [...commands, ...cleanups]) ip(line);
+  expect(ip('route get 10.98.0.2')).toContain('dev net0 src 10.98.0.1');
+  for (const line of takeCommands(held, devices())) ip(line);
+  expect(ip('route get 10.98.0.2')).toContain('dev net0 src 10.98.0.1');
+});
