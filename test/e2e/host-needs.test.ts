@@ -171,10 +171,10 @@ test('doctor names source ports that BFD must not use', async () => {
   await sh(beta, 'sysctl -p /etc/sysctl.d/zz-holdfast.conf');
 });
 
-test('a disarmed node changes no setting', async () => {
+test('a disarmed node names a setting, and does not change it', async () => {
   const read = () => sh(beta, 'sysctl -n net.ipv4.conf.net0.arp_announce');
   await holdfast(alpha, ['maintenance', 'on', '--disarm', '--for', '10min', '--yes']);
-  await sh(beta, 'sysctl net.ipv4.conf.net0.arp_announce=0 net.ipv4.ip_forward=0');
+  await sh(beta, 'sysctl net.ipv4.conf.net0.arp_announce=0');
   await expect.poll(named, promised).toHaveLength(1);
   expect(await read()).toBe('0');
   await holdfast(alpha, ['maintenance', 'off']);

@@ -66,6 +66,14 @@ ${opened.replace('--permanent', '--permanent --zone=internal --add-port=3780/udp
     expect(await gateway.reader.owners()).toEqual(['alpha']);
   });
 
+  test('disarmed, it keeps its zone and leaves the routes of the host alone', async () => {
+    await sh(alpha, 'holdfast maintenance on --disarm --yes; firewall-cmd --reload');
+    await gateway.untilAnswering();
+    expect(await sh(alpha, `ip route get ${bravo.address()}`)).toContain('dev net0');
+    await sh(alpha, 'holdfast maintenance off --wait');
+    await gateway.untilAnswering();
+  });
+
   test('it survives a power-off', () => gateway.expectToSurvivePowerOff());
 
   test('the next agent follows the parent into another zone, but not against the administrator', async () => {

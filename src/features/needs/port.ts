@@ -93,7 +93,11 @@ class NeedsWatch implements Port {
     if (areFilesDue || configVersion !== this.#configVersion) this.#declare(config);
     this.#dueMs.needs = nowMs + this.#scale * NEEDS_MS;
     const declared = [...this.#declared.values()];
-    const rights = { isArmed: disarmed === undefined, bindsZones: level >= HOST_NEEDS_LEVEL };
+    const rights = {
+      isArmed: disarmed === undefined,
+      isWatching: disarmed?.manager !== undefined,
+      bindsZones: level >= HOST_NEEDS_LEVEL,
+    };
     const unmet = await this.#keeper.keep(declared, rights).finally(() => {
       this.#examined = new Map(declared.map((it) => [it.primitive.id, keyOf(it)]));
     });

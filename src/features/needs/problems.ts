@@ -13,6 +13,8 @@ declare module '../../api/status-problem.ts' {
 type NeedProblemCode = 'need-unmet';
 
 export const featureStatus: FeatureStatus<NeedProblemCode> = {
+  // An unmet need is often the cause of the problems of other features.
+  rank: 0,
   problems: (status) =>
     noticesOf(status, ['outage', 'risk']).map(({ resource, text, next }) =>
       problem('warning', 'need-unmet', resource, text, next),

@@ -20,8 +20,10 @@ export interface KeeperOptions {
 }
 
 export interface Rights {
-  /** A disarmed node changes nothing, and its devices may be those of another manager. */
+  /** A disarmed node changes no setting. */
   readonly isArmed: boolean;
+  /** The devices are those of another manager, which has its own settings. */
+  readonly isWatching: boolean;
   readonly bindsZones: boolean;
 }
 
@@ -74,14 +76,16 @@ export class HostKeeper {
   async #troubleOf(
     need: HostNeed,
     devices: readonly Device[],
-    { isArmed, bindsZones }: Rights,
+    { isArmed, isWatching, bindsZones }: Rights,
   ): Promise<Trouble | undefined> {
     switch (need.kind) {
       case 'setting':
         return settingTrouble(need.setting);
       case 'own-setting': {
-        const isHeld = findDevice(need.device, devices)?.addresses.some(isFloating);
-        return isArmed && isHeld ? this.#settings.repair(need.setting) : undefined;
+        const addresses = findDevice(need.device, devices)?.addresses ?? [];
+        if (isWatching || addresses.length === 0) return undefined;
+        if (!isArmed) return settingTrouble(need.setting);
+        return addresses.some(isFloating) ? this.#settings.repair(need.setting) : undefined;
       }
       case 'zone':
         return (await this.#zones.follow(need, isArmed && bindsZones)) ?? ufwTrouble(need);

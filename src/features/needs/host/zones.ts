@@ -21,6 +21,7 @@ export class Zones {
     this.#bound = new Map(lines.map(([, device = '', zone = '']) => [device, zone]));
   }
 
+  /** @param mayBind a binding that this node has made before is restored also without that right */
   async follow(
     { device, parent }: { readonly device: string; readonly parent: string },
     mayBind: boolean,
@@ -33,7 +34,7 @@ export class Zones {
     const [present, wanted] = [own || usual, below || usual];
     if (present === wanted) return undefined;
     // A device from an earlier release or from keepalived may have clients that rely on the default zone.
-    if (mayBind && (this.#bound.has(device) || (await firewalld.covers(wanted, present))))
+    if (this.#bound.has(device) || (mayBind && (await firewalld.covers(wanted, present))))
       await firewalld.bind(device, wanted);
     const found = await firewalld.zoneOf(device);
     if (found === undefined) return undefined;
