@@ -1,5 +1,6 @@
 import type { StatusReport } from '../api/requests.ts';
 import { sightsOf } from '../api/seen-status.ts';
+import { addressIdentity } from '../model/address-identity.ts';
 import { attributeOfCheck } from '../model/check-attribute.ts';
 import type { PrimitiveConfig } from '../model/config.ts';
 import { isFloatingAddress } from '../model/config-file/check-addresses.ts';
@@ -19,8 +20,11 @@ export function addressTexts(
   };
   const addresses = allPrimitives(status).filter(isFloatingAddress);
   return [...Map.groupBy(addresses, placeOf)].map(([place, some]) => {
-    const names = some.flatMap(({ id, parameters: { ip = id } }) =>
-      ip.replace(/\/\d+/g, '').split(/[\s,]+/),
+    const names = some.flatMap(({ id, parameters: { ip = id, device } }) =>
+      ip
+        .replace(/\/\d+/g, '')
+        .split(/[\s,]+/)
+        .map((address) => addressIdentity({ address, device })),
     );
     return `${listText(names)} ${names.length === 1 ? 'is' : 'are'} ${place}`;
   });
