@@ -218,7 +218,13 @@ export class Agent {
     );
     this.#remnants = new RemnantSweeper([
       () =>
-        resourceRemnants({ self: node.node, directories, gate, state: () => this.#machine.state }),
+        resourceRemnants({
+          self: node.node,
+          directories,
+          gate,
+          state: () => this.#machine.state,
+          onForgotten: (instance) => this.#resources.forget(instance),
+        }),
       () => this.#ports.remnants(),
     ]);
     this.#pairs = new PairSecrets({

@@ -47,7 +47,9 @@ export class RemnantSweeper {
   }
 }
 
-type Around = Pick<PortAround, 'self' | 'state' | 'gate' | 'directories'>;
+type Around = Pick<PortAround, 'self' | 'state' | 'gate' | 'directories'> & {
+  readonly onForgotten?: (instance: InstanceId) => void;
+};
 
 /** The control groups, output logs and records of processes of instances that the configuration does not have. */
 export async function resourceRemnants(around: Around): Promise<readonly Remnant[]> {
@@ -69,6 +71,7 @@ export async function resourceRemnants(around: Around): Promise<readonly Remnant
       name: instance,
       remove: async () => {
         if (state().config !== config || mayRun(instance, around) || !gate.forget(instance)) return;
+        around.onForgotten?.(instance);
         for (const path of files.get(instance) ?? []) await rm(path, { force: true });
       },
     }));

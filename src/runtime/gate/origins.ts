@@ -12,22 +12,23 @@ export type Origin = 'own' | 'bare' | 'units';
 /** Remembers for this boot which instances the cluster has started on this host. Any other one that runs was started outside. */
 export class Origins {
   readonly #directory: string;
-  readonly #known = new Map<InstanceId, Origin | undefined>();
+  readonly #known = new Map<InstanceId, Origin>();
 
   constructor(runDirectory: string) {
     this.#directory = join(runDirectory, 'origins');
   }
 
   of(instance: InstanceId): Origin | undefined {
-    if (!this.#known.has(instance)) {
-      this.#known.set(instance, readText(this.#path(instance)) as Origin | undefined);
-    }
-    return this.#known.get(instance);
+    const origin =
+      this.#known.get(instance) ?? (readText(this.#path(instance)) as Origin | undefined);
+    if (origin !== undefined) this.#known.set(instance, origin);
+    return origin;
   }
 
   set(instance: InstanceId, origin: Origin | undefined): void {
     if (this.of(instance) === origin) return;
-    this.#known.set(instance, origin);
+    if (origin === undefined) this.#known.delete(instance);
+    else this.#known.set(instance, origin);
     try {
       if (origin === undefined) return rmSync(this.#path(instance), { force: true });
       mkdirSync(this.#directory, { recursive: true, mode: 0o700 });

@@ -41,6 +41,11 @@ export class KnownServices {
     }
   }
 
+  forget(instance: InstanceId): void {
+    this.#watched.delete(instance);
+    this.#services.delete(instance);
+  }
+
   has(operation: Operation): boolean {
     return this.#services.get(operation.instance) === definitionOf(operation);
   }

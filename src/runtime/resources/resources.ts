@@ -328,6 +328,11 @@ export class Resources {
     this.#systemd.invite(units);
   }
 
+  /** The instance has left the configuration, and runs no longer. */
+  forget(instance: InstanceId): void {
+    this.#services.forget(instance);
+  }
+
   close(): void {
     for (const abort of this.#underWay.values()) abort.abort();
     this.#life.close();

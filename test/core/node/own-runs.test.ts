@@ -34,3 +34,15 @@ test('a stop that had to be forced leaves no failure, and one that fails for goo
   runs.carriedOut(order, { ...result, exitCode: 7 }, context);
   expect(runs.all.get(instance)).toEqual({ role: 'stopped', since: context.now });
 });
+
+test('an instance that has left the configuration is forgotten only when it has stopped', () => {
+  const runs = new OwnRuns();
+  const { context } = new FakeContext();
+  for (const name of ['web', 'gone']) runs.ended(instanceId(name));
+  runs.operationBegan(
+    { id: 1, instance: instanceId('orphan'), action: 'start' } as Operation,
+    context,
+  );
+  runs.advance(context);
+  expect([...runs.all.keys()]).toEqual(['web', 'orphan']);
+});

@@ -1,6 +1,7 @@
 import type { Instant } from '../../../base/instant.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
+import { primitiveById } from '../../../model/resources.ts';
 import { type Failure, type InstanceRole, NOT_RUNNING, type Order } from '../../../model/status.ts';
 import { isStopped } from '../../executor/forced-stop.ts';
 import { isActive, isHealthy } from '../../executor/role-check.ts';
@@ -42,6 +43,7 @@ export class OwnRuns implements NodePart {
   readonly #underWay = new Map<number, Pick<Operation, 'instance' | 'action'>>();
   #shutAt: Instant | undefined;
   #unlisted: Stopped = 'nothing';
+  #configVersion: number | undefined;
 
   get all(): ReadonlyMap<InstanceId, OwnRun> {
     return this.#runs;
@@ -55,6 +57,18 @@ export class OwnRuns implements NodePart {
   isStopped(instance: InstanceId): boolean {
     const run = this.#runs.get(instance);
     return run === undefined ? this.#unlisted === 'everything' : run.role === 'stopped';
+  }
+
+  /** With each configuration it forgets the stopped instances that the log no longer knows. */
+  advance({ state, self }: NodeContext): void {
+    const { config, configVersion } = state;
+    if (config === undefined || configVersion === this.#configVersion) return;
+    this.#configVersion = configVersion;
+    for (const [instance, { role }] of this.#runs) {
+      const isKnown =
+        primitiveById(config, primitiveOf(instance)) ?? state.instance(instance, self);
+      if (role === 'stopped' && isKnown === undefined) this.#runs.delete(instance);
+    }
   }
 
   fromHeart(message: HeartToAgent, context: NodeContext): void {
