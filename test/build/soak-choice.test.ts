@@ -1,6 +1,6 @@
-import { globSync, mkdtempSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { leftToSoak, readmeTest, sapHanaTest } from '../../build/host-tests.ts';
 import { fileNameOf } from '../../build/parts.ts';
@@ -21,7 +21,16 @@ test('each test file that .ci/run leaves out is a piece, which its own change an
   const files = [...leftToSoak, ...find('test/{machines,kernels}/**/*.test.ts')].filter(
     (file) => file !== readmeTest && file !== sapHanaTest,
   );
-  expect(files.map(covering)).toEqual(files.map((file) => [file]));
+  // A twin imports the file, and runs it with IPv6.
+  const twinsOf = (file: string) =>
+    find('test/e2e/ipv6/*.test.ts').filter((twin) =>
+      readFileSync(join(projectRoot, twin), 'utf8').includes(
+        `import('${relative(dirname(twin), file)}')`,
+      ),
+    );
+  expect(files.map((file) => new Set(covering(file)))).toEqual(
+    files.map((file) => new Set([file, ...twinsOf(file)])),
+  );
   expect(covering('src')).toEqual(expect.arrayContaining(files));
 });
 
