@@ -42,6 +42,20 @@ export const levelChanges: readonly LevelChanges[] = [
         remedy: '`health: off` on the address',
         concerns: 'addresses',
       },
+      {
+        change:
+          'With `keep-connections`, a node removes the connections that it has forwarded about 10 s after its gateway has left',
+        remedy: 'let clients use the floating address as their gateway, not that of a node',
+      },
+      {
+        change: 'A link-local address with `device` ignores the same address on other devices',
+        remedy: 'nothing',
+      },
+      {
+        change:
+          '`import pacemaker` leaves out a command of pcs that deletes, stops or bans something under a condition',
+        remedy: 'write it without the condition',
+      },
     ],
   },
   {
