@@ -183,7 +183,7 @@ describe('the way back', () => {
 });
 
 describe('routers with fe80::1 on two networks', () => {
-  /** keepalived becomes master on the second network some seconds later. */
+  /** keepalived sets the address of the second network some seconds later. */
   const instance = (net: number, priority: number): string =>
     `vrrp_instance LAN${net} {\ninterface net${net}\nvirtual_router_id 6${net}\npriority ${priority}\nadvert_int ${1 + 3 * net}\nvirtual_ipaddress {\nfe80::1/64\n}\n}\n`;
   const pair = new AdoptedPair({
