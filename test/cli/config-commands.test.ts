@@ -125,8 +125,8 @@ tasks: { backup: { run: /usr/local/sbin/backup } }
   for (const file of readdirSync(examples, { recursive: true, encoding: 'utf8' })) {
     if (!/(?:^[\w-]+|cluster|alerts)\.yaml$/.test(file)) continue;
     const text = readFileSync(join(examples, file), 'utf8');
-    // No command creates a farm.
-    if (/^farms:/m.test(text)) continue;
+    // No command creates a farm or a task.
+    if (/^(?:farms|tasks):/m.test(text)) continue;
     test(`so can examples/${file}`, () => expectSameByCommands(text));
   }
 });
