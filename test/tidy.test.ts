@@ -448,6 +448,12 @@ describe('documents', () => {
 });
 
 describe('sizes', () => {
+  test('no folder of the model or the command has more than 40 files', () => {
+    const shared = files.filter((path) => /^src\/(?:model|cli)\//.test(path));
+    const crowded = [...Map.groupBy(shared, dirname)].filter(([, paths]) => paths.length > 40);
+    expect(crowded.map(([folder]) => folder)).toEqual([]);
+  });
+
   test('the largest files and functions are reported', () => {
     const largest = [...fileSizes(product).slice(0, 8), ...functionSizes(product).slice(0, 8)];
     console.log(largest.map(({ name, lines }) => `${lines}\t${name}`).join('\n'));

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { exitCodeTable } from '../../src/api/exit-codes.ts';
 import { aliases, commandTable } from '../../src/cli/command-table.ts';
 import { loadCommand } from '../../src/cli/dispatch.ts';
-import { type CommandDescription, describeCommand } from '../../src/cli/help.ts';
-import { helpTopics } from '../../src/cli/help-topics.ts';
+import { type CommandDescription, describeCommand } from '../../src/cli/help/help.ts';
+import { helpTopics } from '../../src/cli/help/help-topics.ts';
 import { manFromMarkdown, roff, roffExample, roffInline } from './markdown-man.ts';
 
 const root: string = join(import.meta.dirname, '../..');

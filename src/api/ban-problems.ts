@@ -1,8 +1,8 @@
-import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { FailureBan } from '../model/plan.ts';
 import { reasonText } from '../model/reason-text.ts';
+import { spanText } from '../model/text/duration.ts';
 import { lacksThatMatter } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
-import { type BehindCause, behindText } from '../model/progress.ts';
+import { type BehindCause, behindText } from '../model/nodes/progress.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { causeOf, isCurrent } from './progress-report.ts';

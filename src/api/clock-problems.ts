@@ -1,6 +1,6 @@
 import { AGREED_CLOCK_LEVEL } from '../model/command.ts';
-import { clockDifferenceText } from '../model/duration.ts';
-import { CLOCKS_AGREE_MS, SYNCHRONIZE_CLOCK } from '../model/time-sync.ts';
+import { CLOCKS_AGREE_MS, SYNCHRONIZE_CLOCK } from '../model/nodes/time-sync.ts';
+import { clockDifferenceText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

@@ -1,8 +1,8 @@
 import type { CloneConfig } from '../model/config.ts';
-import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
-import { primitivesOf } from '../model/resources.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
+import { spanText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

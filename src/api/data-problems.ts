@@ -2,7 +2,7 @@ import type { ResourceId } from '../model/ids.ts';
 import { dataNotices } from '../model/local-data/data-notices.ts';
 import type { DataPlace } from '../model/local-data/data-status.ts';
 import { dataTies } from '../model/local-data/data-ties.ts';
-import type { Remedy } from '../model/survival.ts';
+import type { Remedy } from '../model/quorum/survival.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

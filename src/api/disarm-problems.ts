@@ -1,12 +1,12 @@
-import type { Disarmed } from '../model/disarmed.ts';
-import { spanText } from '../model/duration.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
-import { mayRunTwice } from '../model/outlasting.ts';
+import type { Disarmed } from '../model/lease/disarmed.ts';
+import { mayRunTwice } from '../model/lease/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
-import { primitivesOf } from '../model/resources.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
 import { isLeftRunning } from '../model/runs/rivals.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
+import { spanText } from '../model/text/duration.ts';
 import { goneForGood, silentVoter } from './partner-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';

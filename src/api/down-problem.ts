@@ -1,12 +1,12 @@
-import { spanText } from '../model/duration.ts';
 import { exceptText } from '../model/event-text.ts';
+import { mayOverlap } from '../model/fencing/takeover-needs.ts';
 import type { ResourceId } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
-import { mustRunOnce } from '../model/outlasting.ts';
-import { settingsOf } from '../model/resource-settings.ts';
-import { primitivesOf } from '../model/resources.ts';
+import { mustRunOnce } from '../model/lease/outlasting.ts';
+import { settingsOf } from '../model/resources/resource-settings.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
-import { mayOverlap } from '../model/takeover-needs.ts';
+import { spanText } from '../model/text/duration.ts';
 import { goneForGood } from './partner-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';

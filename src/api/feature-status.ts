@@ -2,9 +2,9 @@ import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
+import type { Remedy } from '../model/quorum/survival.ts';
 import type { Reason } from '../model/reason.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
-import type { Remedy } from '../model/survival.ts';
 import type { StatusReport } from './requests.ts';
 import type { ProblemCode, StatusProblem } from './status-problem.ts';
 

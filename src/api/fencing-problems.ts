@@ -1,10 +1,15 @@
-import { awaitingProof } from '../model/awaiting-proof.ts';
-import { spanText } from '../model/duration.ts';
 import { causeText } from '../model/event-text.ts';
-import { WILL_RESET } from '../model/fence-disk.ts';
-import { type FenceCheck, type FenceRequest, isPending, tryUnderWay } from '../model/fencing.ts';
+import { awaitingProof } from '../model/fencing/awaiting-proof.ts';
+import { WILL_RESET } from '../model/fencing/fence-disk.ts';
+import {
+  type FenceCheck,
+  type FenceRequest,
+  isPending,
+  tryUnderWay,
+} from '../model/fencing/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { ClusterStatus } from '../model/status.ts';
+import { spanText } from '../model/text/duration.ts';
 import type { FencingReport } from './fencing-report.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';

@@ -1,4 +1,4 @@
-import type { FenceAction, FencingStatus } from '../model/fencing.ts';
+import type { FenceAction, FencingStatus } from '../model/fencing/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 
 /** Fencing as `status` and the `fence` commands show it; without the parameters of the devices. */

@@ -1,4 +1,4 @@
-import { unprovenOn } from '../model/awaiting-proof.ts';
+import { unprovenOn } from '../model/fencing/awaiting-proof.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';

@@ -1,8 +1,8 @@
-import { spanText } from '../model/duration.ts';
+import { type LastReset, RESET_SHOWN_MS } from '../model/fencing/self-reset.ts';
 import type { NodeId } from '../model/ids.ts';
+import { weaknessesIn } from '../model/nodes/weaknesses.ts';
 import { namesText } from '../model/readiness/lacks.ts';
-import { type LastReset, RESET_SHOWN_MS } from '../model/self-reset.ts';
-import { weaknessesIn } from '../model/weaknesses.ts';
+import { spanText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

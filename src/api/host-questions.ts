@@ -1,7 +1,7 @@
+import { TRIAL_LEVEL, type TrialState } from '../model/fencing/watchdog-trial.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
-import { TRIAL_LEVEL, type TrialState } from '../model/watchdog-trial.ts';
 import type { HostCheckUp } from './host-check-up.ts';
 import type { HostCommandQuestion, HostCommandState } from './host-commands.ts';
 

@@ -1,8 +1,8 @@
-import { MESH_NODES_MAX } from '../model/cluster-size.ts';
-import { spanText } from '../model/duration.ts';
-import { linkAddressText, sameAddress } from '../model/member-links.ts';
+import { linkAddressText, sameAddress } from '../model/network/member-links.ts';
+import { MESH_NODES_MAX } from '../model/quorum/cluster-size.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { spanText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
 

@@ -1,9 +1,13 @@
-import { type AccessRole, includesRole } from '../model/access.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { isName } from '../model/ids.ts';
-import { isSecretName, maskSecrets, SECRET_MASK } from '../model/mask-secrets.ts';
-import { comparedParameters, type PlacedText, withPublicTexts } from '../model/private-values.ts';
-import { Redactor, withoutSecrets } from '../model/redactor.ts';
+import { type AccessRole, includesRole } from '../model/security/access.ts';
+import { isSecretName, maskSecrets, SECRET_MASK } from '../model/security/mask-secrets.ts';
+import {
+  comparedParameters,
+  type PlacedText,
+  withPublicTexts,
+} from '../model/security/private-values.ts';
+import { Redactor, withoutSecrets } from '../model/security/redactor.ts';
 import { publicChange } from './public-change.ts';
 import type { ApiResponse } from './requests.ts';
 

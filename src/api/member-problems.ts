@@ -1,8 +1,8 @@
-import { spanText } from '../model/duration.ts';
-import { evictionText } from '../model/eviction.ts';
 import type { NodeId } from '../model/ids.ts';
-import { loadIn } from '../model/load.ts';
+import { evictionText } from '../model/nodes/eviction.ts';
+import { loadIn } from '../model/nodes/load.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { spanText } from '../model/text/duration.ts';
 import { namedCause } from './behind-problems.ts';
 import { awayAdvice, downProblem, switchOn } from './down-problem.ts';
 import { missingPartner } from './partner-problems.ts';

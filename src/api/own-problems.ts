@@ -1,10 +1,10 @@
 import { sortedTexts } from '../base/order.ts';
-import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
-import { pauseMaxMsOf } from '../model/lease-lost.ts';
-import { mustRunOnce } from '../model/outlasting.ts';
+import { pauseMaxMsOf } from '../model/lease/lease-lost.ts';
+import { mustRunOnce } from '../model/lease/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
+import { spanText } from '../model/text/duration.ts';
 import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';

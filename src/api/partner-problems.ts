@@ -1,8 +1,8 @@
 import { sortedTexts } from '../base/order.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
+import type { Remedy } from '../model/quorum/survival.ts';
 import { listText } from '../model/reason-text.ts';
 import { works } from '../model/status.ts';
-import type { Remedy } from '../model/survival.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';

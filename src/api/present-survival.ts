@@ -1,7 +1,7 @@
-import { fencingDoubt } from '../model/config-file/unproven-fencing.ts';
+import { fencingDoubt } from '../model/config-file/checks/unproven-fencing.ts';
 import type { NodeId } from '../model/ids.ts';
-import { type Survival, survivalOf } from '../model/survival.ts';
-import { cutsPower } from '../model/two-node.ts';
+import { type Survival, survivalOf } from '../model/quorum/survival.ts';
+import { cutsPower } from '../model/quorum/two-node.ts';
 import { quorumState } from './quorum.ts';
 import { isVoteAwaited, presentNodes, redundancyOf } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';

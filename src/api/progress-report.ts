@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
-import type { BehindCause } from '../model/progress.ts';
+import type { BehindCause } from '../model/nodes/progress.ts';
 import type { StatusReport } from './requests.ts';
 
 /** What a node has stated about itself, as the asked node knows it now. */

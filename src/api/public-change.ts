@@ -1,5 +1,5 @@
-import { SECRET_MASK } from '../model/mask-secrets.ts';
-import { isPublicName } from '../model/public-parameters.ts';
+import { SECRET_MASK } from '../model/security/mask-secrets.ts';
+import { isPublicName } from '../model/security/public-parameters.ts';
 import { clusterSettings } from '../model/settings/cluster.ts';
 import { cloneSettings } from '../model/settings/copies.ts';
 import { nodeSettings } from '../model/settings/nodes.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
-import { VOTERS_MIN } from '../model/survival.ts';
+import { VOTERS_MIN } from '../model/quorum/survival.ts';
 import type { StatusReport } from './requests.ts';
 
 /**

@@ -4,7 +4,7 @@ import { easiestNode } from '../model/next-step.ts';
 import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lackNotices, lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
-import { chainTo } from '../model/resource-settings.ts';
+import { chainTo } from '../model/resources/resource-settings.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

@@ -1,7 +1,7 @@
-import { spanText } from '../model/duration.ts';
+import { VOTERS_MIN } from '../model/quorum/survival.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
-import { VOTERS_MIN } from '../model/survival.ts';
+import { spanText } from '../model/text/duration.ts';
 import { namedCause } from './behind-problems.ts';
 import { missingPartner } from './partner-problems.ts';
 import { abstainingNodes, quorumState, votersInReach } from './quorum.ts';

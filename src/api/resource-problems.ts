@@ -1,20 +1,22 @@
 import { explain, explainInstance } from '../explain/explain.ts';
 import { neededBy } from '../explain/obstacles.ts';
 import { repairCommand } from '../model/agents/known-agents.ts';
+import { sharedUnits } from '../model/agents/shared-units.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
-import { isPending } from '../model/fencing.ts';
-import { unfitCopies } from '../model/fitness.ts';
+import { isPending } from '../model/fencing/fencing.ts';
+import { mayOverlap } from '../model/fencing/takeover-needs.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { unitOf } from '../model/kinds/kinds.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
-import { chainTo, settingsOf } from '../model/resource-settings.ts';
-import { primitivesOf } from '../model/resources.ts';
+import { unfitCopies } from '../model/resources/fitness.ts';
+import { chainTo, settingsOf } from '../model/resources/resource-settings.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
+import { unboundServers } from '../model/resources/warm-standby.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
-import { sharedUnits } from '../model/shared-units.ts';
 import {
   type InstanceStatus,
   isAlive,
@@ -23,8 +25,6 @@ import {
   runningCodes,
 } from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
-import { mayOverlap } from '../model/takeover-needs.ts';
-import { unboundServers } from '../model/warm-standby.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitedDataRemedies, dataProblems } from './data-problems.ts';

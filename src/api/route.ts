@@ -1,4 +1,4 @@
-import type { AccessRole } from '../model/access.ts';
+import type { AccessRole } from '../model/security/access.ts';
 import { apiError, type ErrorResponse } from './api-error.ts';
 import type { Topic } from './declared/declaration.ts';
 import type { ApiRequest, ServerRequest } from './requests.ts';

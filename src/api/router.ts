@@ -1,6 +1,6 @@
 import { cleanText } from '../base/clean-text.ts';
 import { nearestWord } from '../base/nearest-word.ts';
-import type { AccessRole } from '../model/access.ts';
+import type { AccessRole } from '../model/security/access.ts';
 import { registry } from '../sections/registry.ts';
 import { apiError } from './api-error.ts';
 import type { Declaration } from './declared/declaration.ts';

@@ -1,6 +1,6 @@
 import { sortedBy } from '../base/order.ts';
 import type { NodeId } from '../model/ids.ts';
-import { siteOf } from '../model/sites.ts';
+import { siteOf } from '../model/nodes/sites.ts';
 import type { StatusReport } from './requests.ts';
 import { nodesInReach } from './seen-status.ts';
 

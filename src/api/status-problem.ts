@@ -1,4 +1,4 @@
-import type { Remedy } from '../model/survival.ts';
+import type { Remedy } from '../model/quorum/survival.ts';
 
 /** critical: a resource does not run, or there is no quorum. warning: less protection. note: intended by the user. */
 export type Severity = 'critical' | 'warning' | 'note';

@@ -1,7 +1,7 @@
-import { durationText } from '../model/duration.ts';
+import { hasShortTimes, stoppedByPause } from '../model/lease/short-times.ts';
+import { weaknessesIn } from '../model/nodes/weaknesses.ts';
 import { namesText } from '../model/readiness/lacks.ts';
-import { hasShortTimes, stoppedByPause } from '../model/short-times.ts';
-import { weaknessesIn } from '../model/weaknesses.ts';
+import { durationText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
-import { type TwoNodeLack, twoNodeLackText } from '../model/two-node.ts';
+import { type TwoNodeLack, twoNodeLackText } from '../model/quorum/two-node.ts';
 
 /** What the two-node mode means for the asked node at this moment. */
 export interface TwoNodeReport {

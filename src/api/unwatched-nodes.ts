@@ -1,5 +1,5 @@
-import { isLargeCluster } from '../model/cluster-size.ts';
 import type { NodeId } from '../model/ids.ts';
+import { isLargeCluster } from '../model/quorum/cluster-size.ts';
 import type { StatusReport } from './requests.ts';
 
 type Sight = Pick<StatusReport, 'facts' | 'raft' | 'self'>;

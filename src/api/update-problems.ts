@@ -1,7 +1,7 @@
+import type { Remedy } from '../model/quorum/survival.ts';
 import { lackNotices } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
 import { refusalAdvice } from '../model/standing/harm.ts';
-import type { Remedy } from '../model/survival.ts';
 import type { UpdateProgress, UpdateStatus, UpdateWait } from '../model/updates/update-status.ts';
 import { progressText, revisionsText, updateName } from '../model/updates/update-text.ts';
 import type { StatusReport } from './requests.ts';

@@ -2,7 +2,7 @@ import { featureStatuses } from '../api/feature-status.ts';
 import { type CommandSetting, commandSettings } from './command-settings.ts';
 import { type CommandClass, commandTable, flagsOf } from './command-table.ts';
 import { loadCommand } from './dispatch.ts';
-import { helpTopics } from './help-topics.ts';
+import { helpTopics } from './help/help-topics.ts';
 
 /** The candidates at a place of a command line: names of the cluster, files, or fixed words. */
 export type Candidates =

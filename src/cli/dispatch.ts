@@ -1,6 +1,6 @@
 import { Config } from '@oclif/core/config';
 import { nearestWord } from '../base/nearest-word.ts';
-import { parseDuration } from '../model/duration.ts';
+import { parseDuration } from '../model/text/duration.ts';
 import { VERSION } from '../model/version.ts';
 import { aliases, type CommandClass, commandTable, flagsOf } from './command-table.ts';
 import { commandFeatures } from './feature-commands.ts';
@@ -106,7 +106,7 @@ export async function dispatch(argv: readonly string[]): Promise<void> {
       process.stdout.write(`holdfast ${VERSION}\n`);
       return;
     case 'help': {
-      const { showHelp } = await import('./help.ts');
+      const { showHelp } = await import('./help/help.ts');
       await showHelp(line.about);
       return;
     }

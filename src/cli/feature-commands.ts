@@ -5,7 +5,7 @@ import * as registry from '../features/commands.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { Settings } from '../model/settings/setting.ts';
 import type { Finding } from './doctor/finding.ts';
-import type { HelpSubject } from './help-groups.ts';
+import type { HelpSubject } from './help/help-groups.ts';
 import type { DetailedConcern } from './levels/concerns.ts';
 import type { LoadCommand } from './load-verbs.ts';
 

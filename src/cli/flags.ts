@@ -1,6 +1,6 @@
 import { boolean, custom, integer, string } from '@oclif/core/flags';
 import type { BooleanFlag, OptionFlag } from '@oclif/core/interfaces';
-import { parseDuration } from '../model/duration.ts';
+import { parseDuration } from '../model/text/duration.ts';
 import { UserError } from './user-error.ts';
 
 /** The time of `--wait` without a value. */

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../api/requests.ts';
 import { isRunAlone } from '../api/seen-explanation.ts';
 import { resourceId } from '../model/ids.ts';
-import { chainSettings, chainTo } from '../model/resource-settings.ts';
-import { warmGroupOf } from '../model/warm-standby.ts';
+import { chainSettings, chainTo } from '../model/resources/resource-settings.ts';
+import { warmGroupOf } from '../model/resources/warm-standby.ts';
 
 /**
  * Whether this node knows the present state of its own resources. Without a lease its view is old: it has stopped its

@@ -1,6 +1,6 @@
 import { userInfo } from 'node:os';
-import { isSecretName } from '../model/mask-secrets.ts';
-import { withoutSecrets } from '../model/redactor.ts';
+import { isSecretName } from '../model/security/mask-secrets.ts';
+import { withoutSecrets } from '../model/security/redactor.ts';
 import { UNLIMITED_WIDTH } from '../screen/safe-text.ts';
 
 /** The user who typed the command, also behind sudo: for events, no proof. */

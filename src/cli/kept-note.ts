@@ -1,6 +1,6 @@
 import type { StatusReport } from '../api/requests.ts';
 import { BY_COMMAND_VARIABLE, KEPT_LEVEL } from '../model/config-revision.ts';
-import type { KeptText } from './keep-settings.ts';
+import type { KeptText } from './apply/keep-settings.ts';
 
 /** The list is part of the address of the request, whose length is limited. */
 const NOTE_MAX = 8000;

@@ -1,7 +1,7 @@
 import { custom } from '@oclif/core/flags';
 import type { OptionFlag } from '@oclif/core/interfaces';
-import { parseDuration } from '../model/duration.ts';
-import { parseUtc } from '../model/utc-time.ts';
+import { parseDuration } from '../model/text/duration.ts';
+import { parseUtc } from '../model/text/utc-time.ts';
 import { UserError } from './user-error.ts';
 
 /** A moment of the past: `2h` (ago), or a time. The value is in ms since 1970. */

@@ -1,6 +1,6 @@
 import { roleNeeded } from '../api/router.ts';
 import { socketPath } from '../client/socket-file.ts';
-import { includesRole, roleOfSocket } from '../model/access.ts';
+import { includesRole, roleOfSocket } from '../model/security/access.ts';
 
 /**
  * Whether the role of this user allows a request, judged by the name of the socket. For optional requests, because a

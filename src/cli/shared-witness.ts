@@ -7,7 +7,7 @@ import {
   SHARED_WITNESS_LEVEL,
   sharedWitnessesIn,
   withoutWitnessRole,
-} from '../model/shared-witness.ts';
+} from '../model/quorum/shared-witness.ts';
 import { UserError } from './user-error.ts';
 
 /** Whether a node has refused a question because it is a shared witness, whose machine belongs to no cluster. */

@@ -1,6 +1,6 @@
 import { nearestWord } from '../base/nearest-word.ts';
 import { type CommandClass, flagsOf } from './command-table.ts';
-import { describeCommand } from './help.ts';
+import { describeCommand } from './help/help.ts';
 import { UserError } from './user-error.ts';
 
 /** Errors of the framework's parser, as far as they are looked at (@oclif/core, `parser/errors`). */

@@ -1,7 +1,7 @@
 import { accessSync, constants, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { accessRoles, socketNameOf } from '../model/access.ts';
-import { heartSocketName, nodeDirectories } from '../model/node-directories.ts';
+import { heartSocketName, nodeDirectories } from '../model/nodes/node-directories.ts';
+import { accessRoles, socketNameOf } from '../model/security/access.ts';
 import { ClusterError } from './cluster-error.ts';
 
 /**

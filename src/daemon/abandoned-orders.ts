@@ -1,5 +1,5 @@
-import { isOwnedBy, type ResetOrder, type Slot, slotPlace } from '../model/fence-disk.ts';
-import { isPending } from '../model/fencing.ts';
+import { isOwnedBy, type ResetOrder, type Slot, slotPlace } from '../model/fencing/fence-disk.ts';
+import { isPending } from '../model/fencing/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { journal } from '../runtime/journal.ts';

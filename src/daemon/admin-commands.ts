@@ -8,7 +8,7 @@ import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { HostCommands } from '../host/commands/host-commands.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
-import { shownCommand } from '../model/shown-command.ts';
+import { shownCommand } from '../model/security/shown-command.ts';
 import { endFormerCommands } from '../runtime/gate/command-place.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import type { Audit } from './audit.ts';

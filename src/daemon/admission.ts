@@ -1,9 +1,9 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { PeerAddress } from '../core/node/node-io.ts';
-import type { AuthorityStatus } from '../model/authority.ts';
 import type { ClusterSecrets } from '../model/command.ts';
 import { isName, type NodeId, nodeId } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
+import type { AuthorityStatus } from '../model/security/authority.ts';
 import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identity/join-messages.ts';
 import {
   type CertificateAndKey,

@@ -3,7 +3,7 @@ import { canonicalJson } from '../base/canonical-json.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { LateProblem } from '../model/config-file/problem-at.ts';
-import type { FenceDevice, FenceTarget } from '../model/fencing.ts';
+import type { FenceDevice, FenceTarget } from '../model/fencing/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { FenceAgents, ListedPlug } from '../runtime/fence/fence-agents.ts';
 

@@ -1,6 +1,6 @@
 import { appendFile, mkdir, readFile, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AuditRecord } from '../model/audit.ts';
+import type { AuditRecord } from '../model/security/audit.ts';
 
 /** A longer file is renamed and replaces the previous one. */
 const FILE_MAX_BYTES = 1_000_000;

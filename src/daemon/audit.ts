@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import type { ApiResponse } from '../api/requests.ts';
-import type { AuditRecord } from '../model/audit.ts';
-import { auditText } from '../model/audit-text.ts';
 import type { NodeId } from '../model/ids.ts';
-import { withTexts } from '../model/mask-secrets.ts';
-import { withoutSecrets } from '../model/redactor.ts';
+import type { AuditRecord } from '../model/security/audit.ts';
+import { auditText } from '../model/security/audit-text.ts';
+import { withTexts } from '../model/security/mask-secrets.ts';
+import { withoutSecrets } from '../model/security/redactor.ts';
 import { journal } from '../runtime/journal.ts';
 import { runProgram } from '../runtime/run-program.ts';
 import type { AuditBook } from './audit-book.ts';

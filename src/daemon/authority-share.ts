@@ -1,4 +1,5 @@
 import { isSameData } from '../base/same-data.ts';
+import type { NodeId } from '../model/ids.ts';
 import {
   AUTHORITY_LEVEL,
   type AuthorityMember,
@@ -6,8 +7,7 @@ import {
   KEY_COPIES,
   type KeyTrouble,
   keyKeepers,
-} from '../model/authority.ts';
-import type { NodeId } from '../model/ids.ts';
+} from '../model/security/authority.ts';
 import { journal } from '../runtime/journal.ts';
 import type { CertificateAndKey } from '../runtime/pki/authority.ts';
 import { removeAuthorityKey, storeAuthorityKey } from '../runtime/pki/node-credentials.ts';

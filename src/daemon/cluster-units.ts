@@ -1,10 +1,10 @@
-import { cloneShapeOf, isBound } from '../model/clone-shape.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { gateNumber } from '../model/gate-number.ts';
 import { instanceId, type ResourceId } from '../model/ids.ts';
 import { fullUnitOf, unitOf } from '../model/kinds/kinds.ts';
-import { isKept } from '../model/lease-lost.ts';
-import { allPrimitives } from '../model/resources.ts';
+import { gateNumber } from '../model/lease/gate-number.ts';
+import { isKept } from '../model/lease/lease-lost.ts';
+import { cloneShapeOf, isBound } from '../model/resources/clone-shape.ts';
+import { allPrimitives } from '../model/resources/resources.ts';
 import type { GatedUnit } from '../runtime/resources/systemd.ts';
 
 /** The systemd units of a configuration, with the gates that bound their starts on a node. */

@@ -2,10 +2,10 @@ import { canonicalJson } from '../base/canonical-json.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { LateProblem } from '../model/config-file/problem-at.ts';
-import { slotPlace } from '../model/fence-disk.ts';
-import type { FenceDevice } from '../model/fencing.ts';
+import { slotPlace } from '../model/fencing/fence-disk.ts';
+import type { FenceDevice } from '../model/fencing/fencing.ts';
+import { watchdogVariable } from '../model/fencing/watchdog.ts';
 import type { NodeId } from '../model/ids.ts';
-import { watchdogVariable } from '../model/watchdog.ts';
 import type { FenceAgents } from '../runtime/fence/fence-agents.ts';
 import { type Completed, withAskedNodes } from './asked-nodes.ts';
 
@@ -16,9 +16,9 @@ export async function completeConfig(
   self: NodeId,
   agents: FenceAgents,
 ): Promise<Completed> {
-  const { notRunYet } = await import('../model/config-file/not-run-yet.ts');
+  const { notRunYet } = await import('../model/config-file/checks/not-run-yet.ts');
   const { masksForSecrets } = await import('../model/config-file/masks-for-secrets.ts');
-  const { addressProblems } = await import('../model/config-file/check-addresses.ts');
+  const { addressProblems } = await import('../model/config-file/checks/check-addresses.ts');
   const { zoneProblems } = await import('../host/zone-problems.ts');
   // The next leader may be this node.
   const zones = zoneProblems(written);

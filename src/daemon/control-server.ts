@@ -8,14 +8,14 @@ import { API_VERSION, type ApiRequest, type ApiResponse } from '../api/requests.
 import type { HttpRequest, Route } from '../api/route.ts';
 import { BODY_MAX_BYTES, bodyMaxBytes, roleNeeded, routeOf } from '../api/router.ts';
 import { cleanText } from '../base/clean-text.ts';
-import { type AccessRole, groupOf, includesRole } from '../model/access.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { ConfigProblem } from '../model/config-file/config-problem.ts';
 import type { PresentCluster } from '../model/config-file/read-for-cluster.ts';
 import { isOperatingChange } from '../model/operating-change.ts';
 import { namesOtherFiles } from '../model/readiness/file-readiness.ts';
-import { primitiveById } from '../model/resources.ts';
-import { namesSecret } from '../model/secret-names.ts';
+import { primitiveById } from '../model/resources/resources.ts';
+import { type AccessRole, groupOf, includesRole } from '../model/security/access.ts';
+import { namesSecret } from '../model/security/secret-names.ts';
 import { colourPaint, plainPaint } from '../screen/paint.ts';
 import { UNLIMITED_WIDTH } from '../screen/safe-text.ts';
 import { statusScreen } from '../screen/status-screen.ts';

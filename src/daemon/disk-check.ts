@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { durationText } from '../model/duration.ts';
 import {
   disksToWrite,
   isOwnedBy,
@@ -8,9 +7,10 @@ import {
   type ResetOrder,
   type Slot,
   WILL_RESET,
-} from '../model/fence-disk.ts';
+} from '../model/fencing/fence-disk.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
+import { durationText } from '../model/text/duration.ts';
 import { notInitialized } from '../runtime/fence/disk-blocks.ts';
 import type { AbandonedOrders } from './abandoned-orders.ts';
 

@@ -1,7 +1,7 @@
 import type { NodeMachine } from '../core/node/node-machine.ts';
 import type { DiskMessage, NoGrant } from '../heart/channel-messages.ts';
-import { type DiskDuty, slotPlace } from '../model/fence-disk.ts';
-import { type FenceRun, type FenceRunResult, tryUnderWay } from '../model/fencing.ts';
+import { type DiskDuty, slotPlace } from '../model/fencing/fence-disk.ts';
+import { type FenceRun, type FenceRunResult, tryUnderWay } from '../model/fencing/fencing.ts';
 import type { NodeId } from '../model/ids.ts';
 import { FenceAgents } from '../runtime/fence/fence-agents.ts';
 import type { DiskRuns } from './disk-runs.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, realpathSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import type { FormerBoot, ResetNote } from '../model/reset-note.ts';
+import type { FormerBoot, ResetNote } from '../model/fencing/reset-note.ts';
 import { ageMs, processStat, readText } from '../runtime/gate/proc.ts';
 import { journal } from '../runtime/journal.ts';
 import { bootName, resetNoteDirectory } from '../runtime/reset-notes.ts';

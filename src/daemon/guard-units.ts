@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { AgentToHeart, GuardEntry } from '../core/membership/heart-protocol.ts';
+import { unitName } from '../model/agents/unit-name.ts';
 import { type InstanceId, instanceId } from '../model/ids.ts';
-import { unitName } from '../model/unit-name.ts';
 import { findUnifiedMount } from '../runtime/gate/control-group.ts';
 import { journal } from '../runtime/journal.ts';
 

@@ -1,6 +1,6 @@
 import type { AgentToHeart, HeldAddress } from '../core/membership/heart-protocol.ts';
 import type { ChannelFromAgent, ChannelToAgent, DiskMessage } from '../heart/channel-messages.ts';
-import type { GateNumber } from '../model/gate-number.ts';
+import type { GateNumber } from '../model/lease/gate-number.ts';
 import type { MemberAddress } from '../model/status.ts';
 import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 import { LocalChannel } from '../runtime/net/local-channel.ts';

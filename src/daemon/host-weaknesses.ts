@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
-import { resetVariable } from '../model/reset-note.ts';
-import { watchdogVariable } from '../model/watchdog.ts';
-import type { Weakness } from '../model/weaknesses.ts';
+import { resetVariable } from '../model/fencing/reset-note.ts';
+import { watchdogVariable } from '../model/fencing/watchdog.ts';
+import type { Weakness } from '../model/nodes/weaknesses.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
 import { isRealTime } from '../runtime/gate/proc.ts';
 

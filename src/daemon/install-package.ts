@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { endText } from '../base/program-end.ts';
 import { localManager } from '../model/package-manager/managers.ts';
 import type { PackageManager, WantedBuild } from '../model/package-manager/package-manager.ts';
-import { quoted } from '../model/shell-words.ts';
+import { quoted } from '../model/text/shell-words.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import { runProgramSync } from '../runtime/run-program.ts';
 import { upgradeByTarball } from '../runtime/unpack-tarball.ts';

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { socketNameOf } from '../model/access.ts';
-import { nodeDirectories } from '../model/node-directories.ts';
+import { nodeDirectories } from '../model/nodes/node-directories.ts';
+import { socketNameOf } from '../model/security/access.ts';
 import { VERSION } from '../model/version.ts';
 import { exitCodeOf } from '../runtime/exit-code.ts';
 import { endWithoutDescriptors } from '../runtime/gate/proc.ts';

@@ -2,7 +2,7 @@ import { unreachable } from '../base/assert.ts';
 import type { LossNote } from '../core/membership/loss.ts';
 import type { NodeNote } from '../core/node/node-io.ts';
 import type { RaftNote } from '../core/raft/notes.ts';
-import { behindText } from '../model/progress.ts';
+import { behindText } from '../model/nodes/progress.ts';
 import type { Urgency } from '../runtime/journal.ts';
 
 interface Line {

@@ -1,4 +1,4 @@
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { keepSeeds } from '../runtime/identity/keep-seeds.ts';
 import { loadNodeFile, type NodeFile, storeNodeFile } from '../runtime/identity/node-file.ts';

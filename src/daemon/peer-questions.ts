@@ -1,8 +1,8 @@
 import { apiError } from '../api/api-error.ts';
 import { questionLevels } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
-import { MESH_NODES_MAX } from '../model/cluster-size.ts';
 import type { NodeId } from '../model/ids.ts';
+import { MESH_NODES_MAX } from '../model/quorum/cluster-size.ts';
 import type { MemberStatus } from '../model/status.ts';
 
 /**

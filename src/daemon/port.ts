@@ -4,7 +4,7 @@ import type { Ranked } from '../base/ranked.ts';
 import type { HeartView } from '../core/membership/heart-protocol.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
 import type { Lack } from '../model/readiness/lacks.ts';

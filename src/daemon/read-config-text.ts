@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { PresentCluster, ReadSource } from '../model/config-file/read-for-cluster.ts';
-import type { ResourceSwitch } from '../model/resource-switch.ts';
+import type { ResourceSwitch } from '../model/resources/resource-switch.ts';
 import { threadProgram } from '../runtime/thread-program.ts';
 
 /** The input of the thread. */
@@ -31,6 +31,6 @@ export async function readConfigText(text: string, present: PresentCluster): Pro
 }
 
 export async function switchedText(text: string, change: ResourceSwitch): Promise<string> {
-  const { setResourceSwitch } = await import('../model/config-file/edit-config.ts');
+  const { setResourceSwitch } = await import('../model/config-file/edits/edit-config.ts');
   return setResourceSwitch(text, change.resource, 'stopped', change.stopped);
 }

@@ -1,7 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type InstanceId, instanceId, primitiveOf } from '../model/ids.ts';
-import { allPrimitives } from '../model/resources.ts';
+import { allPrimitives } from '../model/resources/resources.ts';
 import { journal } from '../runtime/journal.ts';
 import type { PortAround, Remnant } from './port.ts';
 

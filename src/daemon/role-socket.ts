@@ -2,7 +2,7 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { dirname, join } from 'node:path';
-import { type AccessRole, accessRoles, groupOf, socketNameOf } from '../model/access.ts';
+import { type AccessRole, accessRoles, groupOf, socketNameOf } from '../model/security/access.ts';
 
 /** A socket of the control API, and the role of its users. */
 export interface RoleSocketOptions {

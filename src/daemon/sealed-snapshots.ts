@@ -5,7 +5,7 @@ import type { Raft } from '../core/raft/raft.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { SnapshotText } from '../core/store/snapshot-text.ts';
 import type { NodeId } from '../model/ids.ts';
-import { isSealedSnapshot, sealedLines } from '../model/witness-view.ts';
+import { isSealedSnapshot, sealedLines } from '../model/quorum/witness-view.ts';
 import type { LogBoxes } from '../runtime/pki/log-cipher.ts';
 
 /** The place of a snapshot in the log. */

@@ -1,5 +1,5 @@
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
-import { TRIAL_LEVEL, type TrialState } from '../model/watchdog-trial.ts';
+import { TRIAL_LEVEL, type TrialState } from '../model/fencing/watchdog-trial.ts';
 
 export type TrialQuestion = Extract<HostQuestion, { kind: 'watchdog-trial' }>;
 

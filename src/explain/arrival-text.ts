@@ -1,9 +1,9 @@
 import type { Happening } from '../model/event.ts';
 import { instanceId, primitiveOf } from '../model/ids.ts';
-import { behindText } from '../model/progress.ts';
+import { behindText } from '../model/nodes/progress.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
-import { utcText } from '../model/utc-time.ts';
+import { utcText } from '../model/text/utc-time.ts';
 import type { Arrival, StayEnd } from './arrival.ts';
 
 type Ordered = Extract<Happening, { readonly kind: 'ordered' }>;

@@ -5,7 +5,7 @@ import { nextStep } from '../model/next-step.ts';
 import type { Placement } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
-import { chainTo } from '../model/resource-settings.ts';
+import { chainTo } from '../model/resources/resource-settings.ts';
 import type { FaultKind } from '../model/standing/fault-kinds.ts';
 import { barsOf } from './obstacles.ts';
 

@@ -5,16 +5,16 @@ import type {
   ResourceConfig,
 } from '../model/config.ts';
 import type { ClusterEvent } from '../model/event.ts';
-import { unfitCopies } from '../model/fitness.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { nextTryText } from '../model/next-try.ts';
 import type { Assignment, Placement, PlannedAction } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { listText, reasonText, refusalsText } from '../model/reason-text.ts';
-import { primitivesOf, resourceById } from '../model/resources.ts';
+import { unfitCopies } from '../model/resources/fitness.ts';
+import { primitivesOf, resourceById } from '../model/resources/resources.ts';
+import { isWarm, unboundServers } from '../model/resources/warm-standby.ts';
 import { type ClusterStatus, type InstanceStatus, works } from '../model/status.ts';
-import { isWarm, unboundServers } from '../model/warm-standby.ts';
 import { type Arrival, lastArrival, type StayRole } from './arrival.ts';
 import { arrivalCause, sinceText } from './arrival-text.ts';
 import { barsOf, holdsOf, type Obstacle, obstaclesOf } from './obstacles.ts';

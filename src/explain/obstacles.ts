@@ -1,14 +1,19 @@
 import { sortedBy } from '../base/order.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from '../model/cause-order.ts';
 import { INFINITY_SCORE, type Rule } from '../model/config.ts';
+import {
+  mayOverlap,
+  mayStillRun,
+  needsProof,
+  waitsForProof,
+} from '../model/fencing/takeover-needs.ts';
 import type { InstanceId, NodeId, ResourceId } from '../model/ids.ts';
 import { type BarredNode, barredNodes, easiestNode, nextStep } from '../model/next-step.ts';
 import type { Assignment, Candidate } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
-import { chainSettings, chainTo } from '../model/resource-settings.ts';
+import { chainSettings, chainTo } from '../model/resources/resource-settings.ts';
 import { openStarts } from '../model/status.ts';
-import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../model/takeover-needs.ts';
 import type { ExplainInput } from './explain.ts';
 
 /** One thing that keeps an instance from running, with its text. */

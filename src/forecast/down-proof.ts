@@ -1,8 +1,8 @@
 import type { ClusterConfig, PrimitiveConfig } from '../model/config.ts';
-import { type FenceDevice, levelsFor, noFencing } from '../model/fencing.ts';
-import { allPrimitives } from '../model/resources.ts';
+import { type FenceDevice, levelsFor, noFencing } from '../model/fencing/fencing.ts';
+import { resourceNeedsProof, someNeedNoProof } from '../model/fencing/takeover-needs.ts';
+import { allPrimitives } from '../model/resources/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
-import { resourceNeedsProof, someNeedNoProof } from '../model/takeover-needs.ts';
 
 /** How it will be proven that nothing of a lost node runs any more. */
 export type DownProof = 'lease' | 'fencing';

@@ -10,15 +10,15 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../model/ids.ts';
+import { mayRunAlone } from '../model/lease/runs-alone.ts';
 import { dataNotices } from '../model/local-data/data-notices.ts';
-import { placedByCheck } from '../model/placed-by-check.ts';
 import type { Plan } from '../model/plan.ts';
 import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
 import type { Reason } from '../model/reason.ts';
-import { chainTo } from '../model/resource-settings.ts';
-import { primitivesOf } from '../model/resources.ts';
-import { mayRunAlone } from '../model/runs-alone.ts';
+import { chainTo } from '../model/resources/resource-settings.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
+import { placedByCheck } from '../model/rules/placed-by-check.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import type { NodeFault } from '../model/standing/fault-kinds.ts';
 import { type Change, changesBetween, withRestarts } from './changes.ts';

@@ -1,8 +1,8 @@
 import { armedCopy } from '../core/store/armed-copy.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
+import { endedServices, servicesIn } from '../model/resources/services-in.ts';
 import type { SavedState } from '../model/saved-state.ts';
-import { endedServices, servicesIn } from '../model/services-in.ts';
 import { type Forecast, forecast } from './forecast.ts';
 import { noQuestion } from './question.ts';
 import { followingPromotions } from './stranded.ts';

@@ -2,7 +2,7 @@ import { didYouMean } from '../base/nearest-word.ts';
 import type { Command } from '../model/command.ts';
 import { type ClusterConfig, defaultNode } from '../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
-import { allPrimitives, resourceById, resourceContains } from '../model/resources.ts';
+import { allPrimitives, resourceById, resourceContains } from '../model/resources/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
 import type { DryRun, Unstamped } from './dry-run.ts';
 import { QuestionError } from './question-error.ts';

@@ -1,7 +1,7 @@
 import { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
-import { allPrimitives, primitivesOf, resourceById } from '../model/resources.ts';
+import { allPrimitives, primitivesOf, resourceById } from '../model/resources/resources.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { endOf, guardOf } from './ask-guard.ts';
 import type { Change } from './changes.ts';

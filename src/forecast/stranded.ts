@@ -1,10 +1,10 @@
 import { ClusterState } from '../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
-import { primitivesOf } from '../model/resources.ts';
+import type { Stranded } from '../model/quorum/without-failover.ts';
+import { primitivesOf } from '../model/resources/resources.ts';
+import { stoppedWith } from '../model/rules/stopped-with.ts';
 import type { SavedState } from '../model/saved-state.ts';
-import { stoppedWith } from '../model/stopped-with.ts';
-import type { Stranded } from '../model/without-failover.ts';
 import { forecast } from './forecast.ts';
 import { type InstancePlaces, placesOf } from './instance-places.ts';
 import { noQuestion } from './question.ts';

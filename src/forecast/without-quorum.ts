@@ -1,10 +1,10 @@
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { cloneShapeOf, isBound } from '../model/clone-shape.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
-import { isKept, isOnlyDemoted } from '../model/lease-lost.ts';
-import { allPrimitives, primitiveById } from '../model/resources.ts';
-import { mayRunAlone } from '../model/runs-alone.ts';
-import { twoNodeLack } from '../model/two-node.ts';
+import { isKept, isOnlyDemoted } from '../model/lease/lease-lost.ts';
+import { mayRunAlone } from '../model/lease/runs-alone.ts';
+import { twoNodeLack } from '../model/quorum/two-node.ts';
+import { cloneShapeOf, isBound } from '../model/resources/clone-shape.ts';
+import { allPrimitives, primitiveById } from '../model/resources/resources.ts';
 import type { DryRun } from './dry-run.ts';
 import { type InstancePlaces, type Place, placesFrom, placesOf } from './instance-places.ts';
 

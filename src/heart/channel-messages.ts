@@ -1,9 +1,9 @@
 import type { Instant } from '../base/instant.ts';
 import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protocol.ts';
-import type { DiskDuty } from '../model/fence-disk.ts';
+import type { DiskDuty } from '../model/fencing/fence-disk.ts';
+import type { TrialState } from '../model/fencing/watchdog-trial.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MemberAddress } from '../model/status.ts';
-import type { TrialState } from '../model/watchdog-trial.ts';
 import type { HeartNetwork } from '../runtime/net/heart-network.ts';
 
 /** For fencing over a shared disk. Only sent once a configuration has had such a device. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Instant, instant } from '../base/instant.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import { openedFor } from '../core/membership/heart-machine.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { ChannelToAgent, DiskMessage } from './channel-messages.ts';
 import type { DiskWatch } from './disk-watch.ts';
 import type { WatchdogBond } from './node-watchdog.ts';

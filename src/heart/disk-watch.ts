@@ -9,9 +9,9 @@ import {
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import { openedFor } from '../core/membership/heart-machine.ts';
 import { Driver } from '../driver/driver.ts';
-import type { SlotAccess, SlotAnswer } from '../model/fence-disk.ts';
+import type { SlotAccess, SlotAnswer } from '../model/fencing/fence-disk.ts';
+import { watchdogIn, watchdogVariable, watchdogWaitMs } from '../model/fencing/watchdog.ts';
 import type { NodeId } from '../model/ids.ts';
-import { watchdogIn, watchdogVariable, watchdogWaitMs } from '../model/watchdog.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';

@@ -1,7 +1,7 @@
 import type { StopProgress } from '../core/membership/gate.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
-import { addressIdentity } from '../model/address-identity.ts';
-import type { GateNumber } from '../model/gate-number.ts';
+import type { GateNumber } from '../model/lease/gate-number.ts';
+import { addressIdentity } from '../model/network/address-identity.ts';
 import { processesBelow } from '../runtime/gate/control-group.ts';
 import { ControlGroupGate } from '../runtime/gate/control-group-gate.ts';
 import type { Gate } from '../runtime/gate/gate.ts';

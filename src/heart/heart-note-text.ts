@@ -1,6 +1,6 @@
 import { unreachable } from '../base/assert.ts';
 import type { HeartNote } from '../core/membership/heart-machine.ts';
-import { hiccupText } from '../model/hiccup.ts';
+import { hiccupText } from '../model/lease/hiccup.ts';
 import type { Urgency } from '../runtime/journal.ts';
 
 /**

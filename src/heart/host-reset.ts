@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
-import { resetVariable } from '../model/reset-note.ts';
+import { resetVariable } from '../model/fencing/reset-note.ts';
 import { journal } from '../runtime/journal.ts';
 import type { ResetRecord } from './reset-record.ts';
 

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { msBetween } from '../base/instant.ts';
 import { Gate, type GateAction } from '../core/membership/gate.ts';
-import type { GateNumber } from '../model/gate-number.ts';
+import type { GateNumber } from '../model/lease/gate-number.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { journal } from '../runtime/journal.ts';
 import { Clock } from '../runtime/time/clock.ts';

@@ -1,10 +1,10 @@
 import { mkdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { NodeDirectories } from '../model/node-directories.ts';
-import { nodeDirectories } from '../model/node-directories.ts';
-import { resetVariable } from '../model/reset-note.ts';
-import { watchdogVariable } from '../model/watchdog.ts';
+import { resetVariable } from '../model/fencing/reset-note.ts';
+import { watchdogVariable } from '../model/fencing/watchdog.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
+import { nodeDirectories } from '../model/nodes/node-directories.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
 import { DiskLink } from './disk-link.ts';

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseWatchdog, type WatchdogSetting } from '../model/watchdog.ts';
+import { parseWatchdog, type WatchdogSetting } from '../model/fencing/watchdog.ts';
 import { journal } from '../runtime/journal.ts';
 import { runProgramSync } from '../runtime/run-program.ts';
 import { deviceFacts } from '../runtime/watchdog/device-facts.ts';

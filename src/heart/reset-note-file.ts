@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
-import type { ResetNote } from '../model/reset-note.ts';
+import type { ResetNote } from '../model/fencing/reset-note.ts';
 import { bootName, resetNoteDirectory } from '../runtime/reset-notes.ts';
 import { inRealTime } from './real-time.ts';
 

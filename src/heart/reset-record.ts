@@ -1,5 +1,5 @@
-import type { ResetNote } from '../model/reset-note.ts';
-import type { WatchdogSetting } from '../model/watchdog.ts';
+import type { ResetNote } from '../model/fencing/reset-note.ts';
+import type { WatchdogSetting } from '../model/fencing/watchdog.ts';
 import type { ResetNoteFile } from './reset-note-file.ts';
 
 /** Why a reset is near. Of several the first one is reported. */

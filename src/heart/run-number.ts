@@ -1,6 +1,6 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import { writeAtomically } from '../runtime/pki/secure-files.ts';
 import { bootId } from '../runtime/time/boot-id.ts';
 import { isShortage } from './start-problem.ts';

@@ -1,5 +1,5 @@
 import { createServer, type Server } from 'node:net';
-import { heartSocketName } from '../model/node-directories.ts';
+import { heartSocketName } from '../model/nodes/node-directories.ts';
 import { AlreadyRunning } from './start-problem.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { Instant } from '../base/instant.ts';
 import type { HeartMemory } from '../core/membership/heart-machine.ts';
 import { never, sooner } from '../core/membership/never.ts';
 import { TicketDeadlines } from '../core/membership/ticket-deadlines.ts';
-import { type GateNumber, gateNumber, nameIn } from '../model/gate-number.ts';
+import { type GateNumber, gateNumber, nameIn } from '../model/lease/gate-number.ts';
 import type { HeldAddress } from '../runtime/gate/addresses.ts';
 
 /** A gate that must be stopped if no heart takes over. */

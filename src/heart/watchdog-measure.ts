@@ -1,14 +1,14 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { durationText } from '../model/duration.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
 import {
   measuredVariable,
   parseWatchdog,
   ROUNDS_MAX,
   watchdogVariable,
-} from '../model/watchdog.ts';
-import { resetBoundMs, type TrialState } from '../model/watchdog-trial.ts';
+} from '../model/fencing/watchdog.ts';
+import { resetBoundMs, type TrialState } from '../model/fencing/watchdog-trial.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
+import { durationText } from '../model/text/duration.ts';
 import { journal } from '../runtime/journal.ts';
 import { bootName } from '../runtime/reset-notes.ts';
 import { deviceIdentity } from '../runtime/watchdog/device-facts.ts';

@@ -1,10 +1,10 @@
-import { durationText } from '../model/duration.ts';
 import {
   SIGN_AGE_MAX_MS,
   SIGN_EVERY_MS,
   type TrialState,
   trialLimitMs,
-} from '../model/watchdog-trial.ts';
+} from '../model/fencing/watchdog-trial.ts';
+import { durationText } from '../model/text/duration.ts';
 
 export interface TrialPorts {
   readonly timeoutMs: number;

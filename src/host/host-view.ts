@@ -1,7 +1,7 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { InstanceId, NodeId } from '../model/ids.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { ClusterStatus, MemberAddress } from '../model/status.ts';
 
 /** The knowledge of the agent of a host, for questions about the host. */

@@ -3,7 +3,7 @@ import { apiError } from '../api/api-error.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import { nodeId } from '../model/ids.ts';
-import { nodeDirectories } from '../model/node-directories.ts';
+import { nodeDirectories } from '../model/nodes/node-directories.ts';
 import type { ClusterStatus } from '../model/status.ts';
 import { VERSION } from '../model/version.ts';
 import { loadNodeFile, type NodeFile } from '../runtime/identity/node-file.ts';

@@ -1,14 +1,14 @@
 import type { ClusterConfig } from './config.ts';
-import type { DisarmCommand } from './disarmed.ts';
 import type { LocalHappening } from './event.ts';
-import type { Eviction } from './eviction.ts';
-import type { FenceAction, FenceCause, FenceTry } from './fencing.ts';
+import type { FenceAction, FenceCause, FenceTry } from './fencing/fencing.ts';
 import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
+import type { DisarmCommand } from './lease/disarmed.ts';
 import type { DataStatus } from './local-data/data-status.ts';
+import type { Eviction } from './nodes/eviction.ts';
+import type { BehindCause } from './nodes/progress.ts';
 import type { AgentAction } from './operation.ts';
 import type { CostCommand } from './patience/restart-cost.ts';
-import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
 import type { DisruptionCommand } from './standing/disruption.ts';
 import type {

@@ -1,7 +1,7 @@
-import type { AgentSpec } from './agent-spec.ts';
-import type { Condition } from './condition.ts';
-import type { FencingConfig } from './fencing.ts';
+import type { AgentSpec } from './agents/agent-spec.ts';
+import type { FencingConfig } from './fencing/fencing.ts';
 import type { NodeId, ResourceId } from './ids.ts';
+import type { Condition } from './rules/condition.ts';
 import { clusterSettings } from './settings/cluster.ts';
 import type { bundleSettings, cloneSettings, groupSettings } from './settings/copies.ts';
 import { nodeSettings } from './settings/nodes.ts';

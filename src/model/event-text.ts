@@ -1,8 +1,5 @@
 import { unreachable } from '../base/assert.ts';
 import * as features from '../features/events.ts';
-import { markText } from './behind.ts';
-import { disarmEventText } from './disarmed.ts';
-import { clockDifferenceText, spanText } from './duration.ts';
 import type {
   ClusterEvent,
   EventTexts,
@@ -10,13 +7,16 @@ import type {
   Happening,
   LocalHappening,
 } from './event.ts';
-import { evictionText } from './eviction.ts';
-import type { FenceCause } from './fencing.ts';
+import type { FenceCause } from './fencing/fencing.ts';
+import { selfResetText } from './fencing/self-reset.ts';
 import { healthEventText } from './health/health-text.ts';
-import { ENDED_WITH_LEASE, hiccupText } from './hiccup.ts';
+import { disarmEventText } from './lease/disarmed.ts';
+import { ENDED_WITH_LEASE, hiccupText } from './lease/hiccup.ts';
+import { markText } from './nodes/behind.ts';
+import { evictionText } from './nodes/eviction.ts';
 import { leaseStopText, listText, reasonText } from './reason-text.ts';
-import { selfResetText } from './self-reset.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
+import { clockDifferenceText, spanText } from './text/duration.ts';
 import { updateEventText } from './updates/update-text.ts';
 
 /** The sentence of an event: the same in `events`, in the log and in tests. */

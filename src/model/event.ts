@@ -1,13 +1,13 @@
-import type { DisarmHappening } from './disarmed.ts';
-import type { Eviction } from './eviction.ts';
-import type { FenceAction, FenceCause } from './fencing.ts';
+import type { FenceAction, FenceCause } from './fencing/fencing.ts';
+import type { SelfReset } from './fencing/self-reset.ts';
 import type { HealthHappening } from './health/health-status.ts';
-import type { Hiccup } from './hiccup.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
+import type { DisarmHappening } from './lease/disarmed.ts';
+import type { Hiccup } from './lease/hiccup.ts';
+import type { Eviction } from './nodes/eviction.ts';
+import type { BehindCause } from './nodes/progress.ts';
 import type { AgentAction } from './operation.ts';
-import type { BehindCause } from './progress.ts';
 import type { Reason } from './reason.ts';
-import type { SelfReset } from './self-reset.ts';
 import type { InstanceRole, NoticeType, OrderAction } from './status.ts';
 import type { UpdateHappening } from './updates/update-status.ts';
 

@@ -1,10 +1,10 @@
 /** The way back to a former release (docs/dev/adr/0148). */
 
 import type { Command } from './command.ts';
-import { compareVersions } from './condition-holds.ts';
-import { EQUALS_LEVEL } from './equal-pair.ts';
-import { PAUSE_LEVEL } from './hiccup.ts';
+import { PAUSE_LEVEL } from './lease/hiccup.ts';
 import { PATIENCE_LEVEL } from './patience/patience.ts';
+import { EQUALS_LEVEL } from './quorum/equal-pair.ts';
+import { compareVersions } from './rules/condition-holds.ts';
 import { DISRUPTION_LEVEL } from './standing/disruption.ts';
 import type { MemberStatus } from './status.ts';
 import { PREPARATION_LEVEL } from './updates/preparation.ts';

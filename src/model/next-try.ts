@@ -1,6 +1,6 @@
 import type { NodeId } from './ids.ts';
 import type { Reason, ReasonOf } from './reason.ts';
-import { utcText } from './utc-time.ts';
+import { utcText } from './text/utc-time.ts';
 
 /** When a reason that keeps something from running ends by itself; wall clock, ms. */
 export function nextTryMs(reason: Reason | undefined): number | undefined {

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig, type ResourceConfig } from './config.ts';
-import type { FencingConfig } from './fencing.ts';
+import type { FencingConfig } from './fencing/fencing.ts';
 
 /** Settings that operators switch, also with a reason or an end. */
 const switches: readonly string[] = ['standby', 'softStandby', 'targetRole', 'managed', 'stopAll'];

@@ -1,7 +1,7 @@
-import type { AgentSpec } from './agent-spec.ts';
+import type { AgentSpec } from './agents/agent-spec.ts';
 import type { InstanceId } from './ids.ts';
+import type { Outside, Seeking } from './lease/outside.ts';
 import type { DataAnswer } from './local-data/data-status.ts';
-import type { Outside, Seeking } from './outside.ts';
 
 /** The action of an agent. `monitor` without an interval is a probe. */
 export type AgentAction =

@@ -1,12 +1,12 @@
 import { sortedTexts } from '../base/order.ts';
-import { markText } from './behind.ts';
 import { inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
-import { durationText } from './duration.ts';
-import { ENDED_WITH_LEASE } from './hiccup.ts';
 import { type NodeId, primitiveOf } from './ids.ts';
+import { ENDED_WITH_LEASE } from './lease/hiccup.ts';
+import { markText } from './nodes/behind.ts';
 import type { OrderedAction, Reason, ReasonOf } from './reason.ts';
 import { shownFailure } from './stored-texts.ts';
+import { durationText } from './text/duration.ts';
 
 type Texts = { readonly [R in Reason['rule']]: (reason: ReasonOf<R>) => string };
 type TextOf = (reason: Reason) => string;

@@ -1,6 +1,6 @@
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { DataPlace } from './local-data/data-status.ts';
-import type { BehindCause } from './progress.ts';
+import type { BehindCause } from './nodes/progress.ts';
 
 /** The actions that an order rule can connect. */
 export type OrderedAction = 'start' | 'stop' | 'promote' | 'demote';

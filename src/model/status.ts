@@ -1,17 +1,17 @@
-import type { Behind } from './behind.ts';
 import type { MonitorConfig } from './config.ts';
-import type { Disarmed } from './disarmed.ts';
-import type { Eviction } from './eviction.ts';
+import type { LastReset } from './fencing/self-reset.ts';
 import type { HealthStatus } from './health/health-status.ts';
-import type { Hiccup } from './hiccup.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
+import type { Disarmed } from './lease/disarmed.ts';
+import type { Hiccup } from './lease/hiccup.ts';
+import type { Outside } from './lease/outside.ts';
 import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
+import type { Behind } from './nodes/behind.ts';
+import type { Eviction } from './nodes/eviction.ts';
 import type { AgentAction } from './operation.ts';
-import type { Outside } from './outside.ts';
 import type { RestartCost } from './patience/restart-cost.ts';
 import type { Reason } from './reason.ts';
 import type { RunRecord } from './runs/run-record.ts';
-import type { LastReset } from './self-reset.ts';
 import type { Disruption } from './standing/disruption.ts';
 import type { UpdateStatus } from './updates/update-status.ts';
 

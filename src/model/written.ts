@@ -6,8 +6,8 @@ import {
   type WrittenDefaults,
 } from './config.ts';
 import { unitOf } from './kinds/kinds.ts';
-import { operationTimeoutMs } from './resource-settings.ts';
-import { primitiveById } from './resources.ts';
+import { operationTimeoutMs } from './resources/resource-settings.ts';
+import { primitiveById } from './resources/resources.ts';
 
 /*
  * The reader completes a configuration with defaults. A few settings mean something else when they are left out, so the

@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { lostKeyProblem } from '../api/authority-problems.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { ControlClient } from '../client/control-client.ts';
-import { keyKeepers } from '../model/authority.ts';
 import { nodeId } from '../model/ids.ts';
-import { numberLinks } from '../model/member-links.ts';
+import { numberLinks } from '../model/network/member-links.ts';
+import { keyKeepers } from '../model/security/authority.ts';
 import type { MemberStatus } from '../model/status.ts';
-import { utcText } from '../model/utc-time.ts';
+import { utcText } from '../model/text/utc-time.ts';
 import { nodeLog, witnessLog } from '../runtime/disk/log-kinds.ts';
 import { type JoinReply, type JoinRequest, tokenMarks } from '../runtime/identity/join-messages.ts';
 import {

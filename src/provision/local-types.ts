@@ -1,5 +1,5 @@
 import type { ClusterConfig } from '../model/config.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { ClusterStatus } from '../model/status.ts';
 
 /** One network path on which this node can be reached: `net0=10.0.0.1:7400`. */

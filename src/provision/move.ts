@@ -1,7 +1,7 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import { refuseInDryRun } from '../client/dry-run.ts';
 import { nodeId } from '../model/ids.ts';
-import { withAddresses } from '../model/member-links.ts';
+import { withAddresses } from '../model/network/member-links.ts';
 import { loadNodeFile, type NodeFile, storeNodeFile } from '../runtime/identity/node-file.ts';
 import { explained, refuseForeignAddresses } from './local-trouble.ts';
 import type { MoveOptions, MoveReport } from './local-types.ts';

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, mkdirSync, renameSync, rmSync } from
 import { dirname } from 'node:path';
 import type { RaftWrite } from '../core/raft/contract.ts';
 import { linkId, type NodeId } from '../model/ids.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
 import type { LogKind } from '../runtime/disk/log-contract.ts';
 import { LogStore } from '../runtime/disk/log-store.ts';

@@ -1,7 +1,7 @@
 import type { RaftConfiguration } from '../core/raft/entry.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import type { Command } from '../model/command.ts';
-import type { NodeDirectories } from '../model/node-directories.ts';
+import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import { isDamage } from '../runtime/disk/damaged-log.ts';
 import { DiskError } from '../runtime/disk/disk-error.ts';
 import type { StoredState } from '../runtime/disk/log-contract.ts';

@@ -1,5 +1,5 @@
 import { endText } from '../base/program-end.ts';
-import { isIpv4 } from '../model/ip-address.ts';
+import { isIpv4 } from '../model/network/ip-address.ts';
 import { runProgram } from './run-program.ts';
 
 export interface Endpoint {

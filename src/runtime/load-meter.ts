@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { NodeLoad } from '../model/load.ts';
+import type { NodeLoad } from '../model/nodes/load.ts';
 import { UserPaths } from './user-paths/user-paths.ts';
 
 /** The averages of the kernel are made for this time as well (`avg60`). */

@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeDirectories } from '../model/node-directories.ts';
-import { passwordOf } from '../model/password-of.ts';
-import { secretOfEntry, secretsDirectory } from '../model/secret-names.ts';
+import { nodeDirectories } from '../model/nodes/node-directories.ts';
+import { passwordOf } from '../model/security/password-of.ts';
+import { secretOfEntry, secretsDirectory } from '../model/security/secret-names.ts';
 import { CredentialError, readBytesSecurely } from './pki/secure-files.ts';
 
 const directory = (): string => secretsDirectory(nodeDirectories(process.env).etc);

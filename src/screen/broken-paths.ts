@@ -1,7 +1,7 @@
 import type { NodeLinks, StatusReport } from '../api/requests.ts';
 import { sortedBy } from '../base/order.ts';
-import { spanText } from '../model/duration.ts';
 import { listText } from '../model/reason-text.ts';
+import { spanText } from '../model/text/duration.ts';
 import type { Row } from './table.ts';
 
 /** A path that is down, or several that have one cause. */

@@ -4,9 +4,9 @@ import { causeOf, type ProgressReport } from '../api/progress-report.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
 import { seenStatus } from '../api/seen-status.ts';
-import { fitResources } from '../model/fitness.ts';
 import { primitiveOf } from '../model/ids.ts';
-import { loadKinds } from '../model/load.ts';
+import { loadKinds } from '../model/nodes/load.ts';
+import { fitResources } from '../model/resources/fitness.ts';
 import { nodeViews } from './node-view.ts';
 import { resourceViews } from './resource-view.ts';
 

@@ -3,11 +3,11 @@ import type { StatusReport } from '../api/requests.ts';
 import { agesOf, isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
 import { isUnwatched } from '../api/unwatched-nodes.ts';
 import { sortedBy, sortedTexts } from '../base/order.ts';
-import { spanText } from '../model/duration.ts';
 import { primitiveOf } from '../model/ids.ts';
-import { loadIn, type NodeLoad } from '../model/load.ts';
-import { AGE_LIMIT_MS } from '../model/progress.ts';
+import { loadIn, type NodeLoad } from '../model/nodes/load.ts';
+import { AGE_LIMIT_MS } from '../model/nodes/progress.ts';
 import { type InstanceStatus, isAlive, type MemberStatus } from '../model/status.ts';
+import { spanText } from '../model/text/duration.ts';
 
 /** How a node is, in one word of the glossary. */
 export type NodeState =

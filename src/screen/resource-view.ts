@@ -4,14 +4,14 @@ import type { StatusReport } from '../api/requests.ts';
 import { isRunAlone } from '../api/seen-explanation.ts';
 import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { sortedTexts } from '../base/order.ts';
-import { agentName } from '../model/agent-spec.ts';
+import { agentName } from '../model/agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
-import { chainSettings, partsOf as partsOfResource } from '../model/resource-settings.ts';
+import { chainSettings, partsOf as partsOfResource } from '../model/resources/resource-settings.ts';
+import { addressesOf, isWarm, type WarmGroup } from '../model/resources/warm-standby.ts';
 import { concernedBy } from '../model/runs/rivals.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, type MemberStatus, type Order, works } from '../model/status.ts';
-import { addressesOf, isWarm, type WarmGroup } from '../model/warm-standby.ts';
 
 /** How a resource is, in one word of the glossary. */
 export type ResourceState =

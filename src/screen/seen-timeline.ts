@@ -1,7 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
 import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
 import { isExclusive, primitiveOf } from '../model/ids.ts';
-import { primitiveById } from '../model/resources.ts';
+import { primitiveById } from '../model/resources/resources.ts';
 import { mayHaveOutlived } from '../model/runs/run-record.ts';
 import { works } from '../model/status.ts';
 import type { TimelineSpan } from '../timeline/timeline.ts';

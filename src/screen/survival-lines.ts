@@ -1,4 +1,4 @@
-import type { Remedy, Survival } from '../model/survival.ts';
+import type { Remedy, Survival } from '../model/quorum/survival.ts';
 import { safeText, wrap, wrapRemedy } from './safe-text.ts';
 
 /** What a cluster survives, and the ways to survive more. */

@@ -1,8 +1,8 @@
-import type { AccessRole } from '../model/access.ts';
 import type { Arguments, Read, Values } from '../model/arguments/argument.ts';
 import { type Expected, readArguments } from '../model/arguments/read-arguments.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { RefusalCode } from '../model/outcome.ts';
+import type { AccessRole } from '../model/security/access.ts';
 
 /** A request of a section, as `readRequest` or `writeRequest` returns it. */
 export type SectionRequest<State = unknown, Command = unknown, Leader = unknown> =

@@ -1,5 +1,5 @@
 import type { LocalReport } from '../api/requests.ts';
-import { type AgentSpec, agentName } from '../model/agent-spec.ts';
+import { type AgentSpec, agentName } from '../model/agents/agent-spec.ts';
 import type { MetaConfig, ResourceConfig } from '../model/config.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
 import type { MemberStatus } from '../model/status.ts';

@@ -1,5 +1,5 @@
 import type { LocalReport } from '../api/requests.ts';
-import { agentName } from '../model/agent-spec.ts';
+import { agentName } from '../model/agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import type { InstanceStatus, MemberStatus } from '../model/status.ts';

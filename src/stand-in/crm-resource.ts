@@ -1,7 +1,7 @@
 import type { LocalReport } from '../api/requests.ts';
 import type { CloneConfig, PrimitiveConfig } from '../model/config.ts';
 import { primitiveOf, resourceId } from '../model/ids.ts';
-import { primitivesOf, resourceById } from '../model/resources.ts';
+import { primitivesOf, resourceById } from '../model/resources/resources.ts';
 import { resourceOf } from './attribute-names.ts';
 import { activeOf } from './crm-mon.ts';
 import { optionSpecs, parseOptions, UsageError } from './options.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { authorityProblems, replacementObstacle } from '../../src/api/authority-problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
-import type { AuthorityStatus } from '../../src/model/authority.ts';
 import { nodeId } from '../../src/model/ids.ts';
+import type { AuthorityStatus } from '../../src/model/security/authority.ts';
 import { needsNewAuthority } from '../../src/provision/remote/cluster-side.ts';
 import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import { calm, configOf, member, noQuorum, peer } from '../cli/support/status-fixture.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { answerFor, maskedAs } from '../../src/api/masked-answer.ts';
 import type { ApiResponse } from '../../src/api/requests.ts';
-import type { AccessRole } from '../../src/model/access.ts';
-import { beyondLease } from '../../src/model/beyond-lease.ts';
+import { beyondLease } from '../../src/model/agents/beyond-lease.ts';
 import { masksForSecrets } from '../../src/model/config-file/masks-for-secrets.ts';
-import { allPrimitives } from '../../src/model/resources.ts';
+import { allPrimitives } from '../../src/model/resources/resources.ts';
+import type { AccessRole } from '../../src/model/security/access.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
 
 const source = `cluster: shop

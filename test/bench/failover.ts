@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { watchdogWaitMs } from '../../src/model/watchdog.ts';
+import { watchdogWaitMs } from '../../src/model/fencing/watchdog.ts';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
 import { DiskCluster, WATCHDOG_MS } from '../e2e/disk-cluster.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { missingConnections } from '../../src/model/connections.ts';
+import { missingConnections } from '../../src/model/network/connections.ts';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
 import { conditions, exclusiveIp, pairCluster, placeSite, untilSteady } from './bench-cluster.ts';
 import { type Fault, killResource, moveAway } from './faults.ts';

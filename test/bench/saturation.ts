@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { defaultOptions } from '../../src/model/config.ts';
-import { hasShortTimes } from '../../src/model/short-times.ts';
+import { hasShortTimes } from '../../src/model/lease/short-times.ts';
 import { floatingIp, TestCluster, webConfig } from '../e2e/cluster.ts';
 import { faultyUnit } from '../e2e/faulty-unit.ts';
 import { switchOn } from '../e2e/gray/faults.ts';

@@ -5,7 +5,7 @@ import { manFromMarkdown, roffInline } from '../../build/package/markdown-man.ts
 import { exitCodeTable } from '../../src/api/exit-codes.ts';
 import { commandTable } from '../../src/cli/command-table.ts';
 import { loadCommand } from '../../src/cli/dispatch.ts';
-import { helpTopics } from '../../src/cli/help-topics.ts';
+import { helpTopics } from '../../src/cli/help/help-topics.ts';
 
 describe('manual pages', () => {
   let pages: readonly ManPage[];

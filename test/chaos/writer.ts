@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Prng } from '../../src/base/prng.ts';
-import { setNodeAttribute } from '../../src/model/config-file/edit-config.ts';
+import { setNodeAttribute } from '../../src/model/config-file/edits/edit-config.ts';
 import type { TestCluster } from '../e2e/cluster.ts';
 import type { Host } from '../lab/host.ts';
 import type { Turns } from './turns.ts';

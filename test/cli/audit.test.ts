@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { AuditRecord } from '../../src/model/audit.ts';
 import { nodeId } from '../../src/model/ids.ts';
+import type { AuditRecord } from '../../src/model/security/audit.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { runCommand } from './support/run-command.ts';
 

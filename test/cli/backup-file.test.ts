@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { type BackupContent, readBackup, writeBackup } from '../../src/cli/backup-file.ts';
+import { type BackupContent, readBackup, writeBackup } from '../../src/cli/backup/backup-file.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 const content: BackupContent = {

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { readBackup, writeBackup } from '../../src/cli/backup-file.ts';
+import { readBackup, writeBackup } from '../../src/cli/backup/backup-file.ts';
 import { runCommand } from './support/run-command.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 

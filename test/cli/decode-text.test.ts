@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { decodeText } from '../../src/cli/decode-text.ts';
+import { decodeText } from '../../src/cli/input/decode-text.ts';
 
 const text = 'cluster: demo # Gr\u00fc\u00dfe\noptions: {}\n';
 const wide = Buffer.from(text, 'utf16le');

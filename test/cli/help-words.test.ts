@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { linkLines } from '../../src/cli/commands/link-commands.ts';
-import { helpText } from '../../src/cli/help.ts';
+import { helpText } from '../../src/cli/help/help.ts';
 import { fenceLines } from '../../src/cli/render/fence-lines.ts';
 import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
 import { nodeLines, statusScreen } from '../../src/screen/status-screen.ts';

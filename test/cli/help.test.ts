@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { commandTable } from '../../src/cli/command-table.ts';
-import { helpText } from '../../src/cli/help.ts';
-import { commandGroups, usualCommands } from '../../src/cli/help-groups.ts';
+import { helpText } from '../../src/cli/help/help.ts';
+import { commandGroups, usualCommands } from '../../src/cli/help/help-groups.ts';
 import { runCommand } from './support/run-command.ts';
 
 const run = (...argv: readonly string[]) => runCommand('/nonexistent.sock', ...argv);

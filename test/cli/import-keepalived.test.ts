@@ -2,7 +2,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { noteLines } from '../../src/cli/import-notes.ts';
+import { noteLines } from '../../src/cli/import/import-notes.ts';
 import type { Note } from '../../src/import/notes.ts';
 import { removeScratch } from '../remove-scratch.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LastingNote } from '../../src/cli/lasting-note.ts';
+import { LastingNote } from '../../src/cli/waiting/lasting-note.ts';
 
 test('a reason to wait is printed once, when it has lasted for three seconds', () => {
   const note = new LastingNote();

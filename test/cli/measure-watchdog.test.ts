@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { TRIAL_LEVEL, type TrialState } from '../../src/model/fencing/watchdog-trial.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
-import { TRIAL_LEVEL, type TrialState } from '../../src/model/watchdog-trial.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';
 import { member } from './support/status-fixture.ts';

@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { installLinks, linkNames, removeLinks } from '../../src/cli/pacemaker-links.ts';
+import { installLinks, linkNames, removeLinks } from '../../src/cli/import/pacemaker-links.ts';
 import { projectRoot } from '../lab/project.ts';
 
 const program = '/usr/lib/holdfast/bin/holdfast';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { outputOf } from '../../src/base/program-end.ts';
 import { packReport } from '../../src/cli/commands/report.ts';
-import { readPackageFile } from '../../src/cli/package-version.ts';
-import { unpacked } from '../../src/cli/unpack.ts';
+import { unpacked } from '../../src/cli/input/unpack.ts';
+import { readPackageFile } from '../../src/cli/upgrade/package-version.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
 import { removeScratch } from '../remove-scratch.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parameterWarnings } from '../../src/cli/parameter-warnings.ts';
+import { parameterWarnings } from '../../src/cli/apply/parameter-warnings.ts';
 import { ClusterError } from '../../src/client/cluster-error.ts';
 import type { ControlClient } from '../../src/client/control-client.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';

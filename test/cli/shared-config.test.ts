@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { changeConfig } from '../../src/cli/change.ts';
+import { changeConfig } from '../../src/cli/changes/change.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 

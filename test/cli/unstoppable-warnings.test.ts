@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { apiError } from '../../src/api/api-error.ts';
-import { unstoppableWarnings } from '../../src/cli/unstoppable-warnings.ts';
+import { unstoppableWarnings } from '../../src/cli/apply/unstoppable-warnings.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { runAtTerminal } from './support/run-command.ts';

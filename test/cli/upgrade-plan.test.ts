@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { upgradeObstacle, upgradeOrder } from '../../src/cli/upgrade-plan.ts';
+import { upgradeObstacle, upgradeOrder } from '../../src/cli/upgrade/upgrade-plan.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
 import { calm } from './support/status-fixture.ts';

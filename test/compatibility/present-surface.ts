@@ -2,10 +2,10 @@ import { exitCodes, exitCodeTable, httpStatuses } from '../../src/api/exit-codes
 import type { RouteSpec } from '../../src/api/route.ts';
 import { routes } from '../../src/api/router.ts';
 import { aliases, type CommandClass, commandTable, flagsOf } from '../../src/cli/command-table.ts';
-import { accessRoles, includesRole } from '../../src/model/access.ts';
 import { configJsonSchema } from '../../src/model/config-file/json-schema.ts';
 import { addressWays } from '../../src/model/kinds/address-way.ts';
 import { resourceKinds } from '../../src/model/kinds/kinds.ts';
+import { accessRoles, includesRole } from '../../src/model/security/access.ts';
 import { schemaKeys } from './surface.ts';
 
 /*

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { AbandonedOrders, type AbandonedOrdersOptions } from '../../src/daemon/abandoned-orders.ts';
-import type { ResetOrder } from '../../src/model/fence-disk.ts';
+import type { ResetOrder } from '../../src/model/fencing/fence-disk.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import { AREA_BYTES, blockText } from '../../src/runtime/fence/disk-blocks.ts';
 import { FenceDisks } from '../../src/runtime/fence/fence-disks.ts';

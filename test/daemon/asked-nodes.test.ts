@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { AskedNodes, withAskedNodes } from '../../src/daemon/asked-nodes.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
-import { type FenceDevice, noFencing } from '../../src/model/fencing.ts';
+import { type FenceDevice, noFencing } from '../../src/model/fencing/fencing.ts';
 import type { ListedPlug } from '../../src/runtime/fence/fence-agents.ts';
 import { device } from '../core/fencing/fence-world.ts';
 import { alpha, beta, configOf, gamma, StoreWorld } from '../core/store/store-world.ts';

@@ -6,9 +6,9 @@ import { apiError } from '../../src/api/api-error.ts';
 import type { ApiResponse } from '../../src/api/requests.ts';
 import { Audit, mergedAudit } from '../../src/daemon/audit.ts';
 import { AuditBook } from '../../src/daemon/audit-book.ts';
-import type { AuditRecord } from '../../src/model/audit.ts';
-import { auditText } from '../../src/model/audit-text.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
+import type { AuditRecord } from '../../src/model/security/audit.ts';
+import { auditText } from '../../src/model/security/audit-text.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 const [alpha, bravo, charlie] = ['alpha', 'bravo', 'charlie'].map((name) => nodeId(name));

@@ -7,9 +7,9 @@ import { routes } from '../../src/api/router.ts';
 import type { ClusterError } from '../../src/client/cluster-error.ts';
 import { ControlClient } from '../../src/client/control-client.ts';
 import { type Attempt, ControlServer } from '../../src/daemon/control-server.ts';
-import { type AccessRole, accessRoles, socketNameOf } from '../../src/model/access.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { isOperatingChange } from '../../src/model/operating-change.ts';
+import { type AccessRole, accessRoles, socketNameOf } from '../../src/model/security/access.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
 import { removeScratch } from '../remove-scratch.ts';
 

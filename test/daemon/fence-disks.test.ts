@@ -3,7 +3,7 @@ import { completeConfig } from '../../src/daemon/complete-config.ts';
 import { diskVerdict } from '../../src/daemon/disk-check.ts';
 import { dutyOf } from '../../src/daemon/fence-devices.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
-import type { ResetOrder } from '../../src/model/fence-disk.ts';
+import type { ResetOrder } from '../../src/model/fencing/fence-disk.ts';
 import { instanceId } from '../../src/model/ids.ts';
 import { FenceAgents } from '../../src/runtime/fence/fence-agents.ts';
 import { configOf } from '../cli/support/status-fixture.ts';

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { FormerBoots } from '../../src/daemon/former-boots.ts';
 import type { ClusterEvent, Happening } from '../../src/model/event.ts';
+import type { ResetNote } from '../../src/model/fencing/reset-note.ts';
+import { selfResetOf } from '../../src/model/fencing/self-reset.ts';
 import { nodeId } from '../../src/model/ids.ts';
-import type { ResetNote } from '../../src/model/reset-note.ts';
-import { selfResetOf } from '../../src/model/self-reset.ts';
 import { bootName, resetNoteDirectory } from '../../src/runtime/reset-notes.ts';
 import { removeScratch } from '../remove-scratch.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { OwnFile } from '../../src/daemon/own-file.ts';
 import { linkId, nodeId } from '../../src/model/ids.ts';
-import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../src/model/nodes/node-directories.ts';
 import type { MemberAddress } from '../../src/model/status.ts';
 import {
   loadNodeFile,

@@ -6,7 +6,7 @@ import { PeerGate } from '../../src/daemon/peer-gate.ts';
 import type { SnapshotLine } from '../../src/daemon/sealed-snapshots.ts';
 import { defaultNode } from '../../src/model/config.ts';
 import { nodeId } from '../../src/model/ids.ts';
-import { sealedSnapshot } from '../../src/model/witness-view.ts';
+import { sealedSnapshot } from '../../src/model/quorum/witness-view.ts';
 import { LogCipher } from '../../src/runtime/pki/log-cipher.ts';
 import { alpha, beta, configOf, primitive, StoreWorld } from '../core/store/store-world.ts';
 

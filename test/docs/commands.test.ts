@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { exitCodeTable } from '../../src/api/exit-codes.ts';
 import { commandTable } from '../../src/cli/command-table.ts';
 import { loadCommand } from '../../src/cli/dispatch.ts';
-import { describeCommand } from '../../src/cli/help.ts';
-import { commandGroups } from '../../src/cli/help-groups.ts';
+import { describeCommand } from '../../src/cli/help/help.ts';
+import { commandGroups } from '../../src/cli/help/help-groups.ts';
 
 const page = join(import.meta.dirname, '../../docs/commands.md');
 

@@ -3,7 +3,7 @@ import type { ApiResponse, StatusReport } from '../../src/api/requests.ts';
 import { type Exchange, exchange } from '../../src/client/exchange.ts';
 import { inRealTime } from '../../src/heart/real-time.ts';
 import type { ClusterEvent } from '../../src/model/event.ts';
-import { VOTERS_MAX } from '../../src/model/survival.ts';
+import { VOTERS_MAX } from '../../src/model/quorum/survival.ts';
 import type { CommandOptions } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { missingConnections } from '../../src/model/connections.ts';
+import { missingConnections } from '../../src/model/network/connections.ts';
 import type { Host } from '../lab/host.ts';
 import { inFamily } from '../lab/ip-family.ts';
 import type { ObserverHandle } from '../lab/observer-handle.ts';

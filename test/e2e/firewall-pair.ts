@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
-import { virtualMacOf } from '../../src/model/virtual-mac.ts';
+import { virtualMacOf } from '../../src/model/network/virtual-mac.ts';
 import type { Host } from '../lab/host.ts';
 import { byFamily, inFamily } from '../lab/ip-family.ts';
 import { Lab } from '../lab/lab.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { VOTERS_MAX } from '../../src/model/survival.ts';
+import { VOTERS_MAX } from '../../src/model/quorum/survival.ts';
 import type { Host } from '../lab/host.ts';
 import { floatingIp, holdfast, TestCluster } from './cluster.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { AuditRecord } from '../../src/model/audit.ts';
+import type { AuditRecord } from '../../src/model/security/audit.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
 import { TestCluster } from './cluster.ts';

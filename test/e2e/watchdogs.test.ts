@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { durationText } from '../../src/model/duration.ts';
+import { durationText } from '../../src/model/text/duration.ts';
 import type { Host } from '../lab/host.ts';
 import { type WatchdogKind, watchdogKinds } from '../lab/watchdog-device.ts';
 import { holdfast } from './cluster.ts';

@@ -11,7 +11,7 @@ import { HeartMemoryFile } from '../../src/heart/heart-memory.ts';
 import { endRun, nextRun, raiseRun } from '../../src/heart/run-number.ts';
 import { holdAlone } from '../../src/heart/sole-heart.ts';
 import { AlreadyRunning, isShortage, startProblem } from '../../src/heart/start-problem.ts';
-import type { NodeDirectories } from '../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../src/model/nodes/node-directories.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { logInKernel } from '../../src/heart/kernel-log.ts';
 import { LateStops } from '../../src/heart/late-stops.ts';
 import { ResetRecord } from '../../src/heart/reset-record.ts';
-import type { ResetNote } from '../../src/model/reset-note.ts';
+import type { ResetNote } from '../../src/model/fencing/reset-note.ts';
 import { bootName, resetNoteDirectory } from '../../src/runtime/reset-notes.ts';
 import { eventually } from '../eventually.ts';
 import { removeScratch } from '../remove-scratch.ts';

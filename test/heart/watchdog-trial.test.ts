@@ -5,8 +5,12 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Prng } from '../../src/base/prng.ts';
 import { WatchdogMeasure } from '../../src/heart/watchdog-measure.ts';
 import { WatchdogTrial } from '../../src/heart/watchdog-trial.ts';
-import { measuredVariable, watchdogIn, watchdogVariable } from '../../src/model/watchdog.ts';
-import { resetBoundMs, type TrialState } from '../../src/model/watchdog-trial.ts';
+import {
+  measuredVariable,
+  watchdogIn,
+  watchdogVariable,
+} from '../../src/model/fencing/watchdog.ts';
+import { resetBoundMs, type TrialState } from '../../src/model/fencing/watchdog-trial.ts';
 import { bootName } from '../../src/runtime/reset-notes.ts';
 import { deviceIdentity } from '../../src/runtime/watchdog/device-facts.ts';
 import { removeScratch } from '../remove-scratch.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { MeasureReport } from '../../src/cli/measure-watchdog.ts';
-import type { SelfReset } from '../../src/model/self-reset.ts';
-import { watchdogWaitMs } from '../../src/model/watchdog.ts';
+import type { MeasureReport } from '../../src/cli/nodes/measure-watchdog.ts';
+import type { SelfReset } from '../../src/model/fencing/self-reset.ts';
+import { watchdogWaitMs } from '../../src/model/fencing/watchdog.ts';
 import { type Device, devices, TIMEOUT_MS, WatchedCluster } from './watched-cluster.ts';
 
 /** Times are those of the guests. From a feed to the reset: Intel's TCO counts twice. */

@@ -1,6 +1,6 @@
 // Tests of addresses are written with IPv4. A file in test/e2e/ipv6 runs one of them again with IPv6.
 
-import { plainAddress } from '../../src/model/address-identity.ts';
+import { plainAddress } from '../../src/model/network/address-identity.ts';
 
 let isSix = false;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readAddressList } from '../../src/model/address-list.ts';
+import { readAddressList } from '../../src/model/network/address-list.ts';
 
 describe('the addresses of a resource', () => {
   it.each([

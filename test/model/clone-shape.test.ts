@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { cloneShapeOf } from '../../src/model/clone-shape.ts';
 import { nodeId, resourceId } from '../../src/model/ids.ts';
+import { cloneShapeOf } from '../../src/model/resources/clone-shape.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
 
 /** The agent `mariadb` promotes none before this number of copies has reported. */

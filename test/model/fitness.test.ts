@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { leftOutCopies } from '../../src/model/fitness.ts';
 import { instanceId, nodeId } from '../../src/model/ids.ts';
+import { leftOutCopies } from '../../src/model/resources/fitness.ts';
 import type { InstanceStatus, MemberStatus, Unfit } from '../../src/model/status.ts';
 import { fc } from '../properties.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
-import { httpRefusal, type OwnNames } from '../../src/model/http-guard.ts';
+import { httpRefusal, type OwnNames } from '../../src/model/security/http-guard.ts';
 
 const files: Readonly<Record<string, string>> = {
   '/etc/hostname': 'srv-17\n',

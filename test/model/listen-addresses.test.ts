@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isListenName, listenAddresses } from '../../src/model/listen-addresses.ts';
+import { isListenName, listenAddresses } from '../../src/model/network/listen-addresses.ts';
 
 const host = [
   { device: 'lo', address: '127.0.0.1' },

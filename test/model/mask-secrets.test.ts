@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { maskSecrets } from '../../src/model/mask-secrets.ts';
+import { maskSecrets } from '../../src/model/security/mask-secrets.ts';
 
 const mask = (value: string): string => `<${value.length}>`;
 

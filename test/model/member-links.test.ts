@@ -6,7 +6,7 @@ import {
   numberLinks,
   parseLinkAddress,
   withAddresses,
-} from '../../src/model/member-links.ts';
+} from '../../src/model/network/member-links.ts';
 import type { MemberAddress } from '../../src/model/status.ts';
 
 function at(link: string, host: string, number?: number): MemberAddress {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
-import { monitorsOf } from '../../src/model/monitors.ts';
-import { allPrimitives } from '../../src/model/resources.ts';
+import { monitorsOf } from '../../src/model/resources/monitors.ts';
+import { allPrimitives } from '../../src/model/resources/resources.ts';
 import type { InstanceRole } from '../../src/model/status.ts';
 
 const text = `cluster: demo

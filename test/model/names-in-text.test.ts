@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { namesOneOf } from '../../src/model/names-in-text.ts';
+import { namesOneOf } from '../../src/model/text/names-in-text.ts';
 
 test('a name stands for itself, not for a part of another word', () => {
   for (const text of ['start ip on alpha', 'ip: taken', 'stopped ip.', 'ip', '(ip)', 'x ip:0 y']) {

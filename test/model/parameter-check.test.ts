@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { AgentMetadata, AgentParameter } from '../../src/model/agent-metadata.ts';
-import { doubtfulParameters } from '../../src/model/parameter-check.ts';
+import type { AgentMetadata, AgentParameter } from '../../src/model/agents/agent-metadata.ts';
+import { doubtfulParameters } from '../../src/model/agents/parameter-check.ts';
 
 function parameter(name: string, more: Partial<AgentParameter> = {}): AgentParameter {
   return {

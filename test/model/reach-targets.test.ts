@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readReachTargets } from '../../src/model/reach-targets.ts';
+import { readReachTargets } from '../../src/model/network/reach-targets.ts';
 
 test('targets are addresses to ping, or with a port to connect to', () => {
   expect(readReachTargets('192.0.2.1, 192.0.2.7:443 2001:db8::1,[2001:db8::7]:53')).toEqual([

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Redactor, withoutSecrets } from '../../src/model/redactor.ts';
+import { Redactor, withoutSecrets } from '../../src/model/security/redactor.ts';
 import { fc } from '../properties.ts';
 
 describe('a redactor', () => {

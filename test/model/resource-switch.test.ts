@@ -2,11 +2,11 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { resourceNames } from '../../src/cli/known-names.ts';
-import { setResourceSwitch } from '../../src/model/config-file/edit-config.ts';
+import { setResourceSwitch } from '../../src/model/config-file/edits/edit-config.ts';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
 import { featureModels } from '../../src/model/feature-model.ts';
 import { resourceId } from '../../src/model/ids.ts';
-import { withSwitch } from '../../src/model/resource-switch.ts';
+import { withSwitch } from '../../src/model/resources/resource-switch.ts';
 
 const examples = join(import.meta.dirname, '../../examples');
 const configOf = (text: string) => {

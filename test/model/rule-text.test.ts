@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
-import { ruleSentence } from '../../src/model/rule-text.ts';
+import { ruleSentence } from '../../src/model/rules/rule-text.ts';
 
 const head = `cluster: demo
 resources: { a: { agent: "systemd:a" }, b: { agent: "systemd:b" }, c: { agent: "systemd:c" } }

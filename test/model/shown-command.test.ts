@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shownCommand } from '../../src/model/shown-command.ts';
+import { shownCommand } from '../../src/model/security/shown-command.ts';
 
 test.each([
   [['uptime'], 'uptime'],

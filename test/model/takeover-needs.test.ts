@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { endsWithLease } from '../../src/model/fencing/takeover-needs.ts';
 import { resourceId } from '../../src/model/ids.ts';
-import { primitiveById } from '../../src/model/resources.ts';
-import { endsWithLease } from '../../src/model/takeover-needs.ts';
+import { primitiveById } from '../../src/model/resources/resources.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
 
 const podman = 'agent: "ocf:heartbeat:podman"';

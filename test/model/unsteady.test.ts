@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { defaultNode, defaultOptions } from '../../src/model/config.ts';
 import { instanceId, type NodeId, nodeId } from '../../src/model/ids.ts';
+import { LOSS_WINDOW_MS, unsteadyNodes } from '../../src/model/nodes/unsteady.ts';
 import type { InstanceStatus, MemberStatus } from '../../src/model/status.ts';
-import { LOSS_WINDOW_MS, unsteadyNodes } from '../../src/model/unsteady.ts';
 
 const alpha = nodeId('alpha');
 const bravo = nodeId('bravo');

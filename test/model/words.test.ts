@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { editDistance, nearestWord } from '../../src/base/nearest-word.ts';
-import { mergeLines } from '../../src/model/config-file/edit-text.ts';
-import { durationText, parseDuration, spanText } from '../../src/model/duration.ts';
-import { isAddress, isIpv6 } from '../../src/model/ip-address.ts';
-import { diffLines, unifiedLines } from '../../src/model/line-diff.ts';
-import { parseUtc, utcText } from '../../src/model/utc-time.ts';
+import { mergeLines } from '../../src/model/config-file/edits/edit-text.ts';
+import { isAddress, isIpv6 } from '../../src/model/network/ip-address.ts';
+import { durationText, parseDuration, spanText } from '../../src/model/text/duration.ts';
+import { diffLines, unifiedLines } from '../../src/model/text/line-diff.ts';
+import { parseUtc, utcText } from '../../src/model/text/utc-time.ts';
 import { fc } from '../properties.ts';
 
 describe('small words', () => {

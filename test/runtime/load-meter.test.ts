@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { NodeLoad } from '../../src/model/load.ts';
+import type { NodeLoad } from '../../src/model/nodes/load.ts';
 import { LoadMeter } from '../../src/runtime/load-meter.ts';
 
 /** A directory with the files of /proc that the meter reads. */

@@ -1,5 +1,5 @@
 import type { Prng } from '../../src/base/prng.ts';
-import type { FenceDevice, FenceRun, FenceRunResult } from '../../src/model/fencing.ts';
+import type { FenceDevice, FenceRun, FenceRunResult } from '../../src/model/fencing/fencing.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import type { EventQueue } from './event-queue.ts';
 import { between } from './random-streams.ts';

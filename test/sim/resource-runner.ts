@@ -1,8 +1,8 @@
 import type { Prng } from '../../src/base/prng.ts';
 import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../../src/core/node/node-io.ts';
-import { gateNumber, gateOf } from '../../src/model/gate-number.ts';
 import { type InstanceId, primitiveOf } from '../../src/model/ids.ts';
+import { gateNumber, gateOf } from '../../src/model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../src/model/operation.ts';
 import { fileLack } from '../../src/model/readiness/file-readiness.ts';
 import type { Lack } from '../../src/model/readiness/lacks.ts';

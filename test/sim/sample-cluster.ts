@@ -1,7 +1,7 @@
 import type { Prng } from '../../src/base/prng.ts';
 import { taskSettings } from '../../src/features/tasks/config/settings.ts';
 import type { TaskConfig } from '../../src/features/tasks/model.ts';
-import type { AgentSpec } from '../../src/model/agent-spec.ts';
+import type { AgentSpec } from '../../src/model/agents/agent-spec.ts';
 import type { Command } from '../../src/model/command.ts';
 import {
   type ClusterConfig,
@@ -15,11 +15,11 @@ import {
   type Rule,
   UNLIMITED,
 } from '../../src/model/config.ts';
-import { noFencing } from '../../src/model/fencing.ts';
+import { noFencing } from '../../src/model/fencing/fencing.ts';
 import { type LinkId, linkId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
+import { VOTERS_MAX } from '../../src/model/quorum/survival.ts';
 import { complete } from '../../src/model/settings/setting.ts';
 import { updateSettings } from '../../src/model/settings/update.ts';
-import { VOTERS_MAX } from '../../src/model/survival.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { createdImage, type DiskImage } from './disk-image.ts';
 import { sampleFit } from './features/fit.ts';

@@ -1,5 +1,5 @@
 import type { Prng } from '../../src/base/prng.ts';
-import { MESH_NODES_MAX } from '../../src/model/cluster-size.ts';
+import { MESH_NODES_MAX } from '../../src/model/quorum/cluster-size.ts';
 import { defaultStreamLimits } from '../../src/runtime/net/stream-contract.ts';
 import type { EventQueue } from './event-queue.ts';
 import { between } from './random-streams.ts';

@@ -1,6 +1,6 @@
 import type { Prng } from '../../src/base/prng.ts';
 import type { HeartEffect } from '../../src/core/membership/heart-machine.ts';
-import type { AgentSpec } from '../../src/model/agent-spec.ts';
+import type { AgentSpec } from '../../src/model/agents/agent-spec.ts';
 import { type InstanceId, isExclusive } from '../../src/model/ids.ts';
 import { addressService, type Definition, handleOf, serviceOf } from './definitions.ts';
 import type { EventQueue } from './event-queue.ts';

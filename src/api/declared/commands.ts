@@ -1,6 +1,6 @@
 import type { Values } from '../../model/arguments/argument.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { shownCommand } from '../../model/shown-command.ts';
+import { shownCommand } from '../../model/security/shown-command.ts';
 import { COMMAND_WAIT_MAX_MS, type HostCommandQuestion } from '../host-commands.ts';
 
 /** Nodes that one request may name, and texts that a command may have. */

@@ -1,5 +1,5 @@
-import type { AccessRole } from '../../model/access.ts';
 import type { Arguments, Read, Values } from '../../model/arguments/argument.ts';
+import type { AccessRole } from '../../model/security/access.ts';
 import type { ApiResponse } from '../requests.ts';
 
 /**

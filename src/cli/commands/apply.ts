@@ -1,9 +1,9 @@
 import { string as stringArgument } from '@oclif/core/args';
 import { integer, string } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { ApplyCommand, type ApplyFlags, type ApplyReport } from '../apply-command.ts';
-import { readInput } from '../config-input.ts';
+import { ApplyCommand, type ApplyFlags, type ApplyReport } from '../apply/apply-command.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
+import { readInput } from '../input/config-input.ts';
 import { UserError } from '../user-error.ts';
 
 export default class Apply extends ApplyCommand {

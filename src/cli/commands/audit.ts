@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
-import type { AuditRecord } from '../../model/audit.ts';
-import { auditUser } from '../../model/audit-text.ts';
+import type { AuditRecord } from '../../model/security/audit.ts';
+import { auditUser } from '../../model/security/audit-text.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { ClusterCommand } from '../cluster-command.ts';

@@ -1,11 +1,11 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { parseSettings, settingsText } from '../change-settings.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { parseSettings, settingsText } from '../changes/change-settings.ts';
+import { dissolve } from '../changes/dissolve.ts';
+import { PartCommand } from '../changes/part-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { dissolve } from '../dissolve.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
-import { PartCommand } from '../part-command.ts';
 
 class CloneCreate extends PartCommand {
   static override summary = 'Run copies of a resource or group on several nodes.';

@@ -3,22 +3,22 @@ import { integer, option, string as stringFlag } from '@oclif/core/flags';
 import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type ConfigRevision, ROLLBACK } from '../../model/config-revision.ts';
-import { diffLines, unifiedLines } from '../../model/line-diff.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { diffLines, unifiedLines } from '../../model/text/line-diff.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import { safeJson, safeText } from '../../screen/safe-text.ts';
-import type { WholeFile } from '../applied-file.ts';
-import { isLoss, lossLines, previewOf } from '../apply-preview.ts';
-import { changeConfig, generatedText } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { checkedText, refusedText } from '../checked-text.ts';
+import type { WholeFile } from '../apply/applied-file.ts';
+import { isLoss, lossLines, previewOf } from '../apply/apply-preview.ts';
+import { configFor } from '../apply/config-for.ts';
+import { risksOf } from '../apply/planned-survival.ts';
+import { changeConfig, generatedText } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { checkedText, refusedText } from '../changes/checked-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { configFor } from '../config-for.ts';
-import { readInput } from '../config-input.ts';
 import { confirm, isAtTerminal } from '../confirm.ts';
 import { linesFlag, yesFlag } from '../flags.ts';
+import { readInput } from '../input/config-input.ts';
 import { checkPartName } from '../known-names.ts';
-import { risksOf } from '../planned-survival.ts';
 import { UserError } from '../user-error.ts';
 
 interface ShowResult {
@@ -136,7 +136,9 @@ class ConfigDiff extends ClusterCommand {
 
   async run(): Promise<DiffResult> {
     const { args } = await this.parse(ConfigDiff);
-    const input = await (await import('../applied-file.ts')).appliedFile(readInput(args.file));
+    const input = await (await import('../apply/applied-file.ts')).appliedFile(
+      readInput(args.file),
+    );
     const [present, status] = [await this.client.config(), await this.client.status()];
     const whole = await input.wholeIn({ history: this.client, present, status });
     const now = await onlyPart(present.source ?? (await generatedText(present.config)), input.part);
@@ -245,7 +247,7 @@ async function restorerOf(
     '../../model/config-file/named-parts/edit-named-parts.ts'
   );
   const { plainFile } = await import('../../model/config-file/kept-settings.ts');
-  const { checkClaims } = await import('../added-file.ts');
+  const { checkClaims } = await import('../apply/added-file.ts');
   const name = `revision ${revision}`;
   if (!Object.hasOwn(Object(plainFile(former).parts), part)) {
     throw new UserError(

@@ -3,10 +3,10 @@ import type { PlannedAction } from '../../model/plan.ts';
 import type { DecisionSummary } from '../../model/saved-state.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { readDecision } from '../decision-input.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
+import { readDecision } from '../input/decision-input.ts';
+import { exportText, trusting } from '../input/saved-input.ts';
 import { actionLines, decisionTable, decisionTitle } from '../render/decision-text.ts';
-import { exportText, trusting } from '../saved-input.ts';
 
 interface DecisionList {
   readonly node: string;

@@ -1,9 +1,9 @@
 import { string as text } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { DefaultsConfig } from '../../model/config.ts';
-import type { Setting } from '../../model/config-file/edit-parts.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { parseSettings, setSettings, settingsText } from '../change-settings.ts';
+import type { Setting } from '../../model/config-file/edits/edit-parts.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { parseSettings, setSettings, settingsText } from '../changes/change-settings.ts';
 import { UserError } from '../user-error.ts';
 
 export default class Defaults extends ChangeCommand {
@@ -39,7 +39,7 @@ export default class Defaults extends ChangeCommand {
         'defaults of operations and defaults of resources cannot be set in one command';
       throw new UserError('bad-request', message, 'use one command for each');
     }
-    const { defaultsPlace } = await import('../../model/config-file/edit-parts.ts');
+    const { defaultsPlace } = await import('../../model/config-file/edits/edit-parts.ts');
     const section = ofOperations.length > 0 ? 'operations' : 'resources';
     const result = await setSettings(
       this.client,

@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import type { Survival } from '../../model/survival.ts';
+import type { Survival } from '../../model/quorum/survival.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { diagnose, examine } from '../doctor/examine.ts';
 import { examinedSurvival } from '../doctor/failover.ts';

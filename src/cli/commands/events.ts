@@ -5,16 +5,16 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { inOrderOfTime } from '../../model/event-order.ts';
 import { eventText } from '../../model/event-text.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { namesOneOf } from '../../model/names-in-text.ts';
+import { namesOneOf } from '../../model/text/names-in-text.ts';
 import { partsOf } from '../../screen/resource-view.ts';
 import { safeJson } from '../../screen/safe-text.ts';
 import { knownEvents } from '../../timeline/timeline.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
-import { followEvents } from '../follow-events.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { sinceFlag } from '../moment-flag.ts';
 import { eventLine } from '../render/event-line.ts';
+import { followEvents } from '../waiting/follow-events.ts';
 
 /** More than the cluster keeps. */
 const EVENTS_MAX = 10_000;

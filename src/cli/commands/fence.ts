@@ -1,14 +1,14 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { nodeId } from '../../model/ids.ts';
-import { finish } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { finish } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { previewEvent } from '../changes/preview.ts';
 import { confirm } from '../confirm.ts';
 import { switchFlag, yesFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
-import { previewEvent } from '../preview.ts';
 import { UserError } from '../user-error.ts';
-import { waitUntilFenced } from '../wait-until-fenced.ts';
+import { waitUntilFenced } from '../waiting/wait-until-fenced.ts';
 
 export default class Fence extends ChangeCommand {
   static override summary = 'Fence a node: switch it off, or with --reboot off and on.';

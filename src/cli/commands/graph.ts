@@ -7,7 +7,7 @@ import { switchFlag } from '../flags.ts';
 import { type ClusterGraph, clusterGraph } from '../graph/cluster-graph.ts';
 import { arrowColours, boxColours, stateColours } from '../graph/graph-colours.ts';
 import { plainSvg } from '../graph/plain-svg.ts';
-import { notWritten } from '../unreadable.ts';
+import { notWritten } from '../input/unreadable.ts';
 import { UserError } from '../user-error.ts';
 
 const LAYOUT_MAX_MS = 30_000;

@@ -8,10 +8,10 @@ import {
   type ChangeFlags,
   type ChangeReport,
   changeOptions,
-} from '../change-command.ts';
+} from '../changes/change-command.ts';
+import { dissolve } from '../changes/dissolve.ts';
+import { editNames, namesFrom } from '../changes/edit-names.ts';
 import type { CommandClass } from '../command-table.ts';
-import { dissolve } from '../dissolve.ts';
-import { editNames, namesFrom } from '../edit-names.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { UserError } from '../user-error.ts';
 

@@ -1,8 +1,8 @@
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { checkDataOn } from '../check-data.ts';
-import { harmWarnings, withoutNode } from '../guarded.ts';
-import { previewCommand } from '../preview.ts';
-import { waitUntilLeft } from '../wait-until-settled.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { harmWarnings, withoutNode } from '../changes/guarded.ts';
+import { previewCommand } from '../changes/preview.ts';
+import { checkDataOn } from '../nodes/check-data.ts';
+import { waitUntilLeft } from '../waiting/wait-until-settled.ts';
 
 export default class Leave extends ChangeCommand {
   static override summary = 'Shut this node down in the cluster: its resources move away first.';

@@ -2,21 +2,21 @@ import { string } from '@oclif/core/args';
 import type { LinkReport, NodeLinks, StatusReport } from '../../api/requests.ts';
 import { isLarge, watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
 import { sortedBy } from '../../base/order.ts';
-import { spanText } from '../../model/duration.ts';
 import { linkId } from '../../model/ids.ts';
-import { withAddresses } from '../../model/member-links.ts';
-import { nodeDirectories } from '../../model/node-directories.ts';
+import { withAddresses } from '../../model/network/member-links.ts';
+import { nodeDirectories } from '../../model/nodes/node-directories.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { MoveReport } from '../../provision/local-types.ts';
 import { brokenRow, missingTexts, nodesWithPaths, otherPaths } from '../../screen/broken-paths.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Cell, type Row, tableLines } from '../../screen/table.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { changeLinks, linksText } from '../change-links.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { switchFlag } from '../flags.ts';
-import { parseLinks } from '../local-flags.ts';
-import { localProvision } from '../local-provision.ts';
+import { changeLinks, linksText } from '../nodes/change-links.ts';
+import { parseLinks } from '../set-up/local-flags.ts';
+import { localProvision } from '../set-up/local-provision.ts';
 import { UserError } from '../user-error.ts';
 
 interface LinkResult {

@@ -1,11 +1,11 @@
 import { string as text } from '@oclif/core/flags';
-import type { Setting } from '../../model/config-file/edit-parts.ts';
-import { type ChangeOptions, type ChangeResult, changeConfig } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { checkedText } from '../checked-text.ts';
+import type { Setting } from '../../model/config-file/edits/edit-parts.ts';
+import { type ChangeOptions, type ChangeResult, changeConfig } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { checkedText } from '../changes/checked-text.ts';
+import { endText } from '../changes/rule-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { durationFlag, switchFlag } from '../flags.ts';
-import { endText } from '../rule-command.ts';
 
 class MaintenanceOn extends ChangeCommand {
   static override summary = 'Put the cluster into maintenance: nothing starts or stops.';
@@ -23,7 +23,7 @@ class MaintenanceOn extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { flags } = await this.parse(MaintenanceOn);
     if (flags.disarm) {
-      const { disarm } = await import('../disarm.ts');
+      const { disarm } = await import('../nodes/disarm.ts');
       const plan = { reason: flags.reason, forMs: flags.for };
       const { result, notes } = await disarm(this.client, plan, changeOptions(flags));
       const sentence =
@@ -32,8 +32,8 @@ class MaintenanceOn extends ChangeCommand {
       for (const note of notes) this.log(`note: ${note}`);
       return report;
     }
-    const { setOptionSwitch } = await import('../../model/config-file/edit-config.ts');
-    const { changeSettings } = await import('../../model/config-file/edit-parts.ts');
+    const { setOptionSwitch } = await import('../../model/config-file/edits/edit-config.ts');
+    const { changeSettings } = await import('../../model/config-file/edits/edit-parts.ts');
     const end = flags.for === undefined ? undefined : await endText(this.client, flags.for);
     const settings = [
       ...(flags.reason === undefined ? [] : [setting('maintenance-reason', flags.reason)]),
@@ -69,8 +69,8 @@ class MaintenanceOff extends ChangeCommand {
 
   async run(): Promise<ChangeReport> {
     const { flags } = await this.parse(MaintenanceOff);
-    const { setOptionSwitch } = await import('../../model/config-file/edit-config.ts');
-    const { removePart } = await import('../../model/config-file/edit-parts.ts');
+    const { setOptionSwitch } = await import('../../model/config-file/edits/edit-config.ts');
+    const { removePart } = await import('../../model/config-file/edits/edit-parts.ts');
     const edit = (text: string) =>
       ['maintenance-reason', 'maintenance-until'].reduce(
         (left, key) => removePart(left, ['options', key]),
@@ -78,7 +78,7 @@ class MaintenanceOff extends ChangeCommand {
       );
     const end = (options: ChangeOptions): Promise<ChangeResult> =>
       changeConfig(this.client, 'maintenance off', edit, options);
-    const { endMaintenance } = await import('../disarm.ts');
+    const { endMaintenance } = await import('../nodes/disarm.ts');
     const result = await endMaintenance(this.client, end, changeOptions(flags));
     return this.report(result, 'the cluster is not in maintenance');
   }

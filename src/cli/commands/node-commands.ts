@@ -5,33 +5,39 @@ import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
 import { whyNotRemoved } from '../../model/local-data/data-refusals.ts';
-import { isVoteNeeded } from '../../model/needed-vote.ts';
+import { isVoteNeeded } from '../../model/quorum/needed-vote.ts';
 import { listText } from '../../model/reason-text.ts';
 import { instancesAt } from '../../model/runs/run-record.ts';
 import { type NodeView, nodeViews } from '../../screen/node-view.ts';
 import { nodeLines } from '../../screen/status-screen.ts';
-import { type ChangeOptions, changeConfig, type Done, finish, makeChange } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { parseSettings } from '../change-settings.ts';
-import { allowStopFlag, checkDataOn, refuseForData } from '../check-data.ts';
+import {
+  type ChangeOptions,
+  changeConfig,
+  type Done,
+  finish,
+  makeChange,
+} from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { parseSettings } from '../changes/change-settings.ts';
+import { stopGuard, withoutNode } from '../changes/guarded.ts';
+import { PartCommand } from '../changes/part-command.ts';
+import { previewCommand, previewEvent } from '../changes/preview.ts';
+import { goneEntries, leavingCommand, removeCommand } from '../changes/supposed-commands.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { confirm, confirmOff } from '../confirm.ts';
-import { confirmGone } from '../confirm-gone.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import { durationFlag, safeFlag, switchFlag, typedFlag, yesFlag } from '../flags.ts';
-import { stopGuard, withoutNode } from '../guarded.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
-import { PartCommand } from '../part-command.ts';
-import { PowerCommand } from '../power-command.ts';
-import { checkPower, powerNode } from '../power-node.ts';
-import { previewCommand, previewEvent } from '../preview.ts';
-import { NodeCommand } from '../resource-command.ts';
+import { allowStopFlag, checkDataOn, refuseForData } from '../nodes/check-data.ts';
+import { confirmGone } from '../nodes/confirm-gone.ts';
+import { PowerCommand } from '../nodes/power-command.ts';
+import { checkPower, powerNode } from '../nodes/power-node.ts';
+import { switchNode } from '../nodes/switch-node.ts';
+import { NodeCommand } from '../resources/resource-command.ts';
 import { checkRole } from '../shared-witness.ts';
-import { goneEntries, leavingCommand, removeCommand } from '../supposed-commands.ts';
-import { switchNode } from '../switch-node.ts';
 import { UserError } from '../user-error.ts';
-import { waitUntil } from '../wait-until-settled.ts';
+import { waitUntil } from '../waiting/wait-until-settled.ts';
 
 const roles = ['auto', 'voter', 'learner', 'witness'] as const;
 
@@ -231,7 +237,7 @@ class NodeAttribute extends ChangeCommand {
         `${sentence}, until it leaves the cluster or is lost`,
       );
     }
-    const { setNodeAttribute } = await import('../../model/config-file/edit-config.ts');
+    const { setNodeAttribute } = await import('../../model/config-file/edits/edit-config.ts');
     const edit = (text: string): string => setNodeAttribute(text, node, name, value);
     const what = `node attribute ${node} ${name}`;
     return this.report(await changeConfig(this.client, what, edit, options), sentence);
@@ -349,7 +355,7 @@ class NodeRemove extends NodeCommand {
       }
       const done = await this.client.removeNode(node, isGone);
       if (flags['keep-config']) return done;
-      const { forgetNode } = await import('../../model/config-file/edit-config.ts');
+      const { forgetNode } = await import('../../model/config-file/edits/edit-config.ts');
       const edit = (text: string) => forgetNode(text, node);
       const direct = { waitMs: undefined, dryRun: false };
       await changeConfig(this.client, `node remove ${node}`, edit, direct);

@@ -3,7 +3,12 @@ import { otherExitCodes } from '../../api/exit-codes.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { switchFlag } from '../flags.ts';
 import { showError } from '../process-end.ts';
-import { answerQuestion, askedStates, parseQuestion, questionText } from '../resource-question.ts';
+import {
+  answerQuestion,
+  askedStates,
+  parseQuestion,
+  questionText,
+} from '../resources/resource-question.ts';
 
 export default class Query extends ClusterCommand {
   static override summary = 'Test the state of a resource in a script.';

@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import { resourceId } from '../../model/ids.ts';
-import { type Relation, relationsOf } from '../../model/relations.ts';
+import { type Relation, relationsOf } from '../../model/rules/relations.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { relationLines } from '../render/relation-lines.ts';

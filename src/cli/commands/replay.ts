@@ -4,9 +4,9 @@ import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { Difference } from '../../forecast/replay.ts';
 import { VERSION } from '../../model/version.ts';
 import { ClusterCommand } from '../cluster-command.ts';
-import { readDecision } from '../decision-input.ts';
+import { readDecision } from '../input/decision-input.ts';
+import { trusting } from '../input/saved-input.ts';
 import { actionLines, decisionTitle, replayLines } from '../render/decision-text.ts';
-import { trusting } from '../saved-input.ts';
 
 interface ReplayReport {
   readonly decision: number;

@@ -14,7 +14,7 @@ import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { outputOf, ProgramError } from '../../base/program-end.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import { runProgram } from '../../programs/run-program.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';

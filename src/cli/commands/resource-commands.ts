@@ -5,24 +5,24 @@ import { withAssumed } from '../../api/seen-status.ts';
 import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
-import { chainTo, movedWhole } from '../../model/resource-settings.ts';
-import { primitivesOf } from '../../model/resources.ts';
-import { banId } from '../../model/rule-names.ts';
+import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
+import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
-import { askResource } from '../ask-resource.ts';
-import { changeConfig, type Done } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { checkDataOf } from '../check-data.ts';
-import { CleanupCommand } from '../cleanup-command.ts';
+import { changeConfig, type Done } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { stopGuard, withConfig, withoutResource } from '../changes/guarded.ts';
+import { previewCommand } from '../changes/preview.ts';
+import { RuleCommand, said, untilText } from '../changes/rule-command.ts';
 import type { CommandClass } from '../command-table.ts';
 import { durationFlag, safeFlag, switchFlag } from '../flags.ts';
-import { stopGuard, withConfig, withoutResource } from '../guarded.ts';
 import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
-import { previewCommand } from '../preview.ts';
-import { ResourceCommand } from '../resource-command.ts';
-import { RuleCommand, said, untilText } from '../rule-command.ts';
-import { switchManagement, switchResource } from '../switch-resource.ts';
+import { checkDataOf } from '../nodes/check-data.ts';
+import { askResource } from '../resources/ask-resource.ts';
+import { CleanupCommand } from '../resources/cleanup-command.ts';
+import { ResourceCommand } from '../resources/resource-command.ts';
+import { switchManagement, switchResource } from '../resources/switch-resource.ts';
 import { UserError } from '../user-error.ts';
 
 class ResourceStart extends ResourceCommand {
@@ -205,7 +205,7 @@ class ResourceUnban extends ChangeCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceUnban);
     const { resource, node } = args;
-    const { deleteRule } = await import('../../model/config-file/edit-config.ts');
+    const { deleteRule } = await import('../../model/config-file/edits/edit-config.ts');
     const edit = (text: string, { rules, resources }: ClusterConfig): string => {
       checkKnown('resource', resource, resourceNames(resources));
       const bans = rules.filter(

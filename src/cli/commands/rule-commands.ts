@@ -3,16 +3,23 @@ import { custom, option, string as text } from '@oclif/core/flags';
 import type { OptionFlag } from '@oclif/core/interfaces';
 import { nearestWord } from '../../base/nearest-word.ts';
 import type { ClusterConfig, Rule } from '../../model/config.ts';
-import { allRules } from '../../model/rule-names.ts';
-import { changeConfig } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { allRules } from '../../model/rules/rule-names.ts';
+import { changeConfig } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import {
+  idFlag,
+  placeFlags,
+  RuleCommand,
+  said,
+  sideArgument,
+  untilText,
+} from '../changes/rule-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { clusterTimeMs } from '../cluster-time.ts';
 import type { CommandClass } from '../command-table.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { type RuleView, ruleLines, ruleViews } from '../render/rule-lines.ts';
-import { idFlag, placeFlags, RuleCommand, said, sideArgument, untilText } from '../rule-command.ts';
 import { UserError } from '../user-error.ts';
 
 /** `prefer` and `avoid`: a wish with a score. */
@@ -228,7 +235,7 @@ class RuleAdd extends RuleCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(RuleAdd);
-    const { parseRule } = await import('../../model/config-file/parse-rule.ts');
+    const { parseRule } = await import('../../model/config-file/rules/parse-rule.ts');
     const rule = parseRule(args.rule);
     if (typeof rule !== 'string') return this.add(rule, changeOptions(flags));
     const example = "holdfast rule add '{ never: { resource: db, node: charlie } }'";
@@ -253,7 +260,7 @@ class RuleDelete extends ChangeCommand {
         : 'the id of the rule is missing';
       throw new UserError('bad-request', message, 'holdfast rule list');
     }
-    const { deleteRule } = await import('../../model/config-file/edit-config.ts');
+    const { deleteRule } = await import('../../model/config-file/edits/edit-config.ts');
     let near: string | undefined;
     const { madeNames } = await import('../../model/config-file/feature-config.ts');
     const edit = (text: string, config: ClusterConfig): string => {

@@ -1,11 +1,16 @@
 import { nearestWord } from '../../base/nearest-word.ts';
-import type { Setting } from '../../model/config-file/edit-parts.ts';
+import type { Setting } from '../../model/config-file/edits/edit-parts.ts';
 import { optionPlace, optionsByPath } from '../../model/config-file/option-paths.ts';
 import { resourceKeys } from '../../model/config-file/resource-schema.ts';
 import type { OptionValue } from '../../model/config-file/write-config.ts';
 import { tableLines } from '../../screen/table.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
-import { parseSettings, setSettings, settingsText, warningOfChange } from '../change-settings.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import {
+  parseSettings,
+  setSettings,
+  settingsText,
+  warningOfChange,
+} from '../changes/change-settings.ts';
 import { UserError } from '../user-error.ts';
 
 export default class SetOptions extends ChangeCommand {

@@ -6,23 +6,23 @@ import type { Simulation } from '../../import/pacemaker/simulate.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { counted } from '../../model/reason-text.ts';
 import type { SavedState } from '../../model/saved-state.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import { safeText } from '../../screen/safe-text.ts';
-import { generatedText } from '../change.ts';
+import type { KeptText } from '../apply/keep-settings.ts';
+import { lacksWith } from '../apply/lacks-with.ts';
+import { generatedText } from '../changes/change.ts';
 import { ClusterCommand } from '../cluster-command.ts';
-import { readInput, validFile } from '../config-input.ts';
 import { switchFlag } from '../flags.ts';
-import type { KeptText } from '../keep-settings.ts';
-import { lacksWith } from '../lacks-with.ts';
-import { mayAsk } from '../own-role.ts';
-import { type QuestionFlags, questionText, readQuestion } from '../question-input.ts';
-import { forecastLines } from '../render/forecast-text.ts';
-import { exportText, readSavedFile, trusting, writePrivate } from '../saved-input.ts';
 import {
   pacemakerLines,
   simulatePacemaker,
   simulatePacemakerFolder,
-} from '../simulate-pacemaker.ts';
+} from '../import/simulate-pacemaker.ts';
+import { readInput, validFile } from '../input/config-input.ts';
+import { type QuestionFlags, questionText, readQuestion } from '../input/question-input.ts';
+import { exportText, readSavedFile, trusting, writePrivate } from '../input/saved-input.ts';
+import { mayAsk } from '../own-role.ts';
+import { forecastLines } from '../render/forecast-text.ts';
 import { UserError } from '../user-error.ts';
 
 interface SimulateFlags extends QuestionFlags {
@@ -167,7 +167,7 @@ export default class Simulate extends ClusterCommand {
     }
     if (state === undefined) return appliedConfig(this.client, file, exact);
     const input = readInput(file);
-    const { configWithPart, partInput } = await import('../part-file.ts');
+    const { configWithPart, partInput } = await import('../apply/part-file.ts');
     const part = partInput(input);
     if (part === undefined) return { config: (await validFile(input)).config, kept: [] };
     const { savedConfig } = await import('../../forecast/preview-command.ts');
@@ -233,7 +233,7 @@ async function appliedConfig(
   file: string,
   isExact: boolean,
 ): Promise<AppliedConfig> {
-  const { appliedFile } = await import('../applied-file.ts');
+  const { appliedFile } = await import('../apply/applied-file.ts');
   const input = await appliedFile(readInput(file), { exact: isExact });
   const [present, status] = [await client.config(), await client.status()];
   const whole = await input.wholeIn({ history: client, present, status });

@@ -5,7 +5,7 @@ import { problemsOf } from '../../api/problems.ts';
 import { quorumState } from '../../api/quorum.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { StatusProblem } from '../../api/status-problem.ts';
-import type { Survival } from '../../model/survival.ts';
+import type { Survival } from '../../model/quorum/survival.ts';
 import { plainPaint } from '../../screen/paint.ts';
 import { cut } from '../../screen/safe-text.ts';
 import { statusScreen } from '../../screen/status-screen.ts';

@@ -1,11 +1,11 @@
 import { string } from '@oclif/core/args';
 import type { ClusterConfig } from '../../model/config.ts';
 import { listText } from '../../model/reason-text.ts';
-import { ruleNames } from '../../model/rule-names.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { ruleNames } from '../../model/rules/rule-names.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { editNames, namesFrom } from '../changes/edit-names.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { editNames, namesFrom } from '../edit-names.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { UserError } from '../user-error.ts';
 

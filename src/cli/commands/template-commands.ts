@@ -1,12 +1,12 @@
 import { string } from '@oclif/core/args';
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { allPrimitives } from '../../model/resources.ts';
-import type { ChangeReport } from '../change-command.ts';
-import { parseSettings, settingsText } from '../change-settings.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
+import type { ChangeReport } from '../changes/change-command.ts';
+import { parseSettings, settingsText } from '../changes/change-settings.ts';
+import { PartCommand } from '../changes/part-command.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { PartCommand } from '../part-command.ts';
 
 interface TemplateView {
   readonly template: string;

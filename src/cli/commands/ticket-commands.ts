@@ -1,10 +1,10 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import { type ChangeOptions, makeChange } from '../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../change-command.ts';
+import { type ChangeOptions, makeChange } from '../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import { previewCommand } from '../changes/preview.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { previewCommand } from '../preview.ts';
 import { type TicketView, ticketLines, ticketViews } from '../render/ticket-lines.ts';
 
 const sentences = {

@@ -1,8 +1,8 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import { spanText } from '../../model/duration.ts';
 import { type MeasuredOutage, measuredOutages } from '../../model/health/measured-outages.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { spanText } from '../../model/text/duration.ts';
 import { partsOf } from '../../screen/resource-view.ts';
 import { seenTimeline } from '../../screen/seen-timeline.ts';
 import type { Screen } from '../../screen/status-screen.ts';

@@ -3,9 +3,9 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../api/requests.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { durationFlag } from '../flags.ts';
-import { answerQuestion, parseQuestion, questionText } from '../resource-question.ts';
-import { waitUntil, waitUntilSettled } from '../wait-until-settled.ts';
-import { type Synced, syncedWish, waitUntilSynced } from '../wait-until-synced.ts';
+import { answerQuestion, parseQuestion, questionText } from '../resources/resource-question.ts';
+import { waitUntil, waitUntilSettled } from '../waiting/wait-until-settled.ts';
+import { type Synced, syncedWish, waitUntilSynced } from '../waiting/wait-until-synced.ts';
 
 const DEFAULT_MS = 60_000;
 

@@ -14,7 +14,7 @@ import { waitsTexts } from '../../model/patience/patience-text.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
-import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
+import { allPrimitives, primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { sparedText } from '../../model/standing/harm.ts';
 import { nodeViews } from '../../screen/node-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
@@ -23,7 +23,7 @@ import { ClusterCommand } from '../cluster-command.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
-import { explainNode, verdictText } from '../why-node.ts';
+import { explainNode, verdictText } from '../nodes/why-node.ts';
 
 interface WhyResult
   extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements' | 'patience'> {

@@ -2,10 +2,10 @@ import { awayAdvice } from '../../api/down-problem.ts';
 import { problemsOf } from '../../api/problems.ts';
 import type { ProblemCode } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';
-import { clockDifferenceText } from '../../model/duration.ts';
+import { SYNCHRONIZE_CLOCK } from '../../model/nodes/time-sync.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
 import { listText } from '../../model/reason-text.ts';
-import { SYNCHRONIZE_CLOCK } from '../../model/time-sync.ts';
+import { clockDifferenceText } from '../../model/text/duration.ts';
 import type { Examination, ExaminedHost, Finding } from './finding.ts';
 import { siteFindings } from './site-findings.ts';
 

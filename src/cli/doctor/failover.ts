@@ -6,16 +6,16 @@ import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { dataTies } from '../../model/local-data/data-ties.ts';
-import { nodesThatMayRun } from '../../model/may-run.ts';
-import { resourceById } from '../../model/resources.ts';
-import type { Survival } from '../../model/survival.ts';
+import type { Survival } from '../../model/quorum/survival.ts';
 import {
   joinStranded,
   type Stranded,
   strandedByRules,
   strandedText,
   survivalByRules,
-} from '../../model/without-failover.ts';
+} from '../../model/quorum/without-failover.ts';
+import { resourceById } from '../../model/resources/resources.ts';
+import { nodesThatMayRun } from '../../model/rules/may-run.ts';
 import type { Examination, Finding } from './finding.ts';
 
 /** The resources that no other node would take over now. */

@@ -2,8 +2,8 @@ import type { HostCheckUp } from '../../api/host-check-up.ts';
 import type { ClockDifference } from '../../api/host-questions.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import type { Remedy } from '../../model/survival.ts';
-import type { Stranded } from '../../model/without-failover.ts';
+import type { Remedy } from '../../model/quorum/survival.ts';
+import type { Stranded } from '../../model/quorum/without-failover.ts';
 
 /** fault: something does not work, or will not when it is needed. warning: it works worse than it could. */
 export type FindingSeverity = 'fault' | 'warning' | 'note';

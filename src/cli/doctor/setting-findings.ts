@@ -1,20 +1,20 @@
 import { featureStatuses } from '../../api/feature-status.ts';
-import { detectMinMsOf } from '../../model/cluster-size.ts';
 import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/config.ts';
-import { warmStandbyFault } from '../../model/config-file/check-warm-standby.ts';
-import { durationText, spanText } from '../../model/duration.ts';
+import { warmStandbyFault } from '../../model/config-file/checks/check-warm-standby.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
+import { watchdogWaitMs } from '../../model/fencing/watchdog.ts';
+import { TRIAL_LEVEL } from '../../model/fencing/watchdog-trial.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { nodesThatMayRun } from '../../model/may-run.ts';
+import { siteOf } from '../../model/nodes/sites.ts';
+import { detectMinMsOf } from '../../model/quorum/cluster-size.ts';
+import { isStateless } from '../../model/quorum/survival.ts';
 import { listText } from '../../model/reason-text.ts';
-import { allPrimitives, resourceById } from '../../model/resources.ts';
-import { siteOf } from '../../model/sites.ts';
-import { isStateless } from '../../model/survival.ts';
-import { isWarm, serversOf } from '../../model/warm-standby.ts';
-import { watchdogWaitMs } from '../../model/watchdog.ts';
-import { TRIAL_LEVEL } from '../../model/watchdog-trial.ts';
-import { stuckRulesIn } from '../stuck-warnings.ts';
+import { allPrimitives, resourceById } from '../../model/resources/resources.ts';
+import { isWarm, serversOf } from '../../model/resources/warm-standby.ts';
+import { nodesThatMayRun } from '../../model/rules/may-run.ts';
+import { durationText, spanText } from '../../model/text/duration.ts';
+import { stuckRulesIn } from '../apply/stuck-warnings.ts';
 import type { Examination, Finding } from './finding.ts';
 
 /** A node that starts more programs in a second only to look is busy with that. */

@@ -3,7 +3,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { type SiteView, siteViews } from '../../api/site-views.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { listText } from '../../model/reason-text.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { Finding } from './finding.ts';
 
 /** Up to this round trip the loss of the leader takes at most 2 s. */

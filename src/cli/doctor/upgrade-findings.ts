@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
-import { onFailOfMonitor, onFailOfOperation } from '../../model/on-fail.ts';
 import { listText } from '../../model/reason-text.ts';
-import { allPrimitives, primitivesOf } from '../../model/resources.ts';
+import { onFailOfMonitor, onFailOfOperation } from '../../model/resources/on-fail.ts';
+import { allPrimitives, primitivesOf } from '../../model/resources/resources.ts';
 import { commandFeatures, type UpgradeChange } from '../feature-commands.ts';
 import { plainText, rowsBetween } from '../levels/changes-between.ts';
 import { concernedIn } from '../levels/concerns.ts';

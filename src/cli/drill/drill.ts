@@ -2,13 +2,13 @@ import type { StatusReport } from '../../api/requests.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
-import type { ChangeOptions } from '../change.ts';
-import { type Asked, guarded } from '../guarded.ts';
+import type { ChangeOptions } from '../changes/change.ts';
+import { type Asked, guarded } from '../changes/guarded.ts';
+import { switchNode } from '../nodes/switch-node.ts';
 import { showError } from '../process-end.ts';
-import { switchNode } from '../switch-node.ts';
 import { UserError } from '../user-error.ts';
-import { waitUntilFenced } from '../wait-until-fenced.ts';
-import { waitUntil, waitUntilJoined, waitUntilSettled } from '../wait-until-settled.ts';
+import { waitUntilFenced } from '../waiting/wait-until-fenced.ts';
+import { waitUntil, waitUntilJoined, waitUntilSettled } from '../waiting/wait-until-settled.ts';
 import { type ClientGap, ClientWatch, type WatchTarget } from './client-watch.ts';
 
 export interface DrillPlan {

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
-import { type Relation, relationsOf } from '../../model/relations.ts';
-import { primitivesOf, resourceById } from '../../model/resources.ts';
+import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
+import { type Relation, relationsOf } from '../../model/rules/relations.ts';
 import { nodeViews } from '../../screen/node-view.ts';
 import { type ResourceState, resourceViews } from '../../screen/resource-view.ts';
 

@@ -1,9 +1,9 @@
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import { healthChecks } from '../../model/health/health-checks.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
+import { isWarm } from '../../model/resources/warm-standby.ts';
 import type { MemberStatus } from '../../model/status.ts';
-import { isWarm } from '../../model/warm-standby.ts';
 import { isOptionWritten, unitLimitedActions } from '../../model/written.ts';
 
 /** For these, `doctor` has a sentence of its own about each setting (`UpgradeChange`). */

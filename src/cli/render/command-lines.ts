@@ -8,8 +8,8 @@ import {
 } from '../../model/config-file/feature-config.ts';
 import { isRecord } from '../../model/config-file/fields.ts';
 import type { Plain } from '../../model/config-file/plain.ts';
+import { ruleText } from '../../model/config-file/rules/write-rules.ts';
 import { configSections } from '../../model/config-file/write-config.ts';
-import { ruleText } from '../../model/config-file/write-rules.ts';
 import { commandTable } from '../command-table.ts';
 
 /**

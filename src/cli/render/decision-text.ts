@@ -2,7 +2,7 @@ import type { ActionState, Difference, Replay, ReplayedPlacement } from '../../f
 import type { PlannedAction } from '../../model/plan.ts';
 import { reasonText } from '../../model/reason-text.ts';
 import type { DecisionSummary, KeptDecision } from '../../model/saved-state.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import type { Paint } from '../../screen/paint.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import { tableLines } from '../../screen/table.ts';

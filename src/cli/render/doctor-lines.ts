@@ -1,5 +1,5 @@
 import { isAtRisk } from '../../api/present-survival.ts';
-import { clockDifferenceText } from '../../model/duration.ts';
+import { clockDifferenceText } from '../../model/text/duration.ts';
 import type { Mood } from '../../screen/paint.ts';
 import { safeText, wrap, wrapRemedy } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';

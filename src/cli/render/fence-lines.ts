@@ -2,11 +2,16 @@ import { provenText } from '../../api/fencing-problems.ts';
 import type { FencingReport } from '../../api/fencing-report.ts';
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { durationText, spanText } from '../../model/duration.ts';
 import { causeText } from '../../model/event-text.ts';
-import { type FenceCheck, type FenceRequest, isPending, tryUnderWay } from '../../model/fencing.ts';
-import { utcText } from '../../model/utc-time.ts';
-import { watchdogWaitMs } from '../../model/watchdog.ts';
+import {
+  type FenceCheck,
+  type FenceRequest,
+  isPending,
+  tryUnderWay,
+} from '../../model/fencing/fencing.ts';
+import { watchdogWaitMs } from '../../model/fencing/watchdog.ts';
+import { durationText, spanText } from '../../model/text/duration.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import { cut, safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';

@@ -1,4 +1,4 @@
-import { clockDifferenceText } from '../../model/duration.ts';
+import { clockDifferenceText } from '../../model/text/duration.ts';
 import type { Mood, Paint } from '../../screen/paint.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import type { NodeLine } from '../logs/line-source.ts';

@@ -2,10 +2,10 @@ import { abstainingNodes, isStalled, muteVoters, quorumState } from '../../api/q
 import { redundancyOf, survivedInTurn } from '../../api/redundancy.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { type TwoNodeReport, twoNodeText } from '../../api/two-node-report.ts';
-import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { VOTERS_MIN } from '../../model/quorum/survival.ts';
 import { counted, listText } from '../../model/reason-text.ts';
-import { VOTERS_MIN } from '../../model/survival.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Cell, type Row, tableLines } from '../../screen/table.ts';
 

@@ -1,8 +1,8 @@
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
-import { type Relation, relationsOf } from '../../model/relations.ts';
-import { resourceById } from '../../model/resources.ts';
+import { resourceById } from '../../model/resources/resources.ts';
+import { type Relation, relationsOf } from '../../model/rules/relations.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 

@@ -1,6 +1,6 @@
 import type { Rule } from '../../model/config.ts';
-import { ruleNames } from '../../model/rule-names.ts';
-import { ruleSentence } from '../../model/rule-text.ts';
+import { ruleNames } from '../../model/rules/rule-names.ts';
+import { ruleSentence } from '../../model/rules/rule-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { tableLines } from '../../screen/table.ts';
 

@@ -1,7 +1,7 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { Rule } from '../../model/config.ts';
-import { spanText } from '../../model/duration.ts';
 import type { TicketElsewhere, TicketStatus } from '../../model/status.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { tableLines } from '../../screen/table.ts';
 

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import type { StatusReport } from '../../api/requests.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
-import { nodeDirectories } from '../../model/node-directories.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { nodeDirectories } from '../../model/nodes/node-directories.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import type { OwnState } from '../../provision/local-types.ts';
 import { plainPaint } from '../../screen/paint.ts';
 import { statusScreen } from '../../screen/status-screen.ts';
 import { diagnose, examine } from '../doctor/examine.ts';
-import { localProvision } from '../local-provision.ts';
 import { doctorLines } from '../render/doctor-lines.ts';
+import { localProvision } from '../set-up/local-provision.ts';
 import { type AskPiece, collectNode, type MissingPart } from './collect-node.ts';
 
 export interface ReportWish {

@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { conditionHolds } from '../../model/condition-holds.ts';
-import { parseCondition } from '../../model/config-file/parse-condition.ts';
+import { parseCondition } from '../../model/config-file/rules/parse-condition.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { conditionHolds } from '../../model/rules/condition-holds.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { UserError } from '../user-error.ts';
 

@@ -1,8 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
-import type { CloneShape } from '../../model/clone-shape.ts';
 import type { MonitorConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import type { CloneShape } from '../../model/resources/clone-shape.ts';
 import type { InstanceRole, NoticeType, Order } from '../../model/status.ts';
 
 /** All that this node needs to know of a resource to run its operations. */

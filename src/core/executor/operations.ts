@@ -1,7 +1,7 @@
-import { cloneMeta, isBound, nameForAgent } from '../../model/clone-shape.ts';
 import { type MonitorConfig, NOTIFY_TIMEOUT_MS } from '../../model/config.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { AgentAction, Operation } from '../../model/operation.ts';
+import { cloneMeta, isBound, nameForAgent } from '../../model/resources/clone-shape.ts';
 import type { Order } from '../../model/status.ts';
 import { copyLists } from './copy-lists.ts';
 import type { Work } from './executor-io.ts';

@@ -1,7 +1,6 @@
 import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant, instant, latest } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
-import { durationText } from '../../model/duration.ts';
 import {
   disksToWrite,
   isOwnedBy,
@@ -12,8 +11,9 @@ import {
   type SlotPlace,
   type SlotReading,
   waitOfRecord,
-} from '../../model/fence-disk.ts';
-import { RESET_GRAIN_MS } from '../../model/watchdog.ts';
+} from '../../model/fencing/fence-disk.ts';
+import { RESET_GRAIN_MS } from '../../model/fencing/watchdog.ts';
+import { durationText } from '../../model/text/duration.ts';
 
 /** Time between two reads of a disk once the proof is due. */
 const READ_AGAIN_MS = 250;

@@ -27,7 +27,7 @@ import { unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { Command } from '../../model/command.ts';
-import type { FencedFailure } from '../../model/failure-fencing.ts';
+import type { FencedFailure } from '../../model/fencing/failure-fencing.ts';
 import {
   type FenceDevice,
   type FenceRequest,
@@ -37,10 +37,10 @@ import {
   isProofOf,
   levelsFor,
   tryUnderWay,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
+import { certainEndMs } from '../../model/fencing/watchdog.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
-import { certainEndMs } from '../../model/watchdog.ts';
 import { heldByStorm, nextStep } from './fence-step.ts';
 
 /** Added to the timeout of a device, for the way of the order and its result through the log. */

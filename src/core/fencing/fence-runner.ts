@@ -12,7 +12,7 @@ import {
   mayLookAt,
   plugOf,
   tryUnderWay,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { RACE_REQUEST } from './pair-race.ts';
 

@@ -6,7 +6,7 @@ import {
   levelsFor,
   STORM_WINDOW_MS,
   tryUnderWay,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { MemberStatus } from '../../model/status.ts';
 

@@ -8,7 +8,7 @@ import {
   tryUnderWay,
   withTry,
   withTryEnd,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { nextStep } from './fence-step.ts';
 

@@ -7,9 +7,13 @@ import {
   type FenceRunResult,
   type FencingConfig,
   plugOf,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
+import {
+  devicesToUnfence,
+  type UnfencedMark,
+  unfencedMark,
+} from '../../model/fencing/unfencing.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { devicesToUnfence, type UnfencedMark, unfencedMark } from '../../model/unfencing.ts';
 
 /** Pause after a failure; doubles each time, up to `AGAIN_MAX_MS`. */
 const AGAIN_MS = 2000;

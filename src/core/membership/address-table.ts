@@ -1,5 +1,5 @@
 import { addMs, type Instant } from '../../base/instant.ts';
-import { addressIdentity } from '../../model/address-identity.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { HeartEffect } from './heart-machine.ts';
 import type { HeldAddress } from './heart-protocol.ts';
 import { never } from './never.ts';

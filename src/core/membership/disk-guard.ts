@@ -12,7 +12,7 @@ import {
   type SlotOwner,
   type SlotPlace,
   type SlotReading,
-} from '../../model/fence-disk.ts';
+} from '../../model/fencing/fence-disk.ts';
 import type { Incarnation } from './packet.ts';
 
 /** Time between two reads of a disk with a lease: then they only look for an order. */

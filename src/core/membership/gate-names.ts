@@ -3,7 +3,7 @@ import {
   gateNumber,
   type InheritedGates,
   nameIn,
-} from '../../model/gate-number.ts';
+} from '../../model/lease/gate-number.ts';
 import type { OpenedGate } from './heart-machine.ts';
 import type { Incarnation } from './packet.ts';
 

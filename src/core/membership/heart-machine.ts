@@ -1,8 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
-import type { Hiccup } from '../../model/hiccup.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
+import type { Hiccup } from '../../model/lease/hiccup.ts';
 import type { StopProgress } from './gate.ts';
 import type {
   AgentToHeart,

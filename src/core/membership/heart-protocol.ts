@@ -1,8 +1,8 @@
 import type { Instant } from '../../base/instant.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
-import type { Hiccup } from '../../model/hiccup.ts';
 import type { InstanceId, LinkId, NodeId } from '../../model/ids.ts';
-import type { BehindCause, Progress } from '../../model/progress.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
+import type { Hiccup } from '../../model/lease/hiccup.ts';
+import type { BehindCause, Progress } from '../../model/nodes/progress.ts';
 import type { ConfigurationIndex, Incarnation } from './packet.ts';
 
 /*
@@ -137,7 +137,7 @@ export type AgentToHeart =
       readonly wantsLongLease?: true;
       /** All nodes understand heartbeats whose links take turns. */
       readonly takesTurns?: true;
-      /** Nodes without a vote exchange heartbeats only with the voters (`model/cluster-size.ts`). */
+      /** Nodes without a vote exchange heartbeats only with the voters (`model/quorum/cluster-size.ts`). */
       readonly isLarge?: true;
       /** R21: this is the only voter of a pair, and the other node can run alone all that is exclusive here. */
       readonly mayMakeWay?: true | undefined;

@@ -1,5 +1,5 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
-import type { Hiccup } from '../../model/hiccup.ts';
+import type { Hiccup } from '../../model/lease/hiccup.ts';
 import type { HeartParts } from './heart-parts.ts';
 
 /** Finds the hiccups that this node has ridden out, by its patience or in a pause. Only the history depends on it. */

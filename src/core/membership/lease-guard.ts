@@ -1,7 +1,7 @@
 import { assert, unreachable } from '../../base/assert.ts';
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { AddressTable } from './address-table.ts';
 import { Arming } from './arming.ts';
 import { Gate, type GateAction, type StopProgress } from './gate.ts';

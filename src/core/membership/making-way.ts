@@ -1,5 +1,5 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
-import { isOwnFault } from '../../model/progress.ts';
+import { isOwnFault } from '../../model/nodes/progress.ts';
 import { STEADY_MS } from './crash-loop.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';
 

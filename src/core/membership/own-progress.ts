@@ -1,5 +1,5 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
-import type { BehindCause, Progress } from '../../model/progress.ts';
+import type { BehindCause, Progress } from '../../model/nodes/progress.ts';
 import type { AgentWatch } from './agent-watch.ts';
 import type { AgentProgress } from './heart-protocol.ts';
 import type { StatedProgress } from './packet.ts';

@@ -1,5 +1,5 @@
 import type { Instant } from '../../base/instant.ts';
-import { AGE_LIMIT_MS, isOwnFault } from '../../model/progress.ts';
+import { AGE_LIMIT_MS, isOwnFault } from '../../model/nodes/progress.ts';
 import { STEADY_MS } from './crash-loop.ts';
 import type { Departure } from './departure.ts';
 import type { Configure, HeartParts } from './heart-parts.ts';

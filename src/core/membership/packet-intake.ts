@@ -1,6 +1,6 @@
 import { addMs, type Instant } from '../../base/instant.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
-import { isOwnFault } from '../../model/progress.ts';
+import { isOwnFault } from '../../model/nodes/progress.ts';
 import type { Departure } from './departure.ts';
 import type { HeartInput } from './heart-machine.ts';
 import type { HeartParts } from './heart-parts.ts';

@@ -1,5 +1,5 @@
 import type { LinkId, NodeId } from '../../model/ids.ts';
-import type { BehindCause } from '../../model/progress.ts';
+import type { BehindCause } from '../../model/nodes/progress.ts';
 
 /**
  * Number of one admission of a node to the cluster: the log index of its join entry, so it only grows.

@@ -1,5 +1,5 @@
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
-import { AGE_LIMIT_MS, type Progress, WITNESS_CHECK_MS } from '../../model/progress.ts';
+import { AGE_LIMIT_MS, type Progress, WITNESS_CHECK_MS } from '../../model/nodes/progress.ts';
 import { newsOf } from './own-progress.ts';
 import type { StatedProgress } from './packet.ts';
 

@@ -1,6 +1,6 @@
 import { addMs, type Instant, instant, msBetween } from '../../base/instant.ts';
-import { hearsHalf } from '../../model/half-of-voters.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { hearsHalf } from '../../model/quorum/half-of-voters.ts';
 import { Grant, type GrantBounds } from './grant.ts';
 import type { PeerView } from './heart-protocol.ts';
 import { type LinkPauses, LinkWatch } from './link-watch.ts';

@@ -1,9 +1,9 @@
 import { addMs, type Instant } from '../../base/instant.ts';
-import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { Command } from '../../model/command.ts';
-import { gateNameOf } from '../../model/gate-number.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { Progress } from '../../model/progress.ts';
+import { gateNameOf } from '../../model/lease/gate-number.ts';
+import type { Progress } from '../../model/nodes/progress.ts';
+import { isLargeCluster } from '../../model/quorum/cluster-size.ts';
 import type { AgentToHeart, HeartView, PeerView } from '../membership/heart-protocol.ts';
 import type { RaftInput } from '../raft/contract.ts';
 import type { Raft } from '../raft/raft.ts';

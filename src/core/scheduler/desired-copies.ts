@@ -1,17 +1,17 @@
 import type { CloneConfig, ClusterConfig } from '../../model/config.ts';
 import { defaultNode } from '../../model/config.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import type { CopyNote, Snapshot } from '../../model/plan.ts';
+import type { Reason } from '../../model/reason.ts';
 import {
   copyAttribute,
   copyAttributesIn,
   type HeldCopy,
   heldCopyText,
   readHeldCopy,
-} from '../../model/copy-holders.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import { nodesThatMayRun } from '../../model/may-run.ts';
-import type { CopyNote, Snapshot } from '../../model/plan.ts';
-import type { Reason } from '../../model/reason.ts';
-import { primitivesOf } from '../../model/resources.ts';
+} from '../../model/resources/copy-holders.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
+import { nodesThatMayRun } from '../../model/rules/may-run.ts';
 import { type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
 import type { BanInput } from './policy/input.ts';
 

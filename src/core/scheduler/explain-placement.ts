@@ -1,7 +1,7 @@
 import { defined } from '../../base/assert.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Candidate, Contribution, Placement, Snapshot } from '../../model/plan.ts';
-import { primitivesOf, resourceById } from '../../model/resources.ts';
+import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { faultKinds } from '../../model/standing/fault-kinds.ts';
 import { rankOf } from './faults/fault-table.ts';
 import { type Considered, consider } from './live/consider.ts';

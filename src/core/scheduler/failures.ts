@@ -1,7 +1,11 @@
-import { type FailureLimit, failureLimits, standingFailures } from '../../model/failure-limits.ts';
 import { allowsNode, dataTies } from '../../model/local-data/data-ties.ts';
-import { onFailOf } from '../../model/on-fail.ts';
 import type { Reason } from '../../model/reason.ts';
+import {
+  type FailureLimit,
+  failureLimits,
+  standingFailures,
+} from '../../model/resources/failure-limits.ts';
+import { onFailOf } from '../../model/resources/on-fail.ts';
 import { INFINITE } from './policy/scores.ts';
 import type { Situation } from './situation.ts';
 import type { Part } from './units.ts';

@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import { onFailOf } from '../../model/on-fail.ts';
 import type { Reason } from '../../model/reason.ts';
+import { onFailOf } from '../../model/resources/on-fail.ts';
 import type { Failure } from '../../model/status.ts';
 
 /** The configured consequences of failures that last until a cleanup. */

@@ -1,7 +1,7 @@
 import type { OrderRule, ResourceSetConfig, Rule } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
-import { neededMembers } from '../../model/independent-members.ts';
 import type { Reason } from '../../model/reason.ts';
+import { neededMembers } from '../../model/resources/independent-members.ts';
 import type { Situation } from './situation.ts';
 import type { Instance, Part, Span, Unit } from './units.ts';
 

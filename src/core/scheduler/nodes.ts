@@ -1,10 +1,10 @@
 import { sortedBy } from '../../base/order.ts';
 import { defaultNode } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { type Unsteady, unsteadyNodes } from '../../model/nodes/unsteady.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import type { Reason, ReasonOf } from '../../model/reason.ts';
 import type { MemberStatus } from '../../model/status.ts';
-import { type Unsteady, unsteadyNodes } from '../../model/unsteady.ts';
 
 /** A member as the scheduler sees it. Nodes are numbered by name, so that equal choices go to the first name. */
 export interface NodeView {

@@ -21,10 +21,10 @@
  */
 
 import type { ClusterConfig, ClusterOptions, Rule } from '../../model/config.ts';
-import type { FailureFacts, FailureLimit } from '../../model/failure-limits.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
+import type { FailureFacts, FailureLimit } from '../../model/resources/failure-limits.ts';
 import type { ClusterStatus, Failure, Interrupted, ShutdownLock } from '../../model/status.ts';
 import type { InstanceRevision } from '../../model/updates/update-status.ts';
 import { type Facts, isActive, isUnprobed, type Local, readFacts } from './facts.ts';

@@ -5,8 +5,8 @@
  * Instances that the cluster itself may have started there remain unknown, and are probed in any case.
  */
 
+import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import type { Snapshot } from '../../model/plan.ts';
-import { mayOverlap } from '../../model/takeover-needs.ts';
 import { configInput } from './config-input/config-input.ts';
 import { stopped } from './facts.ts';
 import type { NodeView } from './nodes.ts';

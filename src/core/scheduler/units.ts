@@ -10,7 +10,7 @@ import type {
 } from '../../model/config.ts';
 import { type InstanceId, instanceId, type ResourceId } from '../../model/ids.ts';
 import type { Reason } from '../../model/reason.ts';
-import { chainSettings, partsOf } from '../../model/resource-settings.ts';
+import { chainSettings, partsOf } from '../../model/resources/resource-settings.ts';
 import { type KnownCopies, knownCopies, numberCopies } from './copies.ts';
 import { type Facts, isNotable, type Local, localAt, unknownEverywhere } from './facts.ts';
 import type { LastingFailures } from './lasting-failures.ts';

@@ -19,7 +19,7 @@ import {
   isWarm,
   serversOf,
   warmGroupOf,
-} from '../../model/warm-standby.ts';
+} from '../../model/resources/warm-standby.ts';
 import { ordersOf } from './links.ts';
 
 /** No name in a file has a slash. */

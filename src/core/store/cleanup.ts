@@ -1,8 +1,8 @@
 import { type Command, FAILURE_FENCES_LEVEL } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import { onFailOf } from '../../model/on-fail.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { resourceContains } from '../../model/resources.ts';
+import { onFailOf } from '../../model/resources/on-fail.ts';
+import { resourceContains } from '../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { endStopFencing } from './fencing.ts';

@@ -1,6 +1,6 @@
 import { AGREED_CLOCK_LEVEL, type Command } from '../../model/command.ts';
-import { heldCopyText, isCopyAttribute, readHeldCopy } from '../../model/copy-holders.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { heldCopyText, isCopyAttribute, readHeldCopy } from '../../model/resources/copy-holders.ts';
 import { record } from './event-log.ts';
 import type { State } from './state.ts';
 import { moveTimedEnds } from './timed-ends.ts';

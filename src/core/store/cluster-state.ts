@@ -8,12 +8,13 @@ import {
   type SectionCommand,
 } from '../../model/command.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
-import { actingConfig, type Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import type { FencingStatus } from '../../model/fencing.ts';
+import type { FencingStatus } from '../../model/fencing/fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
+import { actingConfig, type Disarmed } from '../../model/lease/disarmed.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
+import { type Digest, shownConfig } from '../../model/quorum/witness-view.ts';
 import type { Need } from '../../model/readiness/needs.ts';
 import type { RunRecord } from '../../model/runs/run-record.ts';
 import type { StateImage } from '../../model/saved-state.ts';
@@ -26,7 +27,6 @@ import type {
 } from '../../model/status.ts';
 import type { PreparationJob } from '../../model/updates/preparation.ts';
 import { updateOf } from '../../model/updates/update-status.ts';
-import { type Digest, shownConfig } from '../../model/witness-view.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
 import { tokens } from '../../sections/tokens/tokens.ts';

@@ -4,7 +4,7 @@ import { kindOf } from '../../model/kinds/kinds.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { type CostCommand, costOf, withMeasurement } from '../../model/patience/restart-cost.ts';
-import { primitiveById } from '../../model/resources.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import { type InstanceStatus, type Order, type OrderAnswer, works } from '../../model/status.ts';
 import { changeOf } from './definition-on.ts';
 import type { State } from './state.ts';

@@ -4,7 +4,7 @@ import { primitiveOf } from '../../model/ids.ts';
 import { dataChange } from '../../model/local-data/data-change.ts';
 import { noData } from '../../model/local-data/data-status.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { resourceById } from '../../model/resources.ts';
+import { resourceById } from '../../model/resources/resources.ts';
 import { record } from './event-log.ts';
 import { factsOf } from './local-data.ts';
 import type { State } from './state.ts';

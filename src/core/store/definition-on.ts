@@ -1,8 +1,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { parametersOn } from '../../model/resource-settings.ts';
-import { primitiveById } from '../../model/resources.ts';
+import { parametersOn } from '../../model/resources/resource-settings.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import { copyOf, revisionOf, updateOf } from '../../model/updates/update-status.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import type { State } from './state.ts';

@@ -5,9 +5,9 @@
 
 import { sortedTexts } from '../../base/order.ts';
 import type { Command, NewOrder } from '../../model/command.ts';
-import type { Disarmed } from '../../model/disarmed.ts';
-import { isProofOf } from '../../model/fencing.ts';
+import { isProofOf } from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { Disarmed } from '../../model/lease/disarmed.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
 import { endFencing, fenceLost } from './fencing.ts';

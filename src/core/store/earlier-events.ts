@@ -1,6 +1,6 @@
 import type { ClusterEvent, Happening } from '../../model/event.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { State } from './state.ts';
 
 /** From this feature level on, the last events of each instance and node outlive the history. */

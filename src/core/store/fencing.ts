@@ -1,8 +1,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { awaitsFencing } from '../../model/failure-fencing.ts';
-import { keepsSlots } from '../../model/fence-disk.ts';
+import { awaitsFencing } from '../../model/fencing/failure-fencing.ts';
+import { keepsSlots } from '../../model/fencing/fence-disk.ts';
 import {
   FENCE_HISTORY_KEPT,
   type FencePhase,
@@ -16,7 +16,7 @@ import {
   tryUnderWay,
   withTry,
   withTryEnd,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { storedTexts } from '../../model/stored-texts.ts';

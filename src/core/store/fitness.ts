@@ -1,7 +1,7 @@
 import type { Command } from '../../model/command.ts';
-import { fitResources, isSameFitness } from '../../model/fitness.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
+import { fitResources, isSameFitness } from '../../model/resources/fitness.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';

@@ -17,8 +17,8 @@ import {
 } from '../../model/health/health-status.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
-import { resourceContains } from '../../model/resources.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
+import { resourceContains } from '../../model/resources/resources.ts';
 import { type Failure, type InstanceStatus, works } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';

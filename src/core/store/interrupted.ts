@@ -1,7 +1,7 @@
 import { sortedBy } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
 import type { InstanceStatus, Interrupted, Order } from '../../model/status.ts';
 import type { State } from './state.ts';
 

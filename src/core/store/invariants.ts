@@ -1,8 +1,8 @@
 import { assert } from '../../base/assert.ts';
+import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
-import { primitiveById } from '../../model/resources.ts';
-import { mayOverlap } from '../../model/takeover-needs.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { keepsRuns } from './runs/run-notes.ts';
 import type { State } from './state.ts';

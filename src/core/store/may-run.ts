@@ -1,6 +1,6 @@
+import { mayOverlap, mayStillRun, resourceNeedsProof } from '../../model/fencing/takeover-needs.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
-import { mayOverlap, mayStillRun, resourceNeedsProof } from '../../model/takeover-needs.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
 import type { State } from './state.ts';
 
 /**

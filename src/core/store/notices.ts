@@ -1,7 +1,7 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import { primitivesOf } from '../../model/resources.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 import { isAlive, type NoticeType, type Order, type OrderAction } from '../../model/status.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import type { State } from './state.ts';

@@ -1,9 +1,9 @@
 /** The checks of entries other than orders against what may run. */
 
-import { unprovenOn } from '../../model/awaiting-proof.ts';
 import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { canBeFenced } from '../../model/fencing.ts';
+import { unprovenOn } from '../../model/fencing/awaiting-proof.ts';
+import { canBeFenced } from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Objection } from '../../model/outcome.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';

@@ -1,6 +1,6 @@
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { promotedMaxOf } from '../../model/resources.ts';
+import { promotedMaxOf } from '../../model/resources/resources.ts';
 import { rivalsOf } from '../../model/runs/rivals.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
 import { whyNotWhileDisarmed } from './disarming.ts';

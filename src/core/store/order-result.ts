@@ -1,6 +1,6 @@
 import { FAILED_CHECK_LEVEL } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { primitiveById } from '../../model/resources.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import {
   type Failure,
   type InstanceStatus,

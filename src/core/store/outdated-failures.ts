@@ -1,7 +1,7 @@
 /** Failures belong to a definition: those of a removed or corrected resource must not delay its next start. */
 
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
-import { isLasting } from '../../model/on-fail.ts';
+import { isLasting } from '../../model/resources/on-fail.ts';
 import type { Failure } from '../../model/status.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import type { State } from './state.ts';

@@ -14,10 +14,10 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
+import { isNews, type Sighting, staysInGate } from '../../model/lease/outside.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { isNews, type Sighting, staysInGate } from '../../model/outside.ts';
 import { listText } from '../../model/reason-text.ts';
-import { primitiveById, promotedMaxOf } from '../../model/resources.ts';
+import { primitiveById, promotedMaxOf } from '../../model/resources/resources.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import {
   type Failure,

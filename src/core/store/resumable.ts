@@ -6,7 +6,7 @@
 import { isSameData } from '../../base/same-data.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
-import { isOnlyPaused } from '../../model/lease-lost.ts';
+import { isOnlyPaused } from '../../model/lease/lease-lost.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
 import { beginnings, type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';

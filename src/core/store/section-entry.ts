@@ -1,5 +1,5 @@
 import { primitiveOf } from '../../model/ids.ts';
-import { ownersOf } from '../../model/owners.ts';
+import { ownersOf } from '../../model/resources/owners.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';

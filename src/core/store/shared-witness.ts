@@ -1,7 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { withWitnessRole } from '../../model/shared-witness.ts';
+import { withWitnessRole } from '../../model/quorum/shared-witness.ts';
 import { endStopFencing } from './fencing.ts';
 import { forgetRuns } from './runs/run-proofs.ts';
 import type { State } from './state.ts';

@@ -4,13 +4,13 @@
  */
 
 import type { Command } from '../../model/command.ts';
+import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot } from '../../model/plan.ts';
-import { settingsOf } from '../../model/resource-settings.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
-import { mayOverlap } from '../../model/takeover-needs.ts';
 import { record } from './event-log.ts';
 import { keyOf } from './instance-key.ts';
 import type { State } from './state.ts';

@@ -1,12 +1,12 @@
 import type { ClusterSecrets } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import type { Disarmed } from '../../model/disarmed.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { type FencingStatus, noFencingStatus } from '../../model/fencing.ts';
-import type { RemovedNode } from '../../model/gone-nodes.ts';
+import { type FencingStatus, noFencingStatus } from '../../model/fencing/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { Disarmed } from '../../model/lease/disarmed.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
+import type { RemovedNode } from '../../model/nodes/gone-nodes.ts';
 import type { RestartCost } from '../../model/patience/restart-cost.ts';
 import type { Wish } from '../../model/plan.ts';
 import type { Disruption } from '../../model/standing/disruption.ts';

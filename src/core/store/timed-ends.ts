@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import { allRules } from '../../model/rule-names.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { allRules } from '../../model/rules/rule-names.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import type { State } from './state.ts';
 import { withLeaves } from './with-leaves.ts';
 

@@ -12,7 +12,7 @@ import {
   type ResourceId,
 } from '../../model/ids.ts';
 import type { Snapshot } from '../../model/plan.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';

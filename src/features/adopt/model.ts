@@ -1,7 +1,7 @@
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { PlannedAction } from '../../model/plan.ts';
+import type { Remedy } from '../../model/quorum/survival.ts';
 import type { InstanceRole } from '../../model/status.ts';
-import type { Remedy } from '../../model/survival.ts';
 
 export interface Place {
   readonly instance: InstanceId;

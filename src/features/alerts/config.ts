@@ -1,17 +1,17 @@
 import { isSeq } from 'yaml';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { removeEntries, staysWithout } from '../../model/config-file/edits/forget-name.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
-import { removeEntries, staysWithout } from '../../model/config-file/forget-name.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
 import { secretPattern } from '../../model/config-file/read-fencing.ts';
 import { type ResourceNames, reportUnknownName } from '../../model/config-file/read-resources.ts';
 import { anything } from '../../model/config-file/shape-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { checkSecretFiles, readNamed } from '../../model/config-file/texts.ts';
-import { isMailAddress } from '../../model/mail-address.ts';
 import { complete, type Given, usualValues, type Written } from '../../model/settings/setting.ts';
+import { isMailAddress } from '../../model/text/mail-address.ts';
 import { alertSettings } from './config/settings.ts';
 import { type AlertChannel, type AlertConfig, alertDefaults } from './model.ts';
 

@@ -2,8 +2,8 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { ClusterEvent, Happening } from '../../model/event.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { chainTo } from '../../model/resource-settings.ts';
-import { primitivesOf } from '../../model/resources.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 import { type Complete, complete } from '../../model/settings/setting.ts';
 import { alertSettings } from './config/settings.ts';
 

@@ -1,7 +1,7 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { spanText } from '../../model/duration.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { AlertConfig, AlertStatus } from './model.ts';
 
 declare module '../../api/requests.ts' {

@@ -4,7 +4,7 @@ import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/po
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { MemberStatus } from '../../model/status.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new AnnouncePort(around) };

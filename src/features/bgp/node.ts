@@ -1,5 +1,5 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { prefixesOf } from './model/prefixes.ts';
 import { familyOf } from './model.ts';
 import { SpeakerPart } from './node/speaker-part.ts';

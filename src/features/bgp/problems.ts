@@ -2,10 +2,10 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { durationText } from '../../model/duration.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { works } from '../../model/status.ts';
+import { durationText } from '../../model/text/duration.ts';
 import { type Session, type Speaker, speakerIn } from './model/speaker.ts';
 import {
   birdResource,

@@ -1,5 +1,5 @@
-import { readAddressList } from '../../model/address-list.ts';
 import type { AddressWay } from '../../model/kinds/address-way.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
 import { families, familyOf, sessionAttribute } from './model.ts';
 
 export const addressWay: AddressWay = {

@@ -1,6 +1,6 @@
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { resourceKind } from './kind.ts';
 import { isNamedNetwork, readContainer } from './model/container.ts';
 import { namePortHint, takesNamePort } from './model/name-port.ts';

@@ -1,4 +1,4 @@
-import type { AgentSpecs } from '../../model/agent-spec.ts';
+import type { AgentSpecs } from '../../model/agents/agent-spec.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
 import { readContainer } from './model/container.ts';
@@ -6,7 +6,7 @@ import { containerData } from './model/mounts.ts';
 import { containerNeedKinds, containerNeeds } from './model/needs.ts';
 import { containerParameters } from './model/parameters.ts';
 
-declare module '../../model/agent-spec.ts' {
+declare module '../../model/agents/agent-spec.ts' {
   interface AgentSpecs {
     /** An image that holdfast runs with podman. */
     readonly container: { readonly kind: 'container' };

@@ -1,17 +1,17 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
-import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
-import { readFields } from '../../model/config-file/fields.ts';
-import type { Findings, Place } from '../../model/config-file/findings.ts';
 import {
   checkListen,
   checkPath,
   checkPorts,
   serviceBody,
-} from '../../model/config-file/listening-service.ts';
+} from '../../model/config-file/checks/listening-service.ts';
+import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
+import { readFields } from '../../model/config-file/fields.ts';
+import type { Findings, Place } from '../../model/config-file/findings.ts';
 import { checkName } from '../../model/config-file/texts.ts';
-import { durationText } from '../../model/duration.ts';
 import { complete } from '../../model/settings/setting.ts';
+import { durationText } from '../../model/text/duration.ts';
 import { coordinationSettings } from './config/settings.ts';
 import type { CoordinationConfig } from './model.ts';
 

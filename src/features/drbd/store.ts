@@ -3,9 +3,9 @@ import type { FeatureStore } from '../../core/store/feature-store.ts';
 import { entryOf } from '../../core/store/section-entry.ts';
 import type { State } from '../../core/store/state.ts';
 import type { Command } from '../../model/command.ts';
+import { mayStillRun } from '../../model/fencing/takeover-needs.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { mayStillRun } from '../../model/takeover-needs.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { banAttribute, banIn, banText, type DrbdBan, drbdResources } from './model/bans.ts';
 

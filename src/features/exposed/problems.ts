@@ -1,10 +1,10 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { addressText } from '../../model/address-port.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { addressText } from '../../model/network/address-port.ts';
+import type { Remedy } from '../../model/quorum/survival.ts';
 import { listText } from '../../model/reason-text.ts';
-import type { Remedy } from '../../model/survival.ts';
 import type { ExposedPort, PortCause } from './model.ts';
 
 declare module '../../api/requests.ts' {

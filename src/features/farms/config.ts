@@ -1,7 +1,6 @@
 import { type Document, isSeq } from 'yaml';
 import * as z from 'zod';
-import { readAddressPort } from '../../model/address-port.ts';
-import { checkLineLevels } from '../../model/config-file/check-health.ts';
+import { checkLineLevels } from '../../model/config-file/checks/check-health.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig, TemporaryKeys } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
@@ -11,7 +10,8 @@ import type { Shape } from '../../model/config-file/shape-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
-import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
+import { readAddressPort } from '../../model/network/address-port.ts';
+import { isIpv4, isIpv6 } from '../../model/network/ip-address.ts';
 import { complete, usualValues } from '../../model/settings/setting.ts';
 import { checkProbes, probeSentence, withoutLine } from './config/check-probes.ts';
 import { checkSticky, checkStickyPorts, stickyLevels } from './config/check-sticky.ts';

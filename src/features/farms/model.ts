@@ -1,7 +1,7 @@
-import { addressText } from '../../model/address-port.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { resourceId } from '../../model/ids.ts';
-import { isIpv4, isIpv6 } from '../../model/ip-address.ts';
+import { addressText } from '../../model/network/address-port.ts';
+import { isIpv4, isIpv6 } from '../../model/network/ip-address.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import { farmSettings } from './config/settings.ts';
 

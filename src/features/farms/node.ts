@@ -1,10 +1,10 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
-import { readAddressList } from '../../model/address-list.ts';
-import { readAddressPort } from '../../model/address-port.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { readAddressPort } from '../../model/network/address-port.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { TablePeer, TablePeers } from './core/shared-table.ts';
 import { addressName, type FarmConfig, farmAddresses } from './model.ts';
 import type { FarmReport } from './problems.ts';

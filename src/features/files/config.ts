@@ -1,13 +1,13 @@
 import type { ResourceConfig } from '../../model/config.ts';
-import { refuseFiles } from '../../model/config-file/check-files.ts';
-import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
+import { refuseFiles } from '../../model/config-file/checks/check-files.ts';
+import { sectionOf } from '../../model/config-file/checks/check-lease-lost.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { Place } from '../../model/config-file/findings.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { isWithin, plainPath } from '../../model/readiness/file-paths.ts';
 import { fileResources } from '../../model/readiness/file-readiness.ts';
-import { partsOf } from '../../model/resource-settings.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { partsOf } from '../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 
 /** `files` is a setting of resources, so the feature has no key of its own. */
 export const featureConfig: FeatureConfig = {

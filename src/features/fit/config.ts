@@ -1,10 +1,10 @@
 import type { ResourceConfig } from '../../model/config.ts';
-import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
+import { sectionOf } from '../../model/config-file/checks/check-lease-lost.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { Place } from '../../model/config-file/findings.ts';
-import { reportsLag } from '../../model/fitness.ts';
-import { partsOf } from '../../model/resource-settings.ts';
-import { primitivesOf } from '../../model/resources.ts';
+import { reportsLag } from '../../model/resources/fitness.ts';
+import { partsOf } from '../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 
 /** `fit` is a setting of resources, so the feature has no key of its own. */
 export const featureConfig: FeatureConfig = {

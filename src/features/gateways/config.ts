@@ -1,18 +1,18 @@
 import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../../model/config.ts';
-import { sectionOf } from '../../model/config-file/check-lease-lost.ts';
+import { sectionOf } from '../../model/config-file/checks/check-lease-lost.ts';
+import { serviceBody } from '../../model/config-file/checks/listening-service.ts';
 import { readSettings, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { fieldOf, readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
-import { serviceBody } from '../../model/config-file/listening-service.ts';
 import { nodesRuleId, resourceBodies, withMadeClone } from '../../model/config-file/made-clone.ts';
 import { checkName } from '../../model/config-file/texts.ts';
 import { placedWith } from '../../model/health/health-checks.ts';
 import { isName } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { primitivesOf } from '../../model/resources.ts';
+import { virtualMacOf } from '../../model/network/virtual-mac.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 import { complete } from '../../model/settings/setting.ts';
-import { virtualMacOf } from '../../model/virtual-mac.ts';
 import {
   runsConntrackd,
   type SyncConfig,

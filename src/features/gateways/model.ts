@@ -2,7 +2,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { type ResourceId, resourceId } from '../../model/ids.ts';
 import { PortProtocol } from '../../model/port-protocol.ts';
-import { resourceById } from '../../model/resources.ts';
+import { resourceById } from '../../model/resources/resources.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import { gatewayNeeds } from './model/host-needs.ts';
 

@@ -1,6 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
-import { resourceById } from '../../model/resources.ts';
+import { resourceById } from '../../model/resources/resources.ts';
 import { syncResource, troubleAttribute } from './model.ts';
 
 declare module '../../api/status-problem.ts' {

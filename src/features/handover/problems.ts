@@ -1,9 +1,9 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem } from '../../api/status-problem.ts';
-import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
+import { spanText } from '../../model/text/duration.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
 import { isPlannedMove } from './model/planned-move.ts';
 import { HANDOVER_LEVEL, type Handover, troubleAttribute } from './model.ts';

@@ -1,4 +1,4 @@
-import type { LegacyUse } from '../../model/legacy-http.ts';
+import type { LegacyUse } from '../../model/security/legacy-http.ts';
 
 /** From this feature level on a cluster remembers where it comes from. */
 export const LEGACY_LEVEL = 13;

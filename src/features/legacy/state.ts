@@ -1,6 +1,7 @@
 import { textLike } from '../../model/arguments/readers.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { isConfiguredName } from '../../model/http-guard.ts';
+import { applied, unchanged } from '../../model/outcome.ts';
+import { isConfiguredName } from '../../model/security/http-guard.ts';
 import {
   acceptedKinds,
   LEGACY_USES_MAX,
@@ -9,8 +10,7 @@ import {
   legacyKey,
   legacyKinds,
   legacyNamePattern,
-} from '../../model/legacy-http.ts';
-import { applied, unchanged } from '../../model/outcome.ts';
+} from '../../model/security/legacy-http.ts';
 import type { Section } from '../../sections/section.ts';
 import { writeRequest } from '../../sections/section-request.ts';
 import { LEGACY_LEVEL, type SeenUse, type Upgrade } from './model.ts';

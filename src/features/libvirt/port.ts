@@ -2,7 +2,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
-import { primitiveById } from '../../model/resources.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import { journal } from '../../runtime/journal.ts';
 import { UserPaths } from '../../runtime/user-paths/user-paths.ts';
 import { hasDefinedMemory, memoryAttribute, memoryIn } from './model/defined-memory.ts';

@@ -1,6 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { spanText } from '../../model/duration.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { Progress } from './model/progress.ts';
 
 declare module '../../api/requests.ts' {

@@ -1,7 +1,7 @@
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { repeatedLinkLocals } from '../../model/link-local-uses.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { repeatedLinkLocals } from '../../model/network/link-local-uses.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { readNotifyParameters } from './model/parameters.ts';
 
 export const featureConfig: FeatureConfig = {

@@ -1,11 +1,11 @@
-import { LINK_LOCAL_LEVEL } from '../../model/address-identity.ts';
-import type { AgentSpecs } from '../../model/agent-spec.ts';
+import type { AgentSpecs } from '../../model/agents/agent-spec.ts';
 import { shown } from '../../model/config-file/shown.ts';
-import { isAddress } from '../../model/ip-address.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
 import { type ParameterProblem, type Texts, userParameter } from '../../model/kinds/parameters.ts';
+import { LINK_LOCAL_LEVEL } from '../../model/network/address-identity.ts';
+import { isAddress } from '../../model/network/ip-address.ts';
 
-declare module '../../model/agent-spec.ts' {
+declare module '../../model/agents/agent-spec.ts' {
   interface AgentSpecs {
     /** Runs scripts when its node gets or loses a floating address, as keepalived does. */
     readonly notify: { readonly kind: 'notify' };

@@ -1,13 +1,13 @@
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
+import { floatingAddresses } from '../../model/config-file/checks/check-addresses.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import {
   mayBeSameAddress,
   type PlacedAddress,
   plainAddress,
-} from '../../model/address-identity.ts';
-import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
-import { type NodeId, primitiveOf } from '../../model/ids.ts';
+} from '../../model/network/address-identity.ts';
+import { deviceOfAddresses } from '../../model/network/virtual-mac.ts';
 import type { Operation } from '../../model/operation.ts';
-import { deviceOfAddresses } from '../../model/virtual-mac.ts';
 import { type OwnerNews, type Owners, ownersOf } from './host/owners.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NotifyPort(around) };

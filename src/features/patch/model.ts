@@ -1,5 +1,5 @@
-import { spanText } from '../../model/duration.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { spanText } from '../../model/text/duration.ts';
 
 export const PATCH_LEVEL = 12;
 export const PATCH_WARNINGS_LEVEL = 13;

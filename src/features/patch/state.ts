@@ -1,7 +1,7 @@
 import { ArgumentFault } from '../../model/arguments/argument.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { shownCommand } from '../../model/shown-command.ts';
+import { shownCommand } from '../../model/security/shown-command.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import {

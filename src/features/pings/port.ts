@@ -1,9 +1,9 @@
 import { isIP } from 'node:net';
 import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
-import { plainAddress } from '../../model/address-identity.ts';
 import { instanceId } from '../../model/ids.ts';
-import { networkOf } from '../../model/networks.ts';
+import { plainAddress } from '../../model/network/address-identity.ts';
+import { networkOf } from '../../model/network/networks.ts';
 import { overlappingOwn, type Place } from '../../runtime/gate/address-forms.ts';
 import { onParent, readAddressParameters } from '../../runtime/resources/address-parameters.ts';
 import { ping } from './host/ping.ts';

@@ -2,7 +2,7 @@ import { ArgumentFault } from '../../model/arguments/argument.ts';
 import { isMap, readText } from '../../model/arguments/readers.ts';
 import { instanceId, isName, type NodeId, type ResourceId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { resourceById } from '../../model/resources.ts';
+import { resourceById } from '../../model/resources/resources.ts';
 import { isOutside } from '../../model/runs/run-record.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';

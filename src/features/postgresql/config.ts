@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { LateProblem } from '../../model/config-file/problem-at.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { earlyAddressStops } from './config/early-address-stop.ts';
 import { pgsqlCopy } from './model/pgsql-agent.ts';
 

@@ -1,4 +1,4 @@
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 

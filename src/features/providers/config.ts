@@ -1,5 +1,5 @@
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
-import { chainTo } from '../../model/resource-settings.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
 import { reservedIpHazards } from './config/reserved-ips.ts';
 import { assignedAddresses } from './model/assigned-addresses.ts';
 

@@ -1,7 +1,7 @@
-import type { ConnectionState } from '../../model/connections.ts';
 import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';
+import type { ConnectionState } from '../../model/network/connections.ts';
 
 export const PROVIDERS_LEVEL = 16;
 

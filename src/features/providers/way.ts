@@ -1,8 +1,8 @@
-import { readAddressList } from '../../model/address-list.ts';
-import { isIpv4, isLoopback } from '../../model/ip-address.ts';
 import type { AddressWay } from '../../model/kinds/address-way.ts';
 import type { KindParameter, ParameterProblem, Texts } from '../../model/kinds/parameters.ts';
-import { SECRET_SCHEME, secretOfParameter } from '../../model/secret-names.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { isIpv4, isLoopback } from '../../model/network/ip-address.ts';
+import { SECRET_SCHEME, secretOfParameter } from '../../model/security/secret-names.ts';
 import {
   ACCESS_ATTRIBUTE,
   accessIn,

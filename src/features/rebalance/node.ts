@@ -3,8 +3,8 @@ import { type ClusterConfig, defaultNode, type ResourceConfig } from '../../mode
 import type { NodeId } from '../../model/ids.ts';
 import { dataTies } from '../../model/local-data/data-ties.ts';
 import { lacksOf } from '../../model/readiness/lacks.ts';
-import { allPrimitives, primitivesOf } from '../../model/resources.ts';
-import { ruleNames } from '../../model/rule-names.ts';
+import { allPrimitives, primitivesOf } from '../../model/resources/resources.ts';
+import { ruleNames } from '../../model/rules/rule-names.ts';
 import type { ClusterStatus } from '../../model/status.ts';
 import type { Imbalance } from './problems.ts';
 

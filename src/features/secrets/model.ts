@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { isName } from '../../model/ids.ts';
-import { allPrimitives } from '../../model/resources.ts';
-import { secretOfEntry, secretOfParameter } from '../../model/secret-names.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
+import { secretOfEntry, secretOfParameter } from '../../model/security/secret-names.ts';
 
 export const SECRETS_LEVEL = 12;
 /** From this feature level on a value is stored byte for byte. */

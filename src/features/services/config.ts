@@ -1,26 +1,26 @@
 import { cleanText } from '../../base/clean-text.ts';
-import { addressText, readAddressPort } from '../../model/address-port.ts';
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import {
   checkHealth,
   checkLineLevels,
   readListCheck,
-} from '../../model/config-file/check-health.ts';
+} from '../../model/config-file/checks/check-health.ts';
+import { serviceBody } from '../../model/config-file/checks/listening-service.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
+import { isNamed, removeEntries } from '../../model/config-file/edits/forget-name.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Findings, Place } from '../../model/config-file/findings.ts';
-import { isNamed, removeEntries } from '../../model/config-file/forget-name.ts';
-import { serviceBody } from '../../model/config-file/listening-service.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
 import type { ResourceNames } from '../../model/config-file/read-resources.ts';
-import { readRolePart } from '../../model/config-file/rule-parts.ts';
+import { readRolePart } from '../../model/config-file/rules/rule-parts.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
-import { durationText } from '../../model/duration.ts';
 import { targetText } from '../../model/health/health-checks.ts';
-import { primitivesOf, resourceById } from '../../model/resources.ts';
+import { addressText, readAddressPort } from '../../model/network/address-port.ts';
+import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
+import { durationText } from '../../model/text/duration.ts';
 import { discoverySettings } from './config/discovery-settings.ts';
 import { readDiscovery } from './config/read-discovery.ts';
 import { addressCheckSettings, serviceSettings } from './config/settings.ts';

@@ -1,6 +1,6 @@
-import { spanText } from '../../model/duration.ts';
 import type { EventTexts } from '../../model/event.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { spanText } from '../../model/text/duration.ts';
 
 declare module '../../model/event.ts' {
   interface Happenings {

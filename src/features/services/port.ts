@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
-import { accessRoles } from '../../model/access.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { LegacyKind } from '../../model/legacy-http.ts';
-import type { NodeDirectories } from '../../model/node-directories.ts';
+import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
+import { accessRoles } from '../../model/security/access.ts';
+import type { LegacyKind } from '../../model/security/legacy-http.ts';
 import { UserFiles } from '../../runtime/user-paths/user-files.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { copiedKeysIn } from '../mirrors/model.ts';

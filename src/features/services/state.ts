@@ -1,5 +1,5 @@
-import { addressText } from '../../model/address-port.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { addressText } from '../../model/network/address-port.ts';
 import type { Section } from '../../sections/section.ts';
 import { applyServices, type ServicesCommand } from './state/apply-services.ts';
 import { forgetJoined } from './state/joined-services.ts';

@@ -1,5 +1,4 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import { readAddressPort } from '../../model/address-port.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
@@ -8,7 +7,8 @@ import type { Place } from '../../model/config-file/findings.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
-import { primitivesNamed } from '../../model/primitives-named.ts';
+import { readAddressPort } from '../../model/network/address-port.ts';
+import { primitivesNamed } from '../../model/rules/primitives-named.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
 import { complete, type Given, type Settings, usualValues } from '../../model/settings/setting.ts';
 import { outlivers } from './config/refusals.ts';

@@ -1,5 +1,5 @@
-import { type AddressPort, readAddressPort } from '../../model/address-port.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { type AddressPort, readAddressPort } from '../../model/network/address-port.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 
 declare module '../../model/config.ts' {

@@ -8,7 +8,7 @@ import type { ResourceNames } from '../../model/config-file/read-resources.ts';
 import { anything } from '../../model/config-file/shape-parts.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { resourceId } from '../../model/ids.ts';
-import { ruleNames } from '../../model/rule-names.ts';
+import { ruleNames } from '../../model/rules/rule-names.ts';
 import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
 import { doubtfulCommands } from './config/doubtful-commands.ts';
 import { oversizedTasks } from './config/oversized-tasks.ts';

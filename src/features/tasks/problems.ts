@@ -2,9 +2,9 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { isOutdated } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { spanText } from '../../model/duration.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
+import { spanText } from '../../model/text/duration.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {

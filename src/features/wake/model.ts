@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 
 /** From this feature level on, the holders of floating addresses report their connections. */
 export const WAKE_LEVEL = 14;

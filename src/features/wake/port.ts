@@ -1,13 +1,13 @@
 import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
-import { addressIdentity } from '../../model/address-identity.ts';
-import { readAddressList } from '../../model/address-list.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { deviceOfAddresses } from '../../model/network/virtual-mac.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { allPrimitives } from '../../model/resources.ts';
-import { deviceOfAddresses } from '../../model/virtual-mac.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { journal } from '../../runtime/journal.ts';
 import { readAddress } from '../../runtime/resources/address-parameters.ts';
 import { ocf } from '../../runtime/resources/result.ts';

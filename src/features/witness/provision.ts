@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { LocalError, type LocalLink } from '../../provision/local-types.ts';
 import { type ClusterSide, errorWords } from '../../provision/remote/cluster-side.ts';
 import type { Fault } from '../../provision/remote/fault.ts';

@@ -3,14 +3,14 @@ import { connect, isIPv6 } from 'node:net';
 import { availableParallelism, hostname, loadavg, release } from 'node:os';
 import { dirname } from 'node:path';
 import type { HostCheckUp, HostWay } from '../../api/host-check-up.ts';
-import { isLargeCluster } from '../../model/cluster-size.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { floatingAddresses } from '../../model/config-file/check-addresses.ts';
+import { floatingAddresses } from '../../model/config-file/checks/check-addresses.ts';
 import { healthChecks } from '../../model/health/health-checks.ts';
 import type { LinkId, NodeId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
-import { networkOf } from '../../model/networks.ts';
+import { networkOf } from '../../model/network/networks.ts';
 import { architectureOf, localManager } from '../../model/package-manager/managers.ts';
+import { isLargeCluster } from '../../model/quorum/cluster-size.ts';
 import type { MemberAddress, MemberStatus } from '../../model/status.ts';
 import { LevelFile } from '../../runtime/disk/level-file.ts';
 import type { Device } from '../../runtime/gate/devices.ts';
@@ -183,7 +183,7 @@ async function unitState({
   config,
 }: HostView): Promise<Pick<HostCheckUp, 'startsAtBoot' | 'enabledUnits' | 'otherManagers'>> {
   if (!hasSystemd()) return { startsAtBoot: undefined, enabledUnits: [], otherManagers: [] };
-  const { allPrimitives } = await import('../../model/resources.ts');
+  const { allPrimitives } = await import('../../model/resources/resources.ts');
   const present = config();
   const primitives = present === undefined ? [] : allPrimitives(present);
   const units = primitives.flatMap(({ agent }) => unitOf(agent) ?? []);

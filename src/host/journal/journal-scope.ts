@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { fullUnitOf } from '../../model/kinds/kinds.ts';
-import { allPrimitives, primitivesOf, resourceById } from '../../model/resources.ts';
+import { allPrimitives, primitivesOf, resourceById } from '../../model/resources/resources.ts';
 
 /** The unit of the node itself: heart, agent, and the resource agents that it runs. */
 export const ownUnit = 'holdfast.service';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
-import { namesOneOf } from '../../model/names-in-text.ts';
+import { namesOneOf } from '../../model/text/names-in-text.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
 import { journalKeepers, keptJournalPath, oldJournalPath } from '../../runtime/kept-journal.ts';
 import { featureRunners } from '../../runtime/resources/runner.ts';

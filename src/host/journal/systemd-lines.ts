@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { JournalLine, JournalPage, JournalQuery } from '../../api/host-questions.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../model/ids.ts';
-import { namesOneOf } from '../../model/names-in-text.ts';
+import { namesOneOf } from '../../model/text/names-in-text.ts';
 import { instanceOfGroup } from '../../runtime/gate/group-instance.ts';
 import { type JournalScope, ownUnit } from './journal-scope.ts';
 

@@ -1,9 +1,9 @@
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { type FeatureSecrets, featureModels } from '../../model/feature-model.ts';
-import type { FenceDevice } from '../../model/fencing.ts';
-import { isSecretName } from '../../model/mask-secrets.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import type { FenceDevice } from '../../model/fencing/fencing.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
+import { isSecretName } from '../../model/security/mask-secrets.ts';
 import { FenceAgents } from '../../runtime/fence/fence-agents.ts';
 import { secretFile, storedSecrets } from '../../runtime/stored-secrets.ts';
 import { UserPaths, unlessHanging } from '../../runtime/user-paths/user-paths.ts';

@@ -1,5 +1,5 @@
 import type { Plain } from '../../model/config-file/plain.ts';
-import { durationText } from '../../model/duration.ts';
+import { durationText } from '../../model/text/duration.ts';
 import type { Names } from '../names.ts';
 import type { Check, NodeSettings } from './node-settings.ts';
 import { type Parameters, withSameKeys, withVariants } from './per-node.ts';

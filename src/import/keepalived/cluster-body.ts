@@ -1,6 +1,6 @@
-import { keyOf } from '../../model/config-file/check-addresses.ts';
+import { keyOf } from '../../model/config-file/checks/check-addresses.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
-import { durationText } from '../../model/duration.ts';
+import { durationText } from '../../model/text/duration.ts';
 import { Names } from '../names.ts';
 import { type CheckResources, checkResources } from './check-resources.ts';
 import { farmBodies } from './lvs/farm-bodies.ts';

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { ConfigProblem } from '../../model/config-file/config-problem.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
-import { isMailAddress } from '../../model/mail-address.ts';
+import { isMailAddress } from '../../model/text/mail-address.ts';
 import { importedText } from '../import-text.ts';
 import { type Note, Notes } from '../notes.ts';
 import { clusterBody } from './cluster-body.ts';

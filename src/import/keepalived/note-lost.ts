@@ -1,6 +1,6 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
-import { parametersOn } from '../../model/resource-settings.ts';
-import { primitivesOf } from '../../model/resources.ts';
+import { parametersOn } from '../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 import type { Origin } from './mistake.ts';
 import type { NodeSettings } from './node-settings.ts';
 import type { Remarks } from './remarks.ts';

@@ -1,4 +1,4 @@
-import { isLinkLocal, plainAddress } from '../../model/address-identity.ts';
+import { isLinkLocal, plainAddress } from '../../model/network/address-identity.ts';
 import type { Names } from '../names.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { Script, Track, Tracking } from './node-settings.ts';

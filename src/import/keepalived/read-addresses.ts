@@ -1,4 +1,4 @@
-import { isAddress } from '../../model/ip-address.ts';
+import { isAddress } from '../../model/network/ip-address.ts';
 import type { Address, VirtualMac } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import type { Remarks } from './remarks.ts';

@@ -1,6 +1,6 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, matchesGlob, relative, resolve } from 'node:path';
-import { utf16Of } from '../../model/utf16-of.ts';
+import { utf16Of } from '../../model/text/utf16-of.ts';
 import { FILE_CHARS_MIN, grownText, TextBudget } from '../limits.ts';
 import type { KeepalivedFile } from './keepalived-file.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';

@@ -1,4 +1,4 @@
-import { isAddress, isIpv6 } from '../../model/ip-address.ts';
+import { isAddress, isIpv6 } from '../../model/network/ip-address.ts';
 import { quotedWord } from '../quoted-word.ts';
 import type { NetworkEntry } from './node-settings.ts';
 import type { Statement } from './parse.ts';

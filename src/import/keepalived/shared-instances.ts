@@ -4,8 +4,8 @@ import {
   mayBeSameAddress,
   type PlacedAddress,
   plainAddress,
-} from '../../model/address-identity.ts';
-import { parseNetwork } from '../../model/networks.ts';
+} from '../../model/network/address-identity.ts';
+import { parseNetwork } from '../../model/network/networks.ts';
 import type { Address, Instance, NodeSettings } from './node-settings.ts';
 import type { OfNode } from './per-node.ts';
 import type { Remarks } from './remarks.ts';

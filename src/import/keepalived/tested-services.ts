@@ -1,5 +1,5 @@
 import type { Plain } from '../../model/config-file/plain.ts';
-import { splitWords } from '../../model/words.ts';
+import { splitWords } from '../../model/text/words.ts';
 import type { Check, NodeSettings, Track } from './node-settings.ts';
 import type { Remarks } from './remarks.ts';
 import { commandHealth, ownProbe, probeHealth } from './scripts/health-body.ts';

@@ -1,4 +1,4 @@
-import { splitWords } from '../../model/words.ts';
+import { splitWords } from '../../model/text/words.ts';
 import type { Check } from './node-settings.ts';
 import type { Remarks } from './remarks.ts';
 import type { ScriptFiles } from './scripts/script-files.ts';

@@ -1,4 +1,4 @@
-import { type AgentSpec, parseAgent } from '../../model/agent-spec.ts';
+import { type AgentSpec, parseAgent } from '../../model/agents/agent-spec.ts';
 import { isTextKey } from '../../model/config-file/texts.ts';
 import type { Place } from '../notes.ts';
 import { quotedWord } from '../quoted-word.ts';

@@ -1,12 +1,12 @@
+import { isTextKey } from '../../model/config-file/texts.ts';
 import {
   type ComparisonSign,
   type Condition,
   type DateUnit,
   dateUnits,
   type NumberRange,
-} from '../../model/condition.ts';
-import { isTextKey } from '../../model/config-file/texts.ts';
-import { durationText } from '../../model/duration.ts';
+} from '../../model/rules/condition.ts';
+import { durationText } from '../../model/text/duration.ts';
 import type { Place } from '../notes.ts';
 import { agentClass } from './agent-class.ts';
 import { childNamed, dereference, type Element } from './element.ts';

@@ -1,5 +1,5 @@
 import { type ClusterConfig, defaultOptions } from '../../model/config.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import { clusterSettings } from '../../model/settings/cluster.ts';
 import type { PairSets } from './pairs.ts';
 import type { Source } from './source.ts';

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../model/config.ts';
-import type { FenceDevice, FencingConfig } from '../../model/fencing.ts';
+import type { FenceDevice, FencingConfig } from '../../model/fencing/fencing.ts';
 import { childrenNamed, type Element } from './element.ts';
 import { regularExpression } from './places-from.ts';
 import type { Source } from './source.ts';

@@ -1,4 +1,4 @@
-import type { FenceDevice, FenceTarget } from '../../model/fencing.ts';
+import type { FenceDevice, FenceTarget } from '../../model/fencing/fencing.ts';
 import { nodeId } from '../../model/ids.ts';
 import type { Names } from '../names.ts';
 import type { Place } from '../notes.ts';

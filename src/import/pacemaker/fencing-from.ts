@@ -6,11 +6,11 @@ import {
   type Rule,
 } from '../../model/config.ts';
 import { secretPattern } from '../../model/config-file/read-fencing.ts';
-import { type FenceDevice, fenceDefaults, noFencing } from '../../model/fencing.ts';
+import { type FenceDevice, fenceDefaults, noFencing } from '../../model/fencing/fencing.ts';
 import { nodeId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { partsOf } from '../../model/resource-settings.ts';
-import { ruleNames } from '../../model/rule-names.ts';
+import { partsOf } from '../../model/resources/resource-settings.ts';
+import { ruleNames } from '../../model/rules/rule-names.ts';
 import { fenceDeviceSettings } from '../../model/settings/fencing.ts';
 import type { Place } from '../notes.ts';
 import type { Element } from './element.ts';

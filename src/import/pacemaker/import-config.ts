@@ -6,9 +6,9 @@ import {
   type OperationDefaults,
   UNLIMITED,
 } from '../../model/config.ts';
-import { notRunYet } from '../../model/config-file/not-run-yet.ts';
+import { notRunYet } from '../../model/config-file/checks/not-run-yet.ts';
 import type { ConfigUse } from '../../model/config-file/read-config.ts';
-import { noFencing } from '../../model/fencing.ts';
+import { noFencing } from '../../model/fencing/fencing.ts';
 import { isName, type ResourceId, resourceId } from '../../model/ids.ts';
 import type { Imported } from '../import-text.ts';
 import { Names } from '../names.ts';

@@ -1,5 +1,5 @@
 import { isFalse } from '../../core/scheduler/policy/texts.ts';
-import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { MonitorConfig, OnFail, OperationsConfig, OperationWord } from '../../model/config.ts';
 import { operationDefaults } from '../../model/config-file/read-primitives.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';

@@ -5,7 +5,7 @@ import {
   FOREVER_MS,
   type HealthOptions,
 } from '../../model/config.ts';
-import type { FenceAction } from '../../model/fencing.ts';
+import type { FenceAction } from '../../model/fencing/fencing.ts';
 import { clusterSettings } from '../../model/settings/cluster.ts';
 import { idleSettings } from '../../model/settings/setting.ts';
 import type { Place } from '../notes.ts';

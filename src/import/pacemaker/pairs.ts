@@ -1,5 +1,5 @@
-import type { Condition } from '../../model/condition.ts';
-import { conditionHolds } from '../../model/condition-holds.ts';
+import type { Condition } from '../../model/rules/condition.ts';
+import { conditionHolds } from '../../model/rules/condition-holds.ts';
 import type { Place } from '../notes.ts';
 import { conditionFrom, type RulePlace } from './conditions.ts';
 import { childNamed, childrenNamed, dereference, type Element } from './element.ts';

@@ -1,7 +1,7 @@
 import { scoreOf } from '../../core/scheduler/policy/scores.ts';
-import type { Condition } from '../../model/condition.ts';
 import type { ConditionRule, LocationRule, Rule } from '../../model/config.ts';
 import { nodeId, type ResourceId } from '../../model/ids.ts';
+import type { Condition } from '../../model/rules/condition.ts';
 import type { Place } from '../notes.ts';
 import { attributeName, conditionFrom } from './conditions.ts';
 import { childrenNamed, dereference, type Element } from './element.ts';

@@ -1,5 +1,4 @@
 import { unusable } from '../../model/agents/unusable-agents.ts';
-import { speaksOfTime } from '../../model/condition.ts';
 import type {
   DefaultsConfig,
   GuestConfig,
@@ -9,6 +8,7 @@ import type {
 } from '../../model/config.ts';
 import { operationTimes } from '../../model/config-file/read-primitives.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
+import { speaksOfTime } from '../../model/rules/condition.ts';
 import type { Place } from '../notes.ts';
 import { agentFrom, parametersFrom } from './agent-from.ts';
 import type { Element } from './element.ts';

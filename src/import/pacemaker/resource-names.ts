@@ -1,5 +1,5 @@
 import type { ResourceConfig } from '../../model/config.ts';
-import { partsOf } from '../../model/resource-settings.ts';
+import { partsOf } from '../../model/resources/resource-settings.ts';
 
 export function namesOf(resources: readonly ResourceConfig[]): readonly string[] {
   return resources.flatMap((resource) => [resource.id, ...namesOf(partsOf(resource))]);

@@ -11,7 +11,7 @@ import type {
 } from '../../model/config.ts';
 import { isPort } from '../../model/config-file/read-bundle.ts';
 import { resourceId } from '../../model/ids.ts';
-import { isAddress } from '../../model/ip-address.ts';
+import { isAddress } from '../../model/network/ip-address.ts';
 import type { Place } from '../notes.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
 import { cloneNames, metaFrom, noteForeign, readMetas } from './meta-from.ts';

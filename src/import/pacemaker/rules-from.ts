@@ -1,7 +1,7 @@
 import { isFalse, isTrue } from '../../core/scheduler/policy/texts.ts';
-import type { Condition } from '../../model/condition.ts';
-import { conditionHolds } from '../../model/condition-holds.ts';
 import type { OrderStrength, ResourceSetConfig, Rule, RuleAction } from '../../model/config.ts';
+import type { Condition } from '../../model/rules/condition.ts';
+import { conditionHolds } from '../../model/rules/condition-holds.ts';
 import type { Place } from '../notes.ts';
 import { attributeName, conditionFrom } from './conditions.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';

@@ -1,5 +1,5 @@
-import { DISK_AGENT, DISKS_MAX } from '../../model/fence-disk.ts';
-import type { FenceDevice } from '../../model/fencing.ts';
+import { DISK_AGENT, DISKS_MAX } from '../../model/fencing/fence-disk.ts';
+import type { FenceDevice } from '../../model/fencing/fencing.ts';
 import type { Source } from './source.ts';
 import { messageAgent } from './two-nodes.ts';
 

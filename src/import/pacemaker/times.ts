@@ -1,4 +1,4 @@
-import { parseDuration } from '../../model/duration.ts';
+import { parseDuration } from '../../model/text/duration.ts';
 import type { Element } from './element.ts';
 
 /** Pacemaker looks only at the beginning of a unit, in this order. It has no unit for days or weeks. */

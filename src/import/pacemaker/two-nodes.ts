@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { nodeId } from '../../model/ids.ts';
-import { twoNodeLack, twoNodeLackText } from '../../model/two-node.ts';
+import { twoNodeLack, twoNodeLackText } from '../../model/quorum/two-node.ts';
 import type { Source } from './source.ts';
 
 /**

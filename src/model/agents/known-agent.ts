@@ -1,7 +1,7 @@
-import type { BeyondLease } from '../beyond-lease.ts';
 import type { Texts } from '../kinds/parameters.ts';
 import type { Operation } from '../operation.ts';
 import type { Wanted } from '../readiness/needs.ts';
+import type { BeyondLease } from './beyond-lease.ts';
 
 /** The public parameters of an agent. `true`: the whole value. A pattern: the first part that matches it. */
 export type PublicParameters = Readonly<Record<string, true | RegExp>>;

@@ -1,5 +1,5 @@
-import type { BeyondLease } from '../beyond-lease.ts';
 import { wanted } from '../kinds/wanted.ts';
+import type { BeyondLease } from './beyond-lease.ts';
 import { type KnownAgent, whole } from './known-agent.ts';
 
 type Facts = Omit<KnownAgent, 'name'>;

@@ -1,5 +1,5 @@
-import { agentName } from '../agent-spec.ts';
 import type { PrimitiveConfig } from '../config.ts';
+import { agentName } from './agent-spec.ts';
 
 /** Why a resource cannot work without Pacemaker or corosync, and what replaces it. */
 export interface Unusable {

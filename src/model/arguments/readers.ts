@@ -1,4 +1,4 @@
-import { nameFault } from '../name-fault.ts';
+import { nameFault } from '../text/name-fault.ts';
 import { ArgumentFault, type Reader, type Values } from './argument.ts';
 
 /** `what` completes the sentence "KEY must be". */

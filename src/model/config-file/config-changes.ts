@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ClusterConfig, Rule } from '../config.ts';
-import { allRules } from '../rule-names.ts';
+import { allRules } from '../rules/rule-names.ts';
 import { madeNames, serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { namedSections } from './named-parts/things.ts';

@@ -1,9 +1,7 @@
 import * as z from 'zod';
 import { assert } from '../../base/assert.ts';
-import { amountHint, amountPattern } from '../amount.ts';
-import { durationPattern, durationText, parseDuration } from '../duration.ts';
 import { linkId } from '../ids.ts';
-import { linkAddressText, parseLinkAddress } from '../member-links.ts';
+import { linkAddressText, parseLinkAddress } from '../network/member-links.ts';
 import {
   complete,
   type Given,
@@ -17,7 +15,9 @@ import {
   wordForValue,
 } from '../settings/setting.ts';
 import type { MemberAddress } from '../status.ts';
-import { parseUtc, utcText } from '../utc-time.ts';
+import { amountHint, amountPattern } from '../text/amount.ts';
+import { durationPattern, durationText, parseDuration } from '../text/duration.ts';
+import { parseUtc, utcText } from '../text/utc-time.ts';
 import { describe, isRecord, readMap } from './fields.ts';
 import type { Place } from './findings.ts';
 import type { Plain } from './plain.ts';

@@ -19,7 +19,7 @@ import {
   variantShape,
   whenShape,
 } from './resource-schema.ts';
-import { ruleShapes, setShape } from './rule-schema.ts';
+import { ruleShapes, setShape } from './rules/rule-schema.ts';
 import { type Shape, since } from './shape-parts.ts';
 
 /** A strict object in which only the named keys must be there. */

@@ -1,7 +1,7 @@
 import { parseDocument } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { addRule, deleteRule, resourceSections } from './edit-config.ts';
-import { changeSettings, defaultsPlace, type Setting } from './edit-parts.ts';
+import { addRule, deleteRule, resourceSections } from './edits/edit-config.ts';
+import { changeSettings, defaultsPlace, type Setting } from './edits/edit-parts.ts';
 import { resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 

@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../config.ts';
-import { SECRET_MASK } from '../mask-secrets.ts';
-import { withPublicTexts } from '../private-values.ts';
+import { SECRET_MASK } from '../security/mask-secrets.ts';
+import { withPublicTexts } from '../security/private-values.ts';
 import type { LateProblem } from './problem-at.ts';
 import { configSections } from './write-config.ts';
 

@@ -1,11 +1,11 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import type { AgentSpec } from '../agent-spec.ts';
+import type { AgentSpec } from '../agents/agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../config.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import { type KindParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
-import { allPrimitives, primitivesOf } from '../resources.ts';
+import { allPrimitives, primitivesOf } from '../resources/resources.ts';
+import { checkParameterDemands, parameterChecks } from './checks/parameter-checks.ts';
 import type { Place } from './findings.ts';
-import { checkParameterDemands, parameterChecks } from './parameter-checks.ts';
 import type { LateProblem } from './problem-at.ts';
 import { shown } from './shown.ts';
 import { switchWord } from './switch-words.ts';

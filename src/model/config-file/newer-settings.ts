@@ -1,11 +1,11 @@
 import { parseDocument } from 'yaml';
-import { LINK_LOCAL_LEVEL } from '../address-identity.ts';
-import { parseDuration } from '../duration.ts';
 import { isNewerReady } from '../health/ready-check.ts';
 import { kindNamed } from '../kinds/kinds.ts';
-import { repeatedLinkLocals } from '../link-local-uses.ts';
+import { hasShortTimes, SHORT_TIMES_LEVEL } from '../lease/short-times.ts';
+import { LINK_LOCAL_LEVEL } from '../network/address-identity.ts';
+import { repeatedLinkLocals } from '../network/link-local-uses.ts';
 import { CHECK_LINE_LEVEL } from '../settings/health.ts';
-import { hasShortTimes, SHORT_TIMES_LEVEL } from '../short-times.ts';
+import { parseDuration } from '../text/duration.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { featureConfigs, type NewerValue } from './feature-config.ts';
 import { entriesOf, fieldOf } from './fields.ts';

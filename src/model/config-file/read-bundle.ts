@@ -1,6 +1,6 @@
 import type { BundleConfig, BundleNetwork, PrimitiveConfig } from '../config.ts';
 import { resourceId } from '../ids.ts';
-import { isAddress } from '../ip-address.ts';
+import { isAddress } from '../network/ip-address.ts';
 import { bundleSettings } from '../settings/copies.ts';
 import { complete } from '../settings/setting.ts';
 import { readSettings } from './declared-settings.ts';

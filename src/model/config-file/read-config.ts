@@ -1,5 +1,6 @@
 import { type Document, isScalar, LineCounter, type Node, visit, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { writesSharedData } from '../agents/shared-data.ts';
 import type {
   ClusterConfig,
   DefaultsConfig,
@@ -9,18 +10,17 @@ import type {
   ResourceDefaults,
 } from '../config.ts';
 import { isName, type ResourceId, resourceId } from '../ids.ts';
-import { chainTo, settingsOf } from '../resource-settings.ts';
-import { allPrimitives } from '../resources.ts';
+import { chainTo, settingsOf } from '../resources/resource-settings.ts';
+import { allPrimitives } from '../resources/resources.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
-import { writesSharedData } from '../shared-data.ts';
-import { parseShallow, tooDeepText } from '../yaml-depth.ts';
-import { refuseFiles } from './check-files.ts';
-import { refuseHealth } from './check-health.ts';
-import { checkIndependent } from './check-independent.ts';
-import { checkLeaseLost, sectionOf } from './check-lease-lost.ts';
-import { checkWarmStandby } from './check-warm-standby.ts';
+import { parseShallow, tooDeepText } from '../text/yaml-depth.ts';
+import { refuseFiles } from './checks/check-files.ts';
+import { refuseHealth } from './checks/check-health.ts';
+import { checkIndependent } from './checks/check-independent.ts';
+import { checkLeaseLost, sectionOf } from './checks/check-lease-lost.ts';
+import { checkWarmStandby } from './checks/check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { featureConfigs, featureKeys } from './feature-config.ts';
@@ -31,14 +31,14 @@ import { readPartName, readParts } from './named-parts/read-parts.ts';
 import { checkFenceAgents } from './native-parameters.ts';
 import { pastedBreaks, withoutBreaks } from './pasted-text.ts';
 import type { Plain } from './plain.ts';
-import { defaultNames, readCondition } from './read-condition.ts';
 import { checkProtection, checkTwoNode, readFencing } from './read-fencing.ts';
 import { readMeta } from './read-meta.ts';
 import { type ConfigDefaults, readOptions } from './read-options.ts';
 import { type ResourceNames, readResources } from './read-resources.ts';
-import { readRules } from './read-rules.ts';
 import { defaultsKeys, metaShape, operationDefaultsShape, whenShape } from './resource-schema.ts';
-import { checkResource } from './rule-parts.ts';
+import { defaultNames, readCondition } from './rules/read-condition.ts';
+import { readRules } from './rules/read-rules.ts';
+import { checkResource } from './rules/rule-parts.ts';
 import { anything } from './shape-parts.ts';
 import { shown } from './shown.ts';
 import { nameWords, readNamed } from './texts.ts';

@@ -1,16 +1,16 @@
 import type { ClusterConfig, ClusterOptions } from '../config.ts';
-import { DISK_AGENT } from '../fence-disk.ts';
+import { DISK_AGENT } from '../fencing/fence-disk.ts';
 import {
   type FenceDevice,
   type FenceTarget,
   type FencingConfig,
   usualTimeoutMs,
-} from '../fencing.ts';
+} from '../fencing/fencing.ts';
 import { nodeId } from '../ids.ts';
+import { twoNodeLack, twoNodeLackText } from '../quorum/two-node.ts';
 import { fenceDeviceSettings, fencingSettings } from '../settings/fencing.ts';
 import { complete } from '../settings/setting.ts';
-import { twoNodeLack, twoNodeLackText } from '../two-node.ts';
-import { checkDiskDevice, checkDisksApart } from './check-fence-disks.ts';
+import { checkDiskDevice, checkDisksApart } from './checks/check-fence-disks.ts';
 import { readSettings } from './declared-settings.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';

@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
-import { withoutWitnessRole, withWitnessRole } from '../shared-witness.ts';
+import { withoutWitnessRole, withWitnessRole } from '../quorum/shared-witness.ts';
 import { WRITTEN_LEVEL, withWrittenDefaults } from '../written.ts';
-import { setNode } from './edit-config.ts';
+import { setNode } from './edits/edit-config.ts';
 import { newerSettings } from './newer-settings.ts';
 import { problemsAt } from './problem-at.ts';
 import { type ReadConfig, readConfig } from './read-config.ts';

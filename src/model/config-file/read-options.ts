@@ -1,11 +1,11 @@
 import { type ClusterConfig, type ClusterOptions, defaultOptions } from '../config.ts';
-import { durationText } from '../duration.ts';
-import { readHttpNames } from '../http-guard.ts';
-import { readDisks } from '../load.ts';
-import { readReachTargets } from '../reach-targets.ts';
+import { hasShortTimes } from '../lease/short-times.ts';
+import { readReachTargets } from '../network/reach-targets.ts';
+import { readDisks } from '../nodes/load.ts';
+import { readHttpNames } from '../security/http-guard.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import type { ValueOf } from '../settings/setting.ts';
-import { hasShortTimes } from '../short-times.ts';
+import { durationText } from '../text/duration.ts';
 import { unwrittenOptions, writtenDefaultsOf } from '../written.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
 import { readFields } from './fields.ts';

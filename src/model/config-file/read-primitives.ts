@@ -1,6 +1,5 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import { type AgentSpec, parseAgent } from '../agent-spec.ts';
-import { speaksOfTime } from '../condition.ts';
+import { type AgentSpec, parseAgent } from '../agents/agent-spec.ts';
 import {
   type DefaultsConfig,
   type GuestConfig,
@@ -15,18 +14,18 @@ import {
 } from '../config.ts';
 import { isName, nodeId, resourceId } from '../ids.ts';
 import { featureKindsText, kindOf, nativeAgents } from '../kinds/kinds.ts';
-import { operationTimeoutMs } from '../resource-settings.ts';
+import { operationTimeoutMs } from '../resources/resource-settings.ts';
+import { speaksOfTime } from '../rules/condition.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { complete } from '../settings/setting.ts';
 import { unwrittenTimeouts, writtenDefaultsOf } from '../written.ts';
-import { refuseFiles } from './check-files.ts';
-import { refuseHealth } from './check-health.ts';
+import { refuseFiles } from './checks/check-files.ts';
+import { refuseHealth } from './checks/check-health.ts';
 import { readSettings } from './declared-settings.ts';
 import { describe, type FieldsOf, isRecord, readFields } from './fields.ts';
 import type { Place } from './findings.ts';
 import { requiredKeys } from './known-keys.ts';
 import { checkNativeParameters, normalParameters } from './native-parameters.ts';
-import { readCondition } from './read-condition.ts';
 import { readMeta } from './read-meta.ts';
 import {
   metaShape,
@@ -35,6 +34,7 @@ import {
   templateShape,
   variantShape,
 } from './resource-schema.ts';
+import { readCondition } from './rules/read-condition.ts';
 import { anything } from './shape-parts.ts';
 import { shown } from './shown.ts';
 import { readNamed, readTexts } from './texts.ts';

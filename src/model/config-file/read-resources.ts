@@ -9,7 +9,7 @@ import type {
   TemplateConfig,
 } from '../config.ts';
 import { resourceId } from '../ids.ts';
-import { primitivesOf } from '../resources.ts';
+import { primitivesOf } from '../resources/resources.ts';
 import { cloneSettings, groupSettings } from '../settings/copies.ts';
 import { complete } from '../settings/setting.ts';
 import { readSettings } from './declared-settings.ts';

@@ -1,4 +1,4 @@
-import { resourceSections } from './edit-config.ts';
+import { resourceSections } from './edits/edit-config.ts';
 import { isRecord } from './fields.ts';
 import {
   type FilePart,

@@ -1,6 +1,6 @@
-import { banId } from '../rule-names.ts';
-import { parseUtc } from '../utc-time.ts';
-import { resourceSections } from './edit-config.ts';
+import { banId } from '../rules/rule-names.ts';
+import { parseUtc } from '../text/utc-time.ts';
+import { resourceSections } from './edits/edit-config.ts';
 import { type NamedKey, namedKeys, resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { type Ban, type FilePart, type KeptSetting, mapAt } from './kept-settings.ts';

@@ -1,9 +1,9 @@
 import type { ClusterConfig, ClusterOptions, MetaConfig, ResourceConfig } from '../config.ts';
-import { levelsFor } from '../fencing.ts';
+import { levelsFor } from '../fencing/fencing.ts';
 import { type NodeId, nodeId } from '../ids.ts';
-import { partsOf } from '../resource-settings.ts';
-import { cutsPower, twoNodeLack } from '../two-node.ts';
-import { fencingDoubt } from './unproven-fencing.ts';
+import { cutsPower, twoNodeLack } from '../quorum/two-node.ts';
+import { partsOf } from '../resources/resource-settings.ts';
+import { fencingDoubt } from './checks/unproven-fencing.ts';
 
 /** Options whose defaults depend on the fence devices. */
 export type TwoNodeOptions = Pick<ClusterOptions, 'twoNode' | 'takeover' | 'onLeaseLost'>;

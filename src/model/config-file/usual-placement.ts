@@ -1,6 +1,6 @@
 import type { ClusterConfig, PlacementStrategy } from '../config.ts';
 import { featureModels } from '../feature-model.ts';
-import { allPrimitives } from '../resources.ts';
+import { allPrimitives } from '../resources/resources.ts';
 
 /** The default strategy: capacities count as soon as a resource or task uses some. */
 export function usualPlacement(

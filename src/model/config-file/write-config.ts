@@ -1,9 +1,14 @@
 import { Document, isMap, isScalar, parseDocument, visit, type YAMLMap } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { conditionText } from '../condition-text.ts';
 import { type ClusterConfig, type DefaultsConfig, defaultOptions } from '../config.ts';
-import { type FenceDevice, type FencingConfig, noFencing, usualTimeoutMs } from '../fencing.ts';
-import { allRules } from '../rule-names.ts';
+import {
+  type FenceDevice,
+  type FencingConfig,
+  noFencing,
+  usualTimeoutMs,
+} from '../fencing/fencing.ts';
+import { conditionText } from '../rules/condition-text.ts';
+import { allRules } from '../rules/rule-names.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import { fenceDeviceSettings, fencingSettings } from '../settings/fencing.ts';
 import { nodeSettings } from '../settings/nodes.ts';
@@ -11,14 +16,14 @@ import { operationSettings } from '../settings/operations.ts';
 import { usualValues } from '../settings/setting.ts';
 import { omissible } from '../written.ts';
 import { settingsBody } from './declared-settings.ts';
-import { tightLists } from './edit-text.ts';
+import { tightLists } from './edits/edit-text.ts';
 import { featureConfigs, madeNames, type ServiceKey, serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { type Plain, some } from './plain.ts';
+import { ruleBody } from './rules/write-rules.ts';
 import { twoNodeDefaults } from './two-node-defaults.ts';
 import { usualPlacement } from './usual-placement.ts';
 import { metaBody, resourceSections } from './write-resources.ts';
-import { ruleBody } from './write-rules.ts';
 
 /** The text of a configuration, without what is a default: reading it gives the same again. */
 export function writeConfig(config: ClusterConfig): string {

@@ -1,6 +1,5 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { agentName } from '../agent-spec.ts';
-import { conditionText } from '../condition-text.ts';
+import { agentName } from '../agents/agent-spec.ts';
 import type {
   BundleConfig,
   CloneConfig,
@@ -15,11 +14,12 @@ import type {
   TemplateConfig,
   VariantConfig,
 } from '../config.ts';
-import { durationText } from '../duration.ts';
+import { conditionText } from '../rules/condition-text.ts';
 import { bundleSettings, cloneSettings, groupSettings } from '../settings/copies.ts';
 import { guestSettings, monitorSettings, operationSettings } from '../settings/operations.ts';
 import { resourceSettings } from '../settings/resources.ts';
 import { usualValues } from '../settings/setting.ts';
+import { durationText } from '../text/duration.ts';
 import { omissible } from '../written.ts';
 import { settingsBody } from './declared-settings.ts';
 import { type Plain, some, unless } from './plain.ts';

@@ -1,5 +1,4 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { addressText } from '../address-port.ts';
 import {
   type ClusterConfig,
   INFINITY_SCORE,
@@ -7,12 +6,17 @@ import {
   type ResourceConfig,
   type Settings,
 } from '../config.ts';
-import { floatingAddresses, isFloatingAddress, keyOf } from '../config-file/check-addresses.ts';
+import {
+  floatingAddresses,
+  isFloatingAddress,
+  keyOf,
+} from '../config-file/checks/check-addresses.ts';
 import type { ResourceId } from '../ids.ts';
 import { wayOf } from '../kinds/address-way.ts';
-import { chainTo, partsOf } from '../resource-settings.ts';
-import { primitivesOf } from '../resources.ts';
-import { isWarm } from '../warm-standby.ts';
+import { addressText } from '../network/address-port.ts';
+import { chainTo, partsOf } from '../resources/resource-settings.ts';
+import { primitivesOf } from '../resources/resources.ts';
+import { isWarm } from '../resources/warm-standby.ts';
 import { type HealthForm, isIpAddress, readHealthForm, readStatuses } from './health-form.ts';
 import type { Question, TlsDemands } from './question.ts';
 

@@ -1,6 +1,6 @@
-import { isIpv4, isIpv6 } from '../ip-address.ts';
-import { SECRET_SCHEME } from '../secret-names.ts';
-import { splitWords } from '../words.ts';
+import { isIpv4, isIpv6 } from '../network/ip-address.ts';
+import { SECRET_SCHEME } from '../security/secret-names.ts';
+import { splitWords } from '../text/words.ts';
 import { type DnsType, dnsTypes, type StatusRange } from './question.ts';
 
 /** The line of a check, read. `host` is an IP address or a name; undefined: none is written. */

@@ -1,6 +1,6 @@
-import { spanText } from '../duration.ts';
 import type { NodeId } from '../ids.ts';
 import { patienceCause, secondsText } from '../patience/patience-text.ts';
+import { spanText } from '../text/duration.ts';
 import type { HealthHappening, HealthHold, HealthVerdict } from './health-status.ts';
 
 /** Each is a clause that follows "because". */

@@ -1,4 +1,4 @@
-import { SECRET_MASK } from '../mask-secrets.ts';
+import { SECRET_MASK } from '../security/mask-secrets.ts';
 import { readHealthForm } from './health-form.ts';
 
 /** The line of `health:` for the roles below `operate`. A command, and a URL with a login or a query, may contain a password. */

@@ -1,5 +1,5 @@
 import type { Texts } from '../kinds/parameters.ts';
-import { splitWords } from '../words.ts';
+import { splitWords } from '../text/words.ts';
 import { type Demands, rareQuestion } from './health-checks.ts';
 import { type HealthForm, readHealthForm, type WrongForm } from './health-form.ts';
 import type { Question } from './question.ts';

@@ -1,6 +1,6 @@
-import { readAddressList } from '../address-list.ts';
 import { shown } from '../config-file/shown.ts';
-import { macFault } from '../virtual-mac.ts';
+import { readAddressList } from '../network/address-list.ts';
+import { macFault } from '../network/virtual-mac.ts';
 import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 
 /** The parameters by which a floating address looks the same on each node, for its clients and for the firewall. */

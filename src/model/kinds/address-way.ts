@@ -1,5 +1,5 @@
 import * as registry from '../../features/ways.ts';
-import type { ConnectionState } from '../connections.ts';
+import type { ConnectionState } from '../network/connections.ts';
 import type { Wanted } from '../readiness/needs.ts';
 import type { KindParameter, ParameterProblem, Texts } from './parameters.ts';
 

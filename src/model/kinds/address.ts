@@ -1,8 +1,8 @@
 import { didYouMean } from '../../base/nearest-word.ts';
-import { readAddressList } from '../address-list.ts';
-import type { AgentSpecs } from '../agent-spec.ts';
+import type { AgentSpecs } from '../agents/agent-spec.ts';
 import { shown } from '../config-file/shown.ts';
-import { readReachTargets } from '../reach-targets.ts';
+import { readAddressList } from '../network/address-list.ts';
+import { readReachTargets } from '../network/reach-targets.ts';
 import { deviceParameters, deviceProblems } from './address-device.ts';
 import { addressWays, wayOf } from './address-way.ts';
 import type { ResourceKind } from './kind.ts';

@@ -1,4 +1,4 @@
-import type { AgentSpecs } from '../agent-spec.ts';
+import type { AgentSpecs } from '../agents/agent-spec.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
 import {
   builtInMetadata,

@@ -1,6 +1,6 @@
-import type { AgentMetadata } from '../agent-metadata.ts';
-import type { AgentSpec } from '../agent-spec.ts';
-import type { BeyondLease } from '../beyond-lease.ts';
+import type { AgentMetadata } from '../agents/agent-metadata.ts';
+import type { AgentSpec } from '../agents/agent-spec.ts';
+import type { BeyondLease } from '../agents/beyond-lease.ts';
 import type { DataUse } from '../local-data/data-status.ts';
 import type { DeclaredNeed, HostUse } from '../readiness/host-needs.ts';
 import type { Wanted } from '../readiness/needs.ts';

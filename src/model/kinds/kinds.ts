@@ -1,8 +1,8 @@
 import { sortedBy, sortedTexts } from '../../base/order.ts';
 import * as registry from '../../features/kinds.ts';
-import type { AgentMetadata } from '../agent-metadata.ts';
-import type { AgentSpec } from '../agent-spec.ts';
-import { unitName } from '../unit-name.ts';
+import type { AgentMetadata } from '../agents/agent-metadata.ts';
+import type { AgentSpec } from '../agents/agent-spec.ts';
+import { unitName } from '../agents/unit-name.ts';
 import { address } from './address.ts';
 import { check } from './check.ts';
 import { fence } from './fence.ts';

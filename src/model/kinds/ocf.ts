@@ -1,6 +1,6 @@
-import type { AgentSpecs } from '../agent-spec.ts';
+import type { AgentSpecs } from '../agents/agent-spec.ts';
+import type { BeyondLease } from '../agents/beyond-lease.ts';
 import { knownAgent, knownType } from '../agents/known-agents.ts';
-import type { BeyondLease } from '../beyond-lease.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
 import type { Texts } from './parameters.ts';
 

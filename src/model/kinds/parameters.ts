@@ -1,4 +1,4 @@
-import type { AgentActionAdvice, AgentMetadata, AgentParameter } from '../agent-metadata.ts';
+import type { AgentActionAdvice, AgentMetadata, AgentParameter } from '../agents/agent-metadata.ts';
 import { CHECK_KEYS_LEVEL } from '../settings/health.ts';
 
 export type Texts = Readonly<Record<string, string>>;

@@ -1,4 +1,4 @@
-import type { AgentSpecs } from '../agent-spec.ts';
+import type { AgentSpecs } from '../agents/agent-spec.ts';
 import type { ResourceKind } from './kind.ts';
 import { demandParameters, publicCheck, shellParameter, userParameter } from './parameters.ts';
 import { programOf, wanted } from './wanted.ts';

@@ -1,5 +1,5 @@
-import type { AgentSpecs } from '../agent-spec.ts';
-import { unitName } from '../unit-name.ts';
+import type { AgentSpecs } from '../agents/agent-spec.ts';
+import { unitName } from '../agents/unit-name.ts';
 import { databaseServices } from './database-services.ts';
 import { plainParts, type ResourceKind } from './kind.ts';
 import { builtInMetadata } from './parameters.ts';

@@ -1,5 +1,5 @@
 import type { Wanted } from '../readiness/needs.ts';
-import { splitWords } from '../words.ts';
+import { splitWords } from '../text/words.ts';
 import type { Texts } from './parameters.ts';
 
 /** The need for the thing that a parameter names; none if the parameter is absent or empty. */

@@ -1,8 +1,8 @@
 /** A user says where the data of a resource is, or gives it up. */
 
 import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
-import { chainTo } from '../resource-settings.ts';
-import { primitivesOf } from '../resources.ts';
+import { chainTo } from '../resources/resource-settings.ts';
+import { primitivesOf } from '../resources/resources.ts';
 import type { ClusterStatus } from '../status.ts';
 import type { DataPlace } from './data-status.ts';
 import { activeNodes, dataTies } from './data-ties.ts';

@@ -2,7 +2,7 @@
 
 import type { ResourceId } from '../ids.ts';
 import { tieText } from '../reason-text.ts';
-import { chainTo } from '../resource-settings.ts';
+import { chainTo } from '../resources/resource-settings.ts';
 import type { ClusterStatus } from '../status.ts';
 import { activeNodes, allowsNode, type DataTie, dataTies, tiesTo } from './data-ties.ts';
 import type { DataConfig } from './data-users.ts';

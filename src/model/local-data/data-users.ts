@@ -1,10 +1,10 @@
 import type { ClusterConfig, PrimitiveConfig, ResourceConfig, Settings } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
-import { chainSettings, chainTo } from '../resource-settings.ts';
-import { primitivesOf } from '../resources.ts';
+import { chainSettings, chainTo } from '../resources/resource-settings.ts';
+import { primitivesOf } from '../resources/resources.ts';
+import { isWarm } from '../resources/warm-standby.ts';
 import type { ClusterStatus } from '../status.ts';
-import { isWarm } from '../warm-standby.ts';
 import { DATA_LEVEL, type DataStatus, type DataUse, noData } from './data-status.ts';
 
 export type DataConfig = Pick<ClusterConfig, 'resources' | 'defaults'>;

@@ -1,4 +1,4 @@
-import { quoted } from '../shell-words.ts';
+import { quoted } from '../text/shell-words.ts';
 import type { PackageManager } from './package-manager.ts';
 import { repositoryScripts } from './repository-files.ts';
 

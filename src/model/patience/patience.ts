@@ -1,17 +1,17 @@
 /** How long the cluster waits for a fault to pass before it stops a resource (docs/dev/adr/0136). */
 
-import { cloneShapeOf, isBound } from '../clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
 import { type HealthCheck, placedWith } from '../health/health-checks.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
-import { isOnlyDemoted } from '../lease-lost.ts';
-import { mustRunOnce } from '../outlasting.ts';
-import { chainSettings, chainTo } from '../resource-settings.ts';
-import { primitivesOf, promotedMaxOf } from '../resources.ts';
+import { isOnlyDemoted } from '../lease/lease-lost.ts';
+import { mustRunOnce } from '../lease/outlasting.ts';
+import { cloneShapeOf, isBound } from '../resources/clone-shape.ts';
+import { chainSettings, chainTo } from '../resources/resource-settings.ts';
+import { primitivesOf, promotedMaxOf } from '../resources/resources.ts';
+import { isWarm } from '../resources/warm-standby.ts';
 import { healthSettings } from '../settings/health.ts';
 import type { ClusterStatus } from '../status.ts';
-import { isWarm } from '../warm-standby.ts';
 import { isOptionWritten } from '../written.ts';
 import { knownCostly } from './known-costly.ts';
 import { costOf, restartMs } from './restart-cost.ts';

@@ -1,4 +1,4 @@
-import { nodeDirectories } from '../node-directories.ts';
+import { nodeDirectories } from '../nodes/node-directories.ts';
 
 const own = nodeDirectories({});
 

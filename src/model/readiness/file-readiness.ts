@@ -6,7 +6,7 @@
 
 import type { ClusterConfig, MetaConfig, PrimitiveConfig } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
-import { allPrimitives } from '../resources.ts';
+import { allPrimitives } from '../resources/resources.ts';
 import type { MemberStatus } from '../status.ts';
 import { plainPath } from './file-paths.ts';
 import type { Lack, NodeLack } from './lacks.ts';

@@ -1,14 +1,14 @@
-import { checksByAttribute } from '../check-attribute.ts';
-import { conditionHolds } from '../condition-holds.ts';
-import { attributeTests } from '../condition-outcomes.ts';
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
 import { featureModels } from '../feature-model.ts';
 import type { NodeId, ResourceId } from '../ids.ts';
 import { fullUnitOf, kindOf, resourceKinds } from '../kinds/kinds.ts';
-import { relationsOf } from '../relations.ts';
-import { parametersOn } from '../resource-settings.ts';
-import { allPrimitives, primitivesOf } from '../resources.ts';
-import { isWarm, serversOf } from '../warm-standby.ts';
+import { parametersOn } from '../resources/resource-settings.ts';
+import { allPrimitives, primitivesOf } from '../resources/resources.ts';
+import { isWarm, serversOf } from '../resources/warm-standby.ts';
+import { checksByAttribute } from '../rules/check-attribute.ts';
+import { conditionHolds } from '../rules/condition-holds.ts';
+import { attributeTests } from '../rules/condition-outcomes.ts';
+import { relationsOf } from '../rules/relations.ts';
 import type { Listening } from './lacks.ts';
 import { type Need, needsOf } from './needs.ts';
 

@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../config.ts';
 import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../ids.ts';
-import { primitiveById, primitivesOf } from '../resources.ts';
-import { isWarm, serversOf } from '../warm-standby.ts';
+import { primitiveById, primitivesOf } from '../resources/resources.ts';
+import { isWarm, serversOf } from '../resources/warm-standby.ts';
 
 /** The primitives with copies. Computed once for each configuration, which never changes. */
 const copied = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();

@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
-import { primitivesNamed } from '../primitives-named.ts';
-import { type Relation, relationsOf } from '../relations.ts';
-import { primitivesOf } from '../resources.ts';
+import { primitivesOf } from '../resources/resources.ts';
+import { primitivesNamed } from '../rules/primitives-named.ts';
+import { type Relation, relationsOf } from '../rules/relations.ts';
 
 /** For each primitive its direct neighbours. */
 type Edges = ReadonlyMap<ResourceId, readonly ResourceId[]>;

@@ -1,13 +1,13 @@
 /** The rule against a second owner (P1). The scheduler plans by it, and the store refuses each order that breaks it. */
 
-import { cloneShapeOf } from '../clone-shape.ts';
 import type { ClusterConfig } from '../config.ts';
-import { canBeFenced } from '../fencing.ts';
+import { canBeFenced } from '../fencing/fencing.ts';
+import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
-import { settingsOf } from '../resource-settings.ts';
-import { primitiveById, promotedMaxOf } from '../resources.ts';
+import { cloneShapeOf } from '../resources/clone-shape.ts';
+import { settingsOf } from '../resources/resource-settings.ts';
+import { primitiveById, promotedMaxOf } from '../resources/resources.ts';
 import type { MemberStatus, Order } from '../status.ts';
-import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../takeover-needs.ts';
 import { isOutside, RUNS_LEVEL, type RunRecord } from './run-record.ts';
 
 /** From this feature level on, a resource with `overlap` also waits for a node that has left it running. */

@@ -1,5 +1,5 @@
-import type { CloneShape } from '../clone-shape.ts';
 import type { InstanceId, NodeId, ResourceId } from '../ids.ts';
+import type { CloneShape } from '../resources/clone-shape.ts';
 import type { ClusterStatus } from '../status.ts';
 
 /** From this feature level on, the state has the records. Below it, they are derived from the statuses and orders. */

@@ -1,14 +1,14 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
+import { agentName } from '../agents/agent-spec.ts';
+import type { PrimitiveConfig } from '../config.ts';
+import { kindOf } from '../kinds/kinds.ts';
 import {
   addressIdentity,
   isLinkLocal,
   type PlacedAddress,
   plainAddress,
-} from '../address-identity.ts';
-import { readAddressList } from '../address-list.ts';
-import { agentName } from '../agent-spec.ts';
-import type { PrimitiveConfig } from '../config.ts';
-import { kindOf } from '../kinds/kinds.ts';
+} from '../network/address-identity.ts';
+import { readAddressList } from '../network/address-list.ts';
 
 /** What a definition starts on a host, whatever its resource is called. */
 export interface ServiceIdentity {

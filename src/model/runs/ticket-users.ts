@@ -1,6 +1,6 @@
 import type { ClusterConfig, PrimitiveConfig, TicketRule } from '../config.ts';
 import { primitiveOf, type ResourceId } from '../ids.ts';
-import { primitivesNamed } from '../primitives-named.ts';
+import { primitivesNamed } from '../rules/primitives-named.ts';
 import type { RunRecord } from './run-record.ts';
 
 /** A primitive that needs a ticket. */

@@ -1,6 +1,6 @@
-import type { AmountUnit } from '../amount.ts';
-import { parseDuration } from '../duration.ts';
 import type { MemberAddress } from '../status.ts';
+import type { AmountUnit } from '../text/amount.ts';
+import { parseDuration } from '../text/duration.ts';
 
 /**
  * One setting of the configuration file. It is declared once: the JSON schema, the checks and messages of the reader, the

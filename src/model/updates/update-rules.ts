@@ -1,10 +1,10 @@
 import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
-import { chainSettings, chainTo } from '../resource-settings.ts';
-import { primitivesOf } from '../resources.ts';
+import { chainSettings, chainTo } from '../resources/resource-settings.ts';
+import { primitivesOf } from '../resources/resources.ts';
+import { isWarm, serversOf } from '../resources/warm-standby.ts';
 import { type Complete, complete, UNLIMITED } from '../settings/setting.ts';
 import { updateSettings } from '../settings/update.ts';
-import { isWarm, serversOf } from '../warm-standby.ts';
 
 /** The feature level from which on copies change one after the other. */
 export const UPDATE_LEVEL = 16;

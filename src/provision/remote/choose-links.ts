@@ -1,4 +1,4 @@
-import { networkOf } from '../../model/networks.ts';
+import { networkOf } from '../../model/network/networks.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { Fault } from './fault.ts';
 import type { HostAddress, HostFacts } from './host-facts.ts';

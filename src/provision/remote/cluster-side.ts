@@ -1,14 +1,14 @@
 import { isAloneWithoutKey } from '../../api/authority-problems.ts';
 import { otherExitCodes } from '../../api/exit-codes.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { clientsOfAuthority } from '../../model/authority.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { renameNode } from '../../model/config-file/edits/rename-node.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
-import { renameNode } from '../../model/config-file/rename-node.ts';
 import { BY_COMMAND_VARIABLE } from '../../model/config-revision.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
-import { quoted } from '../../model/shell-words.ts';
+import { clientsOfAuthority } from '../../model/security/authority.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import type { RemoteHost } from './remote-host.ts';
 
 /** The requests to a running cluster while nodes are added, sent through one of its nodes. */

@@ -1,9 +1,14 @@
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
 import { withoutRevision } from '../../model/package-manager/package-manager.ts';
-import { allPrimitives } from '../../model/resources.ts';
-import { isStateless, plannedFacts, type Survival, survivalOf } from '../../model/survival.ts';
-import { survivalByRules } from '../../model/without-failover.ts';
+import {
+  isStateless,
+  plannedFacts,
+  type Survival,
+  survivalOf,
+} from '../../model/quorum/survival.ts';
+import { survivalByRules } from '../../model/quorum/without-failover.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { SshOptions } from '../ssh/ssh-session.ts';
 import { chooseLinks, type WantedLink } from './choose-links.ts';

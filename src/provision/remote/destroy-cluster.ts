@@ -1,4 +1,4 @@
-import { sharedWitnessesIn } from '../../model/shared-witness.ts';
+import { sharedWitnessesIn } from '../../model/quorum/shared-witness.ts';
 import type { SshOptions } from '../ssh/ssh-session.ts';
 import { errorWords, RemoteCluster } from './cluster-side.ts';
 import type { Fault } from './fault.ts';

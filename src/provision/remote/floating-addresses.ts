@@ -1,8 +1,8 @@
-import { readAddressList } from '../../model/address-list.ts';
 import { type ClusterConfig, defaultNode } from '../../model/config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { networkOf } from '../../model/networks.ts';
-import { allPrimitives } from '../../model/resources.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { networkOf } from '../../model/network/networks.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { unpackTarball } from '../../runtime/unpack-tarball.ts';
 import type { LocalLink } from '../local-types.ts';
 import { type ClusterSide, errorWords } from './cluster-side.ts';

@@ -1,9 +1,9 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { renameNode } from '../../model/config-file/rename-node.ts';
+import { renameNode } from '../../model/config-file/edits/rename-node.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
-import type { NodeDirectories } from '../../model/node-directories.ts';
+import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
 import { runProgram } from '../../programs/run-program.ts';

@@ -1,7 +1,7 @@
+import { synchronizeClock } from '../../model/nodes/time-sync.ts';
 import { apt, interruptedDpkg } from '../../model/package-manager/apt.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
 import type { PackageManager } from '../../model/package-manager/package-manager.ts';
-import { synchronizeClock } from '../../model/time-sync.ts';
 import type { LocalLink } from '../local-types.ts';
 import type { Fault, FaultTopic } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';

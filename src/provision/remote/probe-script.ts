@@ -1,11 +1,11 @@
-import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { interruptedDpkg } from '../../model/package-manager/apt.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { needsOf } from '../../model/readiness/needs.ts';
 import { packageOf } from '../../model/readiness/packages.ts';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { perlProgram } from '../../runtime/resources/frame-helper.ts';
 
 export interface ProbeQuestion {

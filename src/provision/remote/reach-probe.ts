@@ -1,4 +1,4 @@
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import type { Fault } from './fault.ts';
 import type { SurveyedHost } from './preflight.ts';
 import { deviceOf } from './preflight.ts';

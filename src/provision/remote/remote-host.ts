@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { refuseInDryRun } from '../../client/dry-run.ts';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { openSession } from '../ssh/open-session.ts';
 import { SshError } from '../ssh/ssh-error.ts';
 import {

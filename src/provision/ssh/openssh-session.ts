@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { runProgram } from '../../programs/run-program.ts';
 import { opensshError } from './openssh-error.ts';
 import { SshError } from './ssh-error.ts';

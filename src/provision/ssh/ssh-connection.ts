@@ -3,7 +3,7 @@ import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import ssh2, { type Client, type ConnectConfig } from 'ssh2';
-import { quoted } from '../../model/shell-words.ts';
+import { quoted } from '../../model/text/shell-words.ts';
 import { runProgram } from '../../programs/run-program.ts';
 import { hasAuthority, isCertified, scannedCertificates } from './host-certificate.ts';
 import {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { addressText } from '../../model/address-port.ts';
 import type { Finding, HttpQuestion } from '../../model/health/question.ts';
+import { addressText } from '../../model/network/address-port.ts';
 import { type Attempt, failed } from './attempt.ts';
 import { openConnection } from './connection.ts';
 import { BODY_MAX, type HttpAnswer, readHttpAnswer } from './http-answer.ts';

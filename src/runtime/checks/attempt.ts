@@ -1,5 +1,5 @@
-import { durationText } from '../../model/duration.ts';
 import type { FailureCause, Finding, UnaskedCause } from '../../model/health/question.ts';
+import { durationText } from '../../model/text/duration.ts';
 
 /** One question under way. */
 export interface Attempt {

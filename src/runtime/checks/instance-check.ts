@@ -1,4 +1,3 @@
-import { gateOf } from '../../model/gate-number.ts';
 import {
   type AskedForm,
   demandsIn,
@@ -6,6 +5,7 @@ import {
   readyQuestion,
 } from '../../model/health/ready-check.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { Gate } from '../gate/gate.ts';
 import { reasonLine, runCommand, tidyOutput } from '../resources/command.ts';

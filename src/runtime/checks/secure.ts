@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { SecureContext, TLSSocket } from 'node:tls';
 import type { TlsDemands } from '../../model/health/question.ts';
-import { utcText } from '../../model/utc-time.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import { isUnknownIssuer, type Trust, trustedContext } from '../net/trusted-context.ts';
 import { type Attempt, failed, findingOf } from './attempt.ts';
 

@@ -3,7 +3,12 @@
  * order). A block is one line of text, followed by zeros. The line fits into a sector, which a disk writes as a whole.
  */
 
-import { type ResetOrder, SLOTS_MAX, type Slot, type WatchRecord } from '../../model/fence-disk.ts';
+import {
+  type ResetOrder,
+  SLOTS_MAX,
+  type Slot,
+  type WatchRecord,
+} from '../../model/fencing/fence-disk.ts';
 
 /** A multiple of every sector size, as direct I/O needs. */
 export const BLOCK_BYTES = 4096;

@@ -6,10 +6,10 @@ import {
   type FenceRun,
   type FenceRunResult,
   KDUMP_AGENT,
-} from '../../model/fencing.ts';
+} from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { passwordOf } from '../../model/password-of.ts';
-import { Redactor } from '../../model/redactor.ts';
+import { passwordOf } from '../../model/security/password-of.ts';
+import { Redactor } from '../../model/security/redactor.ts';
 import { firstProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
 import { secretFile } from '../stored-secrets.ts';

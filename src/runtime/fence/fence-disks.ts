@@ -1,4 +1,4 @@
-import type { Slot, SlotAccess, SlotAnswer } from '../../model/fence-disk.ts';
+import type { Slot, SlotAccess, SlotAnswer } from '../../model/fencing/fence-disk.ts';
 import {
   BLOCK_BYTES,
   blockText,

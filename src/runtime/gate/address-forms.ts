@@ -1,6 +1,6 @@
 import { isIPv6 } from 'node:net';
-import { addressIdentity } from '../../model/address-identity.ts';
-import { networkOf } from '../../model/networks.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
+import { networkOf } from '../../model/network/networks.ts';
 import { type Device, type DeviceAddress, findDevice, isFloating } from './devices.ts';
 
 /*

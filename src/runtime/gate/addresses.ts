@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { addressIdentity } from '../../model/address-identity.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import {
   allForms,
   type Form,

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { GateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import { programPath } from '../run-program.ts';

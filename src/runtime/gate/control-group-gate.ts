@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { assert } from '../../base/assert.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
 import { type InstanceId, instanceId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import {
   childGroups,
   isPopulated,

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { StopProgress } from '../../core/membership/gate.ts';
 import type { HeartEffect, Pause } from '../../core/membership/heart-machine.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import {
   childGroups,
   killGroup,

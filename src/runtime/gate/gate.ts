@@ -1,5 +1,5 @@
-import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { type GateNumber, gateNumber } from '../../model/lease/gate-number.ts';
 
 /** How the processes in a gate are stopped: by a signal that they can handle, or killed. */
 export type PutDownSignal = 'term' | 'kill';

@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { addressIdentity } from '../../model/address-identity.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import { macSettings } from '../../model/readiness/kernel-settings.ts';
 import { ensureSetting } from '../kernel-settings.ts';
 import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';

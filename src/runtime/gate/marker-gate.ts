@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { textHash } from '../../base/text-hash.ts';
-import type { GateNumber } from '../../model/gate-number.ts';
 import { type InstanceId, instanceId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import {
   isPopulated,
   killGroup,

@@ -1,4 +1,4 @@
-import type { GateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { allProcesses, hasEnded, processStat, readText } from './proc.ts';
 
 /** The slack of the first process of a host, and so of nearly all (prctl(2), PR_SET_TIMERSLACK). */

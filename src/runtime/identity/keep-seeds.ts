@@ -1,5 +1,5 @@
 import { isSameData } from '../../base/same-data.ts';
-import type { NodeDirectories } from '../../model/node-directories.ts';
+import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import { loadNodeFile, type NodeFile, storeNodeFile } from './node-file.ts';
 
 /**

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterSecrets } from '../../model/command.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
-import type { NodeDirectories } from '../../model/node-directories.ts';
+import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import {
   CredentialError,

@@ -1,5 +1,5 @@
 import type { StatedProgress } from '../../core/membership/packet.ts';
-import { behindCauses } from '../../model/progress.ts';
+import { behindCauses } from '../../model/nodes/progress.ts';
 
 /*
  * The statement of a node as words of 16 bits, in the list of node numbers of its heartbeat. Older hearts refuse a new flag

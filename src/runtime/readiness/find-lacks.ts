@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseAgent } from '../../model/agent-spec.ts';
+import { parseAgent } from '../../model/agents/agent-spec.ts';
 import { instanceId, type ResourceId } from '../../model/ids.ts';
 import { resourceKinds } from '../../model/kinds/kinds.ts';
 import { localManager } from '../../model/package-manager/managers.ts';

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.ts';
-import { addressIdentity } from '../../model/address-identity.ts';
-import { readAddressList } from '../../model/address-list.ts';
-import { type GateNumber, gateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { type GateNumber, gateNumber } from '../../model/lease/gate-number.ts';
+import type { Outside } from '../../model/lease/outside.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { deviceOfAddresses, virtualMacOf } from '../../model/network/virtual-mac.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import type { Outside } from '../../model/outside.ts';
-import { deviceOfAddresses, virtualMacOf } from '../../model/virtual-mac.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 import { IpBatch } from '../gate/ip-batch.ts';

@@ -1,9 +1,9 @@
 import { isIPv4, isIPv6 } from 'node:net';
-import { readAddressList } from '../../model/address-list.ts';
-import { parseDuration } from '../../model/duration.ts';
 import type { InstanceId } from '../../model/ids.ts';
-import { networkOf } from '../../model/networks.ts';
-import { virtualMacOf } from '../../model/virtual-mac.ts';
+import { readAddressList } from '../../model/network/address-list.ts';
+import { networkOf } from '../../model/network/networks.ts';
+import { virtualMacOf } from '../../model/network/virtual-mac.ts';
+import { parseDuration } from '../../model/text/duration.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 

@@ -1,9 +1,9 @@
 // Where the addresses of one resource are on this host.
 
-import { addressIdentity, isLinkLocal } from '../../model/address-identity.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';
-import { deviceOfAddresses } from '../../model/virtual-mac.ts';
+import { addressIdentity, isLinkLocal } from '../../model/network/address-identity.ts';
+import { deviceOfAddresses } from '../../model/network/virtual-mac.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice } from '../gate/devices.ts';
 

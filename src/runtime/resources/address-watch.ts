@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
-import type { GateNumber } from '../../model/gate-number.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, hasOwnAddress } from '../gate/devices.ts';
 import type { HeartAddresses } from './address-agent.ts';

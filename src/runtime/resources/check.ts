@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gateOf } from '../../model/gate-number.ts';
 import { Streak } from '../../model/health/streak.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { splitWords } from '../../model/words.ts';
+import { splitWords } from '../../model/text/words.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { readText } from '../gate/proc.ts';
 import { UserPaths } from '../user-paths/user-paths.ts';

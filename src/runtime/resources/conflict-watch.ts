@@ -1,4 +1,4 @@
-import { addressIdentity, type PlacedAddress } from '../../model/address-identity.ts';
+import { addressIdentity, type PlacedAddress } from '../../model/network/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { HolderQuestions } from './holder-questions.ts';
 

@@ -1,5 +1,5 @@
-import type { AgentMetadata } from '../../model/agent-metadata.ts';
-import type { AgentSpec, AgentSpecs } from '../../model/agent-spec.ts';
+import type { AgentMetadata } from '../../model/agents/agent-metadata.ts';
+import type { AgentSpec, AgentSpecs } from '../../model/agents/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';

@@ -1,7 +1,7 @@
 import { basename, resolve } from 'node:path';
-import { agentName } from '../../model/agent-spec.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
+import { isOwnProcess } from '../../model/agents/beyond-lease.ts';
 import { knownType } from '../../model/agents/known-agents.ts';
-import { isOwnProcess } from '../../model/beyond-lease.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';

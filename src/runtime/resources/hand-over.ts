@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
-import type { AgentMetadata } from '../../model/agent-metadata.ts';
-import type { AgentSpec } from '../../model/agent-spec.ts';
-import { gateOf } from '../../model/gate-number.ts';
+import type { AgentMetadata } from '../../model/agents/agent-metadata.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
+import type { Outside } from '../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import type { Outside } from '../../model/outside.ts';
 import { Descendants, startsNothing, type Trace } from '../gate/descendants.ts';
 import type { Gate } from '../gate/gate.ts';
 import type { Origins } from '../gate/origins.ts';

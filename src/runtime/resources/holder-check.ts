@@ -1,5 +1,5 @@
 import { isIPv6 } from 'node:net';
-import { addressIdentity } from '../../model/address-identity.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { readDevices } from '../gate/devices.ts';

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { addressIdentity } from '../../model/address-identity.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { programPath } from '../run-program.ts';
 import { arpFunctions } from './arping.ts';

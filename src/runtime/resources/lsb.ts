@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { gateOf } from '../../model/gate-number.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Gate } from '../gate/gate.ts';
 import { isProgram, UserPaths } from '../user-paths/user-paths.ts';

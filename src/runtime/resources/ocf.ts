@@ -6,15 +6,15 @@ import {
   type AgentMetadata,
   type AgentParameter,
   reloadableParameters,
-} from '../../model/agent-metadata.ts';
-import type { AgentSpec } from '../../model/agent-spec.ts';
+} from '../../model/agents/agent-metadata.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import { knownType, withSafeAdvice } from '../../model/agents/known-agents.ts';
-import { gateOf } from '../../model/gate-number.ts';
+import { missingAgentText } from '../../model/agents/missing-agent.ts';
 import { instanceId } from '../../model/ids.ts';
-import { missingAgentText } from '../../model/missing-agent.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { Redactor } from '../../model/redactor.ts';
-import { secretOfParameter } from '../../model/secret-names.ts';
+import { Redactor } from '../../model/security/redactor.ts';
+import { secretOfParameter } from '../../model/security/secret-names.ts';
 import {
   type AgentElement,
   agentElement,

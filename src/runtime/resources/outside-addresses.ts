@@ -1,6 +1,6 @@
 import { isIP, isIPv4 } from 'node:net';
-import { isLinkLocal } from '../../model/address-identity.ts';
-import type { Seeking } from '../../model/outside.ts';
+import type { Seeking } from '../../model/lease/outside.ts';
+import { isLinkLocal } from '../../model/network/address-identity.ts';
 import { type Device, type DeviceAddress, findDevice, isFloating } from '../gate/devices.ts';
 
 /** Addresses of a resource that are set on this host, and not by the heart. */

@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { instanceId } from '../../model/ids.ts';
 import { wayOf } from '../../model/kinds/address-way.ts';
-import { networkOf } from '../../model/networks.ts';
+import { networkOf } from '../../model/network/networks.ts';
 import { overlappingOwn, type Place } from '../gate/address-forms.ts';
 import type { Device } from '../gate/devices.ts';
 import { readAddressParameters } from './address-parameters.ts';

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { type ReadyCheck, readReady } from '../../model/health/ready-check.ts';
-import { splitWords } from '../../model/words.ts';
+import { splitWords } from '../../model/text/words.ts';
 
 export interface ProcessParameters {
   readonly argv: readonly string[];

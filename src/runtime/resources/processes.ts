@@ -8,9 +8,9 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { gateOf } from '../../model/gate-number.ts';
 import type { ReadyCheck } from '../../model/health/ready-check.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { instanceProblem } from '../checks/instance-check.ts';
 import { type Cell, type Gate, gateShutCode, gateShutText } from '../gate/gate.ts';

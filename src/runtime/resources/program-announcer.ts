@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
-import { addressIdentity } from '../../model/address-identity.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { arpFunctions } from './arping.ts';
 import type { Launcher } from './launcher.ts';

@@ -1,7 +1,7 @@
 import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import type { Readable } from 'node:stream';
-import type { ReachTarget } from '../../model/reach-targets.ts';
+import type { ReachTarget } from '../../model/network/reach-targets.ts';
 import { journal } from '../journal.ts';
 
 const PING_INTERVAL_MS = 500;

@@ -1,12 +1,12 @@
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConnectionFacts, ConnectionNeeds } from '../../core/node/node-io.ts';
-import type { AgentMetadata } from '../../model/agent-metadata.ts';
-import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { AgentMetadata } from '../../model/agents/agent-metadata.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { declaredMetadata, kindOf } from '../../model/kinds/kinds.ts';
+import { staysInGate } from '../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { staysInGate } from '../../model/outside.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
 import { Origins } from '../gate/origins.ts';

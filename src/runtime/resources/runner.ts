@@ -1,5 +1,5 @@
 import * as registry from '../../features/runners.ts';
-import type { AgentSpec } from '../../model/agent-spec.ts';
+import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { PrimitiveConfig } from '../../model/config.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';

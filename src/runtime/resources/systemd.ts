@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { nearestWord } from '../../base/nearest-word.ts';
-import { type GateNumber, gateOf } from '../../model/gate-number.ts';
+import { missingAgentText } from '../../model/agents/missing-agent.ts';
+import { unitName } from '../../model/agents/unit-name.ts';
 import type { InstanceId } from '../../model/ids.ts';
-import { missingAgentText } from '../../model/missing-agent.ts';
+import { type GateNumber, gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
-import { unitName } from '../../model/unit-name.ts';
 import type { BusSocket } from '../dbus/bus-client.ts';
 import type { Gate } from '../gate/gate.ts';
 import { type AgentPlaces, agentPlaces, findUnits } from './find-agents.ts';

@@ -1,4 +1,4 @@
-import type { GateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { journal } from '../journal.ts';
 import { pause } from './command.ts';
 import { isDown, type SystemdBus, type UnitState } from './systemd-bus.ts';

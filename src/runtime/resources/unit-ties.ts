@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import type { GateNumber } from '../../model/gate-number.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { Gate } from '../gate/gate.ts';
 import { timerSlackNs } from '../gate/timer-slack.ts';
 import { removeIfEmpty } from '../remove-if-empty.ts';

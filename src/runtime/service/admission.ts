@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { isLoopback } from '../../model/ip-address.ts';
+import { isLoopback } from '../../model/network/ip-address.ts';
 import type { RareJournal } from './rare-journal.ts';
 import { SocketOwners } from './socket-owners.ts';
 import { type Holder, UnfinishedRequests } from './unfinished-requests.ts';

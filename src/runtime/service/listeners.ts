@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { type HostAddress, listenAddresses } from '../../model/listen-addresses.ts';
+import { type HostAddress, listenAddresses } from '../../model/network/listen-addresses.ts';
 import { journal } from '../journal.ts';
 
 /** A server for one address, not listening yet. */

@@ -1,4 +1,4 @@
-import { LEGACY_USES_MAX, type LegacyUse, legacyKey } from '../../model/legacy-http.ts';
+import { LEGACY_USES_MAX, type LegacyUse, legacyKey } from '../../model/security/legacy-http.ts';
 
 const KEPT_MS = 60_000;
 

@@ -1,4 +1,4 @@
-import { TIMER_MAX_MS } from '../../model/duration.ts';
+import { TIMER_MAX_MS } from '../../model/text/duration.ts';
 
 /** `setTimeout` for a time that a user may choose without a limit. Returns how to cancel it. */
 export function longTimer(ms: number, onEnd: () => void): () => void {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { release } from 'node:os';
 import { basename } from 'node:path';
-import type { WatchdogSetting } from '../../model/watchdog.ts';
+import type { WatchdogSetting } from '../../model/fencing/watchdog.ts';
 
 export const sysDirectory = '/sys/class/watchdog';
 

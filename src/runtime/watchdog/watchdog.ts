@@ -5,7 +5,7 @@ import {
   RECOMMENDED_TIMEOUT_S,
   type WatchdogSetting,
   watchdogVariable,
-} from '../../model/watchdog.ts';
+} from '../../model/fencing/watchdog.ts';
 import { runProgramSync } from '../run-program.ts';
 import { type DeviceFacts, deviceFacts, isHeldByInit, sysDirectory } from './device-facts.ts';
 

@@ -1,7 +1,7 @@
 import { sortedEntries } from '../../base/order.ts';
 import { integerIn, textLike } from '../../model/arguments/readers.ts';
 import { applied } from '../../model/outcome.ts';
-import { TOKEN_USES_MAX, tokenUsesRefusal } from '../../model/token-uses.ts';
+import { TOKEN_USES_MAX, tokenUsesRefusal } from '../../model/security/token-uses.ts';
 import type { Section } from '../section.ts';
 import { writeRequest } from '../section-request.ts';
 

@@ -1,5 +1,5 @@
 import { Prng } from '../../../src/base/prng.ts';
-import type { AgentSpec } from '../../../src/model/agent-spec.ts';
+import type { AgentSpec } from '../../../src/model/agents/agent-spec.ts';
 
 export interface GeneratedPrimitive {
   readonly id: string;

@@ -4,7 +4,7 @@ import { siteFindings } from '../../../src/cli/doctor/site-findings.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { attributeOf, lacksAttribute } from '../../../src/model/readiness/lacks.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { calm } from '../support/status-fixture.ts';
 
 function on(...sites: readonly string[]): StatusReport {

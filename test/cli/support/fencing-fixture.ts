@@ -1,6 +1,6 @@
 import type { FencingReport } from '../../../src/api/fencing-report.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
-import type { FenceRequest } from '../../../src/model/fencing.ts';
+import type { FenceRequest } from '../../../src/model/fencing/fencing.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { calm, member, wallMs } from './status-fixture.ts';
 

@@ -5,7 +5,7 @@ import { apiError } from '../../../src/api/api-error.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { ControlServer } from '../../../src/daemon/control-server.ts';
 import type { PresentCluster } from '../../../src/model/config-file/read-for-cluster.ts';
-import { sharedWitnessesIn } from '../../../src/model/shared-witness.ts';
+import { sharedWitnessesIn } from '../../../src/model/quorum/shared-witness.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Cluster, type ClusterShape } from '../../sim/support/cluster.ts';
 import { type CommandEnd, runCommand } from './run-command.ts';

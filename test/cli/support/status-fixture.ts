@@ -2,7 +2,7 @@ import type { LinkReport, NodeLinks, PeerReport, StatusReport } from '../../../s
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { instanceId, linkId, nodeId, resourceId } from '../../../src/model/ids.ts';
-import { loadAttribute, loadKinds } from '../../../src/model/load.ts';
+import { loadAttribute, loadKinds } from '../../../src/model/nodes/load.ts';
 import type { Failure, InstanceStatus, MemberStatus } from '../../../src/model/status.ts';
 
 /** The wall clock of every fixture: 2026-11-20T14:00:00Z. */

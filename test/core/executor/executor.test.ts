@@ -3,7 +3,6 @@ import { addMs, type Instant, instant } from '../../../src/base/instant.ts';
 import { Prng } from '../../../src/base/prng.ts';
 import { Executor } from '../../../src/core/executor/executor.ts';
 import type { Duties, ExecutorEffect, Work } from '../../../src/core/executor/executor-io.ts';
-import type { CloneShape } from '../../../src/model/clone-shape.ts';
 import {
   type InstanceId,
   instanceId,
@@ -12,6 +11,7 @@ import {
   resourceId,
 } from '../../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
+import type { CloneShape } from '../../../src/model/resources/clone-shape.ts';
 import type { Order } from '../../../src/model/status.ts';
 import { primitive } from '../store/store-world.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FenceLeader } from '../../../src/core/fencing/fence-leader.ts';
 import type { OnFail } from '../../../src/model/config.ts';
-import type { FencingConfig } from '../../../src/model/fencing.ts';
+import type { FencingConfig } from '../../../src/model/fencing/fencing.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { delta, device, FenceWorld } from './fence-world.ts';

@@ -14,7 +14,7 @@ import {
   type FencingStatus,
   noFencing,
   noFencingStatus,
-} from '../../../src/model/fencing.ts';
+} from '../../../src/model/fencing/fencing.ts';
 import { alpha, beta } from '../store/store-world.ts';
 import { device } from './fence-world.ts';
 

@@ -2,13 +2,13 @@ import { type Instant, instant } from '../../../src/base/instant.ts';
 import { FenceLeader, type FenceLeaderEffect } from '../../../src/core/fencing/fence-leader.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { OnFail } from '../../../src/model/config.ts';
-import { failuresToFence } from '../../../src/model/failure-fencing.ts';
+import { failuresToFence } from '../../../src/model/fencing/failure-fencing.ts';
 import {
   type FenceDevice,
   type FenceRequest,
   type FencingConfig,
   noFencing,
-} from '../../../src/model/fencing.ts';
+} from '../../../src/model/fencing/fencing.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, gamma, primitive, StoreWorld } from '../store/store-world.ts';
 

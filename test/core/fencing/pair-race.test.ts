@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { addMs, type Instant, instant } from '../../../src/base/instant.ts';
 import { PairRace, type RaceEffect, type RaceFacts } from '../../../src/core/fencing/pair-race.ts';
-import { type FenceDevice, noFencing } from '../../../src/model/fencing.ts';
+import { type FenceDevice, noFencing } from '../../../src/model/fencing/fencing.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 const alpha = nodeId('alpha');

@@ -5,8 +5,8 @@ import {
   type UnfencerEffect,
   type UnfencerFacts,
 } from '../../../src/core/fencing/unfencer.ts';
-import { type FenceDevice, noFencing } from '../../../src/model/fencing.ts';
-import { unfencedMark } from '../../../src/model/unfencing.ts';
+import { type FenceDevice, noFencing } from '../../../src/model/fencing/fencing.ts';
+import { unfencedMark } from '../../../src/model/fencing/unfencing.ts';
 import { alpha, beta } from '../store/store-world.ts';
 import { device } from './fence-world.ts';
 

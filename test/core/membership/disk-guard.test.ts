@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { instant } from '../../../src/base/instant.ts';
 import { DiskGuard, type DiskGuardEffect } from '../../../src/core/membership/disk-guard.ts';
-import type { DiskDuty, WatchRecord } from '../../../src/model/fence-disk.ts';
+import type { DiskDuty, WatchRecord } from '../../../src/model/fencing/fence-disk.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 /** What test/sim/disks leaves out: its node always has a resource, and never leaves. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { detectMinMsOf } from '../../../src/model/cluster-size.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import { detectMinMsOf } from '../../../src/model/quorum/cluster-size.ts';
 import { HeartWorld, type WorldOptions } from './heart-world.ts';
 import { calmed, linksOf, notesOf, peersOf } from './watched-world.ts';
 

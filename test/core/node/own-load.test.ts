@@ -4,7 +4,7 @@ import type { NodeContext } from '../../../src/core/node/context.ts';
 import { PendingProposals } from '../../../src/core/node/log/pending-proposals.ts';
 import { Attributes } from '../../../src/core/node/work/attributes.ts';
 import { OwnLoad } from '../../../src/core/node/work/own-load.ts';
-import type { NodeLoad } from '../../../src/model/load.ts';
+import type { NodeLoad } from '../../../src/model/nodes/load.ts';
 import { alpha } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 

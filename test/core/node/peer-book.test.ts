@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { PeerBook } from '../../../src/core/node/members/peer-book.ts';
-import { MESH_NODES_MAX } from '../../../src/model/cluster-size.ts';
 import { linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { MESH_NODES_MAX } from '../../../src/model/quorum/cluster-size.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';

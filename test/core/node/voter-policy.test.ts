@@ -3,7 +3,7 @@ import type { VoterFacts } from '../../../src/core/node/leader/voter-choice.ts';
 import { handedOver, nextConfiguration } from '../../../src/core/node/leader/voter-policy.ts';
 import type { RaftConfiguration } from '../../../src/core/raft/entry.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig } from '../../../src/model/config.ts';
-import { type FenceDevice, noFencing } from '../../../src/model/fencing.ts';
+import { type FenceDevice, noFencing } from '../../../src/model/fencing/fencing.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import type { MemberStatus } from '../../../src/model/status.ts';
 import { configOf } from '../store/store-world.ts';

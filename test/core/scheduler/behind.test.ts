@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { holdsUp } from '../../../src/model/behind.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
+import { holdsUp } from '../../../src/model/nodes/behind.ts';
 import { fc, runs } from '../../properties.ts';
 import { happen, heal, newWorld } from './happen.ts';
 import { happenings, nodeNames, configs as plainConfigs } from './random-cluster.ts';

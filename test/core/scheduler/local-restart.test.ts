@@ -7,7 +7,7 @@ import type { ClusterConfig, ResourceConfig } from '../../../src/model/config.ts
 import { isExclusive, nodeId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import type { Plan, PlannedAction } from '../../../src/model/plan.ts';
 import { attributeOf, lacksAttribute } from '../../../src/model/readiness/lacks.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import type { InstanceStatus } from '../../../src/model/status.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { fc, runs } from '../../properties.ts';

@@ -11,7 +11,7 @@ import {
   primitivesOf,
   resourceById,
   resourceContains,
-} from '../../../src/model/resources.ts';
+} from '../../../src/model/resources/resources.ts';
 import { fc, runs } from '../../properties.ts';
 import { happen, heal, newWorld } from './happen.ts';
 import { configs, happenings, nodeNames } from './random-cluster.ts';

@@ -11,7 +11,7 @@ import {
   type Rule,
 } from '../../../src/model/config.ts';
 import { nodeId, type ResourceId, resourceId } from '../../../src/model/ids.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { primitiveConfig } from './script.ts';
 
 export const nodeNames: readonly string[] = ['alpha', 'bravo', 'charlie', 'delta'];

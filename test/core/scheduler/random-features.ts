@@ -1,5 +1,4 @@
 import fc from 'fast-check';
-import type { Condition } from '../../../src/model/condition.ts';
 import {
   type ClusterConfig,
   defaultNode,
@@ -10,6 +9,7 @@ import {
   type Rule,
 } from '../../../src/model/config.ts';
 import { nodeId, type ResourceId } from '../../../src/model/ids.ts';
+import type { Condition } from '../../../src/model/rules/condition.ts';
 import { configs, nodeNames } from './random-cluster.ts';
 
 /** What a configuration can say beside plain rules, drawn for a cluster that has its plain rules already. */

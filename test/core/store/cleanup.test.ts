@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { noFencing } from '../../../src/model/fencing.ts';
+import { noFencing } from '../../../src/model/fencing/fencing.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { device } from '../fencing/fence-world.ts';
 import { alpha, configOf, primitive, StoreWorld } from './store-world.ts';

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import { copyAttribute, heldCopyText } from '../../../src/model/copy-holders.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
-import { utcText } from '../../../src/model/utc-time.ts';
+import { copyAttribute, heldCopyText } from '../../../src/model/resources/copy-holders.ts';
+import { utcText } from '../../../src/model/text/utc-time.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { alpha, beta, StoreWorld } from './store-world.ts';
 

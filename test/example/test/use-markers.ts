@@ -7,7 +7,7 @@ import type { PortAround } from '../src/daemon/port.ts';
 import { markerProtocol } from '../src/features/markers/model.ts';
 import { CHECK_MS } from '../src/features/markers/node.ts';
 import { markers } from '../src/features/markers/state.ts';
-import { nodeDirectories } from '../src/model/node-directories.ts';
+import { nodeDirectories } from '../src/model/nodes/node-directories.ts';
 import { ServedCluster } from './cli/support/served-cluster.ts';
 import { MarkerHost } from './sim/features/markers.ts';
 import { realMachines } from './sim/real-machines.ts';

@@ -5,9 +5,9 @@ import { runPolicy } from '../../../src/core/scheduler/policy/run-policy.ts';
 import { importCib } from '../../../src/import/pacemaker/import-cib.ts';
 import { parseCib } from '../../../src/import/pacemaker/parse-cib.ts';
 import { policyInput } from '../../../src/import/pacemaker/read-cib.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { type CibParts, cibText, dummy, imported } from '../../import/pacemaker/support.ts';
 
 const addresses = `<network ip-range-start="192.0.2.254" host-interface="eth0" host-netmask="255.255.0.0">

@@ -4,8 +4,8 @@ import { problemText } from '../../../src/model/config-file/config-problem.ts';
 import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import { maskSecrets } from '../../../src/model/mask-secrets.ts';
 import { needsOf } from '../../../src/model/readiness/needs.ts';
+import { maskSecrets } from '../../../src/model/security/mask-secrets.ts';
 
 function file(parameters: string): string {
   return `cluster: c\nresources:\n  web: { agent: container, with: { ${parameters} } }\n`;

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { readBackup, writeBackup } from '../../../src/cli/backup-file.ts';
+import { readBackup, writeBackup } from '../../../src/cli/backup/backup-file.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { takeTurn } from '../../../src/features/patch/cli/node-turn.ts';
 import { DATA_LEVEL } from '../../../src/model/local-data/data-status.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { type CommandEnd, runCommand } from '../../cli/support/run-command.ts';
 

@@ -7,7 +7,11 @@ import {
 } from '../../../src/features/farms/config/edit-farm.ts';
 import type { FarmConfig } from '../../../src/features/farms/model.ts';
 import { configChanges } from '../../../src/model/config-file/config-changes.ts';
-import { deleteResource, setResourceSwitch } from '../../../src/model/config-file/edit-config.ts';
+import {
+  deleteResource,
+  setResourceSwitch,
+} from '../../../src/model/config-file/edits/edit-config.ts';
+import { renameNode } from '../../../src/model/config-file/edits/rename-node.ts';
 import {
   identityOf,
   plainFile,
@@ -15,7 +19,6 @@ import {
 } from '../../../src/model/config-file/kept-settings.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
-import { renameNode } from '../../../src/model/config-file/rename-node.ts';
 import { temporarySettings } from '../../../src/model/config-file/temporary-settings.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
 import { configOf } from '../../model/config-file/config-of-section.ts';

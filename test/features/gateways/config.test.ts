@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { configSections } from '../../../src/model/config-file/write-config.ts';
-import { virtualMacOf } from '../../../src/model/virtual-mac.ts';
+import { virtualMacOf } from '../../../src/model/network/virtual-mac.ts';
 
 const vrrp = 'mac: "00:00:5e:00:01:33"';
 

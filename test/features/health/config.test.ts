@@ -3,7 +3,7 @@ import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
 import { healthChecks, questionOf, targetText } from '../../../src/model/health/health-checks.ts';
-import { withPublicTexts } from '../../../src/model/private-values.ts';
+import { withPublicTexts } from '../../../src/model/security/private-values.ts';
 
 const ip = 'ip: { agent: address, with: { ip: 192.0.2.10/24 } }';
 

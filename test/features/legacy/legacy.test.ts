@@ -4,7 +4,7 @@ import type { StatusProblem } from '../../../src/api/status-problem.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { legacy, legacyHttpOf } from '../../../src/features/legacy/state.ts';
-import { LEGACY_USES_MAX, legacyKinds } from '../../../src/model/legacy-http.ts';
+import { LEGACY_USES_MAX, legacyKinds } from '../../../src/model/security/legacy-http.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
 import { StoreWorld } from '../../core/store/store-world.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { memoryIn, withDefinedMemory } from '../../../src/features/libvirt/model/defined-memory.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
 describe('the memory of a virtual machine', () => {

@@ -4,7 +4,7 @@ import { Notifier } from '../../../src/features/notify/host/notifier.ts';
 import type { State } from '../../../src/features/notify/model/states.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import { mayRunAlone } from '../../../src/model/runs-alone.ts';
+import { mayRunAlone } from '../../../src/model/lease/runs-alone.ts';
 
 const usual: SeenFacts = {
   isHolder: false,

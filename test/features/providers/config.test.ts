@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hazardLines } from '../../../src/model/config-file/config-hazards.ts';
+import { hazardLines } from '../../../src/model/config-file/checks/config-hazards.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { healthChecks } from '../../../src/model/health/health-checks.ts';

@@ -6,7 +6,7 @@ import { cutLines, offeredValue } from '../../../src/features/secrets/cli/store-
 import { SecretFiles } from '../../../src/features/secrets/host/secret-files.ts';
 import { secretUses } from '../../../src/features/secrets/model.ts';
 import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
-import { passwordOf } from '../../../src/model/password-of.ts';
+import { passwordOf } from '../../../src/model/security/password-of.ts';
 import { configOf } from '../../forecast/sample.ts';
 
 const text = `cluster: demo

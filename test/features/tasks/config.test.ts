@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CRON_LEVEL, PARTS_LEVEL } from '../../../src/features/tasks/model.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';

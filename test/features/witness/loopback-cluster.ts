@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type ClusterOptions, defaultNode, defaultOptions } from '../../../src/model/config.ts';
 import { linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
-import type { NodeDirectories } from '../../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../../src/model/nodes/node-directories.ts';
 import type { MemberAddress } from '../../../src/model/status.ts';
 import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { witnessLog } from '../../../src/runtime/disk/log-kinds.ts';

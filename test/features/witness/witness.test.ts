@@ -13,7 +13,7 @@ import { withFreePorts } from '../../../src/features/witness/process/free-ports.
 import { Witness } from '../../../src/features/witness/process/witness.ts';
 import type { ClusterReport } from '../../../src/features/witness/process/witness-protocol.ts';
 import { nodeId } from '../../../src/model/ids.ts';
-import type { NodeDirectories } from '../../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../../src/model/nodes/node-directories.ts';
 import { WriteCheck } from '../../../src/runtime/disk/write-check.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { sendAsCopy } from './impostor.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ApiResponse } from '../../../src/api/requests.ts';
 import { findSecrets } from '../../../src/host/report/find-secrets.ts';
-import type { AgentParameter } from '../../../src/model/agent-metadata.ts';
+import type { AgentParameter } from '../../../src/model/agents/agent-metadata.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 

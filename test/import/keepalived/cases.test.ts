@@ -7,7 +7,7 @@ import {
   type KeepalivedFile,
 } from '../../../src/import/keepalived/import-keepalived.ts';
 import { linesText } from '../../../src/import/notes.ts';
-import { addressProblems } from '../../../src/model/config-file/check-addresses.ts';
+import { addressProblems } from '../../../src/model/config-file/checks/check-addresses.ts';
 import { Imported } from './imported.ts';
 import { configOf, testdata } from './samples.ts';
 

@@ -4,7 +4,7 @@ import {
   importKeepalived,
   type KeepalivedFile,
 } from '../../../src/import/keepalived/import-keepalived.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { configOf } from './samples.ts';
 
 interface Pair extends Pick<KeepalivedFile, 'services'> {

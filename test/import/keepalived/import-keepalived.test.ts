@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { importKeepalived } from '../../../src/import/keepalived/import-keepalived.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { configOf, importSample, sampleFiles, samples, testdata, textFile } from './samples.ts';
 
 const rewrites = process.env.HOLDFAST_REWRITE === '1';

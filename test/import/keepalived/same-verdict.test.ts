@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { importKeepalived } from '../../../src/import/keepalived/import-keepalived.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { healthChecks, questionOf } from '../../../src/model/health/health-checks.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { ask } from '../../../src/runtime/checks/ask.ts';
 import { fc, runs } from '../../properties.ts';
 import { PORT, PROGRAM, scripts } from './generated-scripts.ts';

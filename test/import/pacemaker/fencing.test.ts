@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { FenceDevice } from '../../../src/model/fencing.ts';
+import type { FenceDevice } from '../../../src/model/fencing/fencing.ts';
 import { dummy, fence, imported, pairs } from './support.ts';
 
 const on = { options: pairs({ 'stonith-enabled': 'true' }) };

@@ -5,7 +5,7 @@ import type { Imported } from '../../../src/import/import-text.ts';
 import { importConfig } from '../../../src/import/pacemaker/import-config.ts';
 import { parseCib } from '../../../src/import/pacemaker/parse-cib.ts';
 import { foreignFormat } from '../../../src/model/config-file/foreign-format.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 
 // everything.pcs.xml is what pcs 0.11.5 makes of everything.pcs.sh with `-f`, with the agents of Debian 12.
 const testdata = (name: string): string =>

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Imported } from '../../../src/import/import-text.ts';
 import { importConfig } from '../../../src/import/pacemaker/import-config.ts';
 import { parseCib } from '../../../src/import/pacemaker/parse-cib.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 
 const start = 'pcs resource create ip systemd:ip; pcs resource create web systemd:nginx\n';
 const together = 'pcs constraint colocation add web with ip';

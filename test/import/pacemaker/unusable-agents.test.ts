@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { importCib } from '../../../src/import/pacemaker/import-cib.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 
 function remarksOn(text: string): readonly string[] {

@@ -2,7 +2,7 @@
 import { DeferredWrites } from '../../../src/heart/deferred-writes.ts';
 import { Guard } from '../../../src/heart/guard/guard.ts';
 import { HeartMemoryFile } from '../../../src/heart/heart-memory.ts';
-import { nodeDirectories } from '../../../src/model/node-directories.ts';
+import { nodeDirectories } from '../../../src/model/nodes/node-directories.ts';
 import { ControlGroupGate } from '../../../src/runtime/gate/control-group-gate.ts';
 import { Descendants } from '../../../src/runtime/gate/descendants.ts';
 import { Clock } from '../../../src/runtime/time/clock.ts';

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { importKeepalived } from '../../../src/import/keepalived/import-keepalived.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { configOf, textFile } from '../../import/keepalived/samples.ts';
 import { TwoNetworks } from './network.ts';
 

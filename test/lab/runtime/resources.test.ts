@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { AgentSpec } from '../../../src/model/agent-spec.ts';
+import type { AgentSpec } from '../../../src/model/agents/agent-spec.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
 import type { Gate } from '../../../src/runtime/gate/gate.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { featureConfig as notify } from '../../../src/features/notify/config.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
-import { addressProblems } from '../../../src/model/config-file/check-addresses.ts';
+import { addressProblems } from '../../../src/model/config-file/checks/check-addresses.ts';
 import { newerSettings } from '../../../src/model/config-file/newer-settings.ts';
 import { problemsAt } from '../../../src/model/config-file/problem-at.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';

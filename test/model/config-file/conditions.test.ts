@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { Condition } from '../../../src/model/condition.ts';
-import { nextChangeMs } from '../../../src/model/condition-change.ts';
-import { conditionHolds } from '../../../src/model/condition-holds.ts';
-import { conditionText } from '../../../src/model/condition-text.ts';
-import { parseCondition } from '../../../src/model/config-file/parse-condition.ts';
-import { parseUtc, utcText } from '../../../src/model/utc-time.ts';
+import { parseCondition } from '../../../src/model/config-file/rules/parse-condition.ts';
+import type { Condition } from '../../../src/model/rules/condition.ts';
+import { nextChangeMs } from '../../../src/model/rules/condition-change.ts';
+import { conditionHolds } from '../../../src/model/rules/condition-holds.ts';
+import { conditionText } from '../../../src/model/rules/condition-text.ts';
+import { parseUtc, utcText } from '../../../src/model/text/utc-time.ts';
 import { fc, runs } from '../../properties.ts';
 
 function parsed(text: string): Condition {

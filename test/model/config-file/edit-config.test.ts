@@ -6,12 +6,12 @@ import {
   forgetNode,
   setNode,
   setResourceSwitch,
-} from '../../../src/model/config-file/edit-config.ts';
+} from '../../../src/model/config-file/edits/edit-config.ts';
 import {
   changeSettings,
   readSetting,
   type Setting,
-} from '../../../src/model/config-file/edit-parts.ts';
+} from '../../../src/model/config-file/edits/edit-parts.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 
 const text = `# The shop.  Written by hand,   with odd spaces.

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
-import { keepsSlots } from '../../../src/model/fence-disk.ts';
+import { keepsSlots } from '../../../src/model/fencing/fence-disk.ts';
 
 const withDevice = (device: string): string =>
   `cluster: shop\nfencing:\n  devices:\n    san: { ${device} }\n`;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { notRunYet } from '../../../src/model/config-file/not-run-yet.ts';
+import { notRunYet } from '../../../src/model/config-file/checks/not-run-yet.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 
 test('what no cluster runs yet is told at its place, and nothing else', () => {

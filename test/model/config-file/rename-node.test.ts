@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { renameNode } from '../../../src/model/config-file/edits/rename-node.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import { renameNode } from '../../../src/model/config-file/rename-node.ts';
 
 const text = `cluster: demo
 nodes:

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { stuckRules } from '../../../src/model/config-file/checks/stuck-rules.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
-import { stuckRules } from '../../../src/model/config-file/stuck-rules.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
 const root = join(import.meta.dirname, '../../..');

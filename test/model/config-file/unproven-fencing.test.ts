@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { problemText } from '../../../src/model/config-file/config-problem.ts';
-import { configRemarks } from '../../../src/model/config-file/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 
 function remarksOn(agent: string): readonly string[] {

@@ -42,12 +42,12 @@ function run(program: string): unknown {
 
 test('one declaration is enough for a new setting of resources', () => {
   const answer = run(`
-    import { changeSettings, readSetting } from './src/model/config-file/edit-parts.ts';
+    import { changeSettings, readSetting } from './src/model/config-file/edits/edit-parts.ts';
     import { configJsonSchema } from './src/model/config-file/json-schema.ts';
     import { readConfig } from './src/model/config-file/read-config.ts';
     import { resourceKeys } from './src/model/config-file/resource-schema.ts';
     import { writeConfig } from './src/model/config-file/write-config.ts';
-    import { settingsOf } from './src/model/resource-settings.ts';
+    import { settingsOf } from './src/model/resources/resource-settings.ts';
 
     const text = 'cluster: demo\\nresources:\\n  a: { agent: "systemd:a" }\\n  b: { agent: "systemd:b" }\\n';
     const set = (word) => changeSettings(text, ['resources', 'a'], [readSetting('cable', word)]);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { networkOf, parseNetwork } from '../../../src/model/networks.ts';
+import { networkOf, parseNetwork } from '../../../src/model/network/networks.ts';
 import { chooseLinks } from '../../../src/provision/remote/choose-links.ts';
 import { faultText } from '../../../src/provision/remote/fault.ts';
 import type { HostFacts } from '../../../src/provision/remote/host-facts.ts';

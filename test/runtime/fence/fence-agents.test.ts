@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { FenceDevice, FenceRun, FenceRunResult } from '../../../src/model/fencing.ts';
+import type { FenceDevice, FenceRun, FenceRunResult } from '../../../src/model/fencing/fencing.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { FenceAgents } from '../../../src/runtime/fence/fence-agents.ts';
 import { removeScratch } from '../../remove-scratch.ts';

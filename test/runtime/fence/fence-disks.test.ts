@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { initDisk, inspectDisk } from '../../../src/host/init-fence-disks.ts';
-import { SLOTS_MAX } from '../../../src/model/fence-disk.ts';
+import { SLOTS_MAX } from '../../../src/model/fencing/fence-disk.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { AREA_BYTES, BLOCK_BYTES } from '../../../src/runtime/fence/disk-blocks.ts';
 import { FenceDisks } from '../../../src/runtime/fence/fence-disks.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { AckRefusal, Packet, StatedProgress } from '../../../src/core/membership/packet.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
-import { behindCauses } from '../../../src/model/progress.ts';
+import { behindCauses } from '../../../src/model/nodes/progress.ts';
 import { datagramBytesMax, sealBytes } from '../../../src/runtime/net/datagram-seal.ts';
 import { NodeNumbers } from '../../../src/runtime/net/node-numbers.ts';
 import {

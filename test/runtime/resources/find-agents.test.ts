@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { unitName } from '../../../src/model/unit-name.ts';
+import { unitName } from '../../../src/model/agents/unit-name.ts';
 import { findAgents, writableByOthers } from '../../../src/runtime/resources/find-agents.ts';
 import { slicePath } from '../../../src/runtime/resources/unit-groups.ts';
 import { UserPaths } from '../../../src/runtime/user-paths/user-paths.ts';

@@ -2,14 +2,14 @@ import { mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { waitOfRecord } from '../../../src/model/fence-disk.ts';
-import { nodeId } from '../../../src/model/ids.ts';
+import { waitOfRecord } from '../../../src/model/fencing/fence-disk.ts';
 import {
   certainEndMs,
   longestRestartMs,
   parseWatchdog,
   watchdogWaitMs,
-} from '../../../src/model/watchdog.ts';
+} from '../../../src/model/fencing/watchdog.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { isHeldByInit } from '../../../src/runtime/watchdog/device-facts.ts';
 import { Watchdog } from '../../../src/runtime/watchdog/watchdog.ts';
 import { removeScratch } from '../../remove-scratch.ts';

@@ -8,8 +8,8 @@ import {
   UNLIMITED,
 } from '../../../src/model/config.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
-import { settingsOf } from '../../../src/model/resource-settings.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { settingsOf } from '../../../src/model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { familyOf, serviceOf } from '../definitions.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import type { Host } from '../host.ts';

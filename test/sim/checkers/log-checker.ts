@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import type { DiskWrite, NodeEffect } from '../../../src/core/node/node-io.ts';
 import type { Entry } from '../../../src/core/raft/entry.ts';
-import { isSealed, isSealedSnapshot } from '../../../src/model/witness-view.ts';
+import { isSealed, isSealedSnapshot } from '../../../src/model/quorum/witness-view.ts';
 import type { DiskImage } from '../disk-image.ts';
 import { Observer, Violation } from '../observer.ts';
 import type { Acknowledged } from '../workload.ts';

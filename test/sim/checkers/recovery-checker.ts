@@ -3,13 +3,13 @@ import { canonicalJson } from '../../../src/base/canonical-json.ts';
 import { isSameData } from '../../../src/base/same-data.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../src/model/ids.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import {
   isWarm,
   placedMembers,
   serversOf,
   type WarmGroup,
-} from '../../../src/model/warm-standby.ts';
+} from '../../../src/model/resources/warm-standby.ts';
 import { isTaskRun } from '../features/tasks.ts';
 import { Violation } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';

@@ -3,8 +3,8 @@ import type { DiskWrite, NodeEffect, NodeInput } from '../../../src/core/node/no
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
-import { gateNameOf } from '../../../src/model/gate-number.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
+import { gateNameOf } from '../../../src/model/lease/gate-number.ts';
 import { isTaskRun } from '../features/tasks.ts';
 
 import { Observer } from '../observer.ts';

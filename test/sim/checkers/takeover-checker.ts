@@ -1,7 +1,6 @@
 import type { Entry } from '../../../src/core/raft/entry.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
-import { gateNumber } from '../../../src/model/gate-number.ts';
 import {
   type InstanceId,
   instanceId,
@@ -10,8 +9,9 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../../src/model/ids.ts';
-import { settingsOf } from '../../../src/model/resource-settings.ts';
-import { allPrimitives } from '../../../src/model/resources.ts';
+import { gateNumber } from '../../../src/model/lease/gate-number.ts';
+import { settingsOf } from '../../../src/model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../src/model/resources/resources.ts';
 import { Observer } from '../observer.ts';
 import { type Protection, type Simulation, waitsForProof } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';

@@ -8,7 +8,7 @@ import type { ClusterEvent } from '../../../src/model/event.ts';
 import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { knownEvents } from '../../../src/timeline/timeline.ts';
 import { promotable } from '../all-features.ts';
 import { familyOf } from '../definitions.ts';

@@ -1,7 +1,7 @@
 import { addMs, instant } from '../../../src/base/instant.ts';
 import { DiskOrder } from '../../../src/core/fencing/disk-order.ts';
 import { DiskGuard } from '../../../src/core/membership/disk-guard.ts';
-import type { Slot } from '../../../src/model/fence-disk.ts';
+import type { Slot } from '../../../src/model/fencing/fence-disk.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { replaceMethod } from '../bugs/bug.ts';
 import type { PortBug } from './disk-world.ts';

@@ -1,7 +1,7 @@
 import { type Instant, instant } from '../../../src/base/instant.ts';
 import type { Machine } from '../../../src/base/machine.ts';
 import { Prng } from '../../../src/base/prng.ts';
-import type { Slot, SlotAccess, SlotAnswer } from '../../../src/model/fence-disk.ts';
+import type { Slot, SlotAccess, SlotAnswer } from '../../../src/model/fencing/fence-disk.ts';
 import { EventQueue } from '../event-queue.ts';
 
 /** Deliberate bugs of the code around the machines. */

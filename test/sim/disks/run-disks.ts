@@ -5,7 +5,11 @@ import {
   type DiskOrderInput,
 } from '../../../src/core/fencing/disk-order.ts';
 import { marginMs } from '../../../src/core/membership/margin.ts';
-import { disksToRead, disksToWrite, type SlotPlace } from '../../../src/model/fence-disk.ts';
+import {
+  disksToRead,
+  disksToWrite,
+  type SlotPlace,
+} from '../../../src/model/fencing/fence-disk.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import {
   type DiskMode,

@@ -5,8 +5,8 @@ import {
   type DiskGuardInput,
   type DiskMemory,
 } from '../../../src/core/membership/disk-guard.ts';
-import type { DiskDuty } from '../../../src/model/fence-disk.ts';
-import { watchdogWaitMs } from '../../../src/model/watchdog.ts';
+import type { DiskDuty } from '../../../src/model/fencing/fence-disk.ts';
+import { watchdogWaitMs } from '../../../src/model/fencing/watchdog.ts';
 import { WatchdogDevice, watchdogKinds } from '../../lab/watchdog-device.ts';
 import { type DiskWorld, SimProcess } from './disk-world.ts';
 

@@ -1,7 +1,7 @@
 import type { Prng } from '../../../src/base/prng.ts';
 import { type FitCheck, fitProtocol } from '../../../src/features/fit/model/protocol.ts';
-import { copyKey, fitResources, leftOutCopies } from '../../../src/model/fitness.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
+import { copyKey, fitResources, leftOutCopies } from '../../../src/model/resources/fitness.ts';
 import type { ClusterStatus } from '../../../src/model/status.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { PortHost, SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';

@@ -7,8 +7,8 @@ import {
   taskProtocol,
 } from '../../../src/features/tasks/model/protocol.ts';
 import type { PartId, TaskOrder, TaskRunEnd } from '../../../src/features/tasks/model.ts';
-import { gateNumber } from '../../../src/model/gate-number.ts';
 import { type InstanceId, instanceId, type ResourceId } from '../../../src/model/ids.ts';
+import { gateNumber } from '../../../src/model/lease/gate-number.ts';
 import { Violation } from '../observer.ts';
 import { between, exponential, forkPrng } from '../random-streams.ts';
 import type { SimulatedFeature, SimulatedPort } from '../simulated-feature.ts';

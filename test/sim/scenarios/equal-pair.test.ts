@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { lacksAttribute } from '../../../src/model/readiness/lacks.ts';
-import { settingsOf } from '../../../src/model/resource-settings.ts';
+import { settingsOf } from '../../../src/model/resources/resource-settings.ts';
 import { works } from '../../../src/model/status.ts';
 import { frontGroup } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { ApiRequest } from '../../../src/api/requests.ts';
-import type { FenceRequest } from '../../../src/model/fencing.ts';
+import type { FenceRequest } from '../../../src/model/fencing/fencing.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { simulatedDevices } from '../fence-devices.ts';

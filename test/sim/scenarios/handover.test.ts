@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { withSwitch } from '../../../src/model/resource-switch.ts';
+import { withSwitch } from '../../../src/model/resources/resource-switch.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { HandoverKernel } from '../features/handover.ts';
 import type { Host } from '../host.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MonitorConfig, PrimitiveConfig } from '../../../src/model/config.ts';
 import { eventText } from '../../../src/model/event-text.ts';
-import type { FenceCause } from '../../../src/model/fencing.ts';
+import type { FenceCause } from '../../../src/model/fencing/fencing.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { Host } from '../host.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { resourceId } from '../../../src/model/ids.ts';
-import { settingsOf } from '../../../src/model/resource-settings.ts';
+import { settingsOf } from '../../../src/model/resources/resource-settings.ts';
 import type { Host } from '../host.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import { statusOf } from '../support/cluster.ts';

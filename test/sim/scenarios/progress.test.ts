@@ -6,7 +6,7 @@ import type { StatusReport } from '../../../src/api/requests.ts';
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import type { BehindCause } from '../../../src/model/progress.ts';
+import type { BehindCause } from '../../../src/model/nodes/progress.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { blockPortBetween, type GrayFault, grayFaults, mildFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';

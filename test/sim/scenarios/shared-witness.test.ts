@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { defaultNode } from '../../../src/model/config.ts';
-import { someNeedNoProof } from '../../../src/model/takeover-needs.ts';
+import { someNeedNoProof } from '../../../src/model/fencing/takeover-needs.ts';
 import type { Host } from '../host.ts';
 import { hostNames, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';

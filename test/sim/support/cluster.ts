@@ -7,7 +7,7 @@ import type {
   ResourceConfig,
   Rule,
 } from '../../../src/model/config.ts';
-import type { FenceDevice } from '../../../src/model/fencing.ts';
+import type { FenceDevice } from '../../../src/model/fencing/fencing.ts';
 import { instanceId, type NodeId } from '../../../src/model/ids.ts';
 import { CalmChecker } from '../checkers/calm-checker.ts';
 import { LogChecker } from '../checkers/log-checker.ts';

@@ -1,6 +1,6 @@
 import type { CloneConfig } from '../../../src/model/config.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { Observer, Violation } from '../observer.ts';
 import type { Activation } from '../world.ts';
 

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { ApiRequest, ApiResponse } from '../../../src/api/requests.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { withSwitch } from '../../../src/model/resource-switch.ts';
+import { withSwitch } from '../../../src/model/resources/resource-switch.ts';
 import type { Host } from '../host.ts';
 import { Observer } from '../observer.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';

@@ -8,7 +8,7 @@ import { nextOrders } from '../../../src/core/transition/next-orders.ts';
 import type { Command } from '../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
-import { VOTERS_MAX } from '../../../src/model/survival.ts';
+import { VOTERS_MAX } from '../../../src/model/quorum/survival.ts';
 import { FEATURE_LEVEL, VERSION } from '../../../src/model/version.ts';
 import { emptyImage } from '../disk-image.ts';
 import { addressesOf } from '../host.ts';

@@ -1,5 +1,5 @@
 /** What users of other cluster managers have reported of large clusters, as drills for tests and benches. */
-import { VOTERS_MAX } from '../../../src/model/survival.ts';
+import { VOTERS_MAX } from '../../../src/model/quorum/survival.ts';
 import type { LargeCluster } from './large-cluster.ts';
 
 /** After its start a heart promises nothing for this long (R8). */

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
-import { allPrimitives, primitiveById } from '../../../src/model/resources.ts';
+import { allPrimitives, primitiveById } from '../../../src/model/resources/resources.ts';
 import { allRunning } from '../checkers/change-checker.ts';
 import { familyOf, serviceOf } from '../definitions.ts';
 import type { Host } from '../host.ts';

@@ -8,7 +8,7 @@ import { tasks } from '../../../src/features/tasks/state.ts';
 import type { Values } from '../../../src/model/arguments/argument.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
-import { primitivesOf } from '../../../src/model/resources.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { HealthHost } from '../features/health.ts';
 import type { Host } from '../host.ts';
 import { between, exponential } from '../random-streams.ts';

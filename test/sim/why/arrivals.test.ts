@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { utcText } from '../../../src/model/utc-time.ts';
+import { utcText } from '../../../src/model/text/utc-time.ts';
 import { withAllFeatures } from '../all-features.ts';
 import { HealthHost, withHealth } from '../features/health.ts';
 import { grayFaults } from '../gray-faults.ts';

@@ -1,6 +1,6 @@
 import type { CauseKind } from '../../../src/model/cause-order.ts';
-import { addRule } from '../../../src/model/config-file/edit-config.ts';
-import { editText, removeAt, setAt } from '../../../src/model/config-file/edit-text.ts';
+import { addRule } from '../../../src/model/config-file/edits/edit-config.ts';
+import { editText, removeAt, setAt } from '../../../src/model/config-file/edits/edit-text.ts';
 import { type InstanceId, instanceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { Undo } from '../faults.ts';

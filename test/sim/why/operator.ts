@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { changeConfig } from '../../../src/cli/change.ts';
+import { changeConfig } from '../../../src/cli/changes/change.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { ControlServer } from '../../../src/daemon/control-server.ts';
 import { type CommandEnd, runCommand } from '../../cli/support/run-command.ts';

@@ -2,10 +2,10 @@ import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
+import { weaknessesIn } from '../../../model/nodes/weaknesses.ts';
 import { unmetIn } from '../../../model/readiness/host-needs.ts';
 import { lacksIn, listeningIn } from '../../../model/readiness/lacks.ts';
 import { counted } from '../../../model/reason-text.ts';
-import { weaknessesIn } from '../../../model/weaknesses.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { checkKnown, nodeNames } from '../../known-names.ts';
 

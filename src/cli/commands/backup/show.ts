@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { safeText } from '../../../screen/safe-text.ts';
-import { type BackupContent, readBackup } from '../../backup-file.ts';
+import { type BackupContent, readBackup } from '../../backup/backup-file.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { switchFlag } from '../../flags.ts';
 

@@ -7,11 +7,11 @@ import type { CreateOptions, CreateReport } from '../../../provision/remote/crea
 import type { WantedHost } from '../../../provision/remote/survey.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
-import { readConfigFile } from '../../config-input.ts';
 import { dryRunFlag } from '../../flags.ts';
+import { readConfigFile } from '../../input/config-input.ts';
 import { endLines, planLines } from '../../render/create-lines.ts';
 import { ProgressLines } from '../../render/progress-lines.ts';
-import { SshCommand } from '../../ssh-command.ts';
+import { SshCommand } from '../../set-up/ssh-command.ts';
 import {
   type BuildFlags,
   buildFlags,
@@ -21,7 +21,7 @@ import {
   type SshFlags,
   sshFlags,
   sshOptions,
-} from '../../ssh-flags.ts';
+} from '../../set-up/ssh-flags.ts';
 import { UserError } from '../../user-error.ts';
 
 interface Flags extends SshFlags, BuildFlags {
@@ -125,7 +125,7 @@ type WantedConfig = CreateOptions['config'];
 
 /** The file, or a configuration without resources; with the roles that the flags say. */
 async function wantedConfig(name: string | undefined, flags: Flags): Promise<WantedConfig> {
-  const { setNode } = await import('../../../model/config-file/edit-config.ts');
+  const { setNode } = await import('../../../model/config-file/edits/edit-config.ts');
   const { readConfig } = await import('../../../model/config-file/read-config.ts');
   let written = await startText(name, flags);
   for (const role of ['voter', 'learner', 'witness'] as const) {
@@ -168,7 +168,7 @@ async function startText(name: string | undefined, flags: Flags): Promise<string
     return writeConfig({ name, options, nodes: {}, resources: [], rules: [] });
   }
   const { text: written, config } = await readConfigFile(flags.file);
-  const { refuseLateProblems } = await import('../../late-problems.ts');
+  const { refuseLateProblems } = await import('../../apply/late-problems.ts');
   await refuseLateProblems(flags.file, { text: written, config }, undefined);
   if (name !== undefined && config.name !== name) {
     throw new UserError(

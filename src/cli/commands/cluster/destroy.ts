@@ -5,8 +5,8 @@ import type { DestroyReport } from '../../../provision/remote/destroy-cluster.ts
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, yesFlag } from '../../flags.ts';
 import { ProgressLines } from '../../render/progress-lines.ts';
-import { SshCommand } from '../../ssh-command.ts';
-import { readHosts, type SshFlags, sshFlags, sshOptions } from '../../ssh-flags.ts';
+import { SshCommand } from '../../set-up/ssh-command.ts';
+import { readHosts, type SshFlags, sshFlags, sshOptions } from '../../set-up/ssh-flags.ts';
 
 interface Flags extends SshFlags {
   nodes: string[];

@@ -3,10 +3,10 @@ import { option, string as text } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { InitReport } from '../../../provision/local-types.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { readConfigFile } from '../../config-input.ts';
-import { type LocalFlags, localFlags, readLocalFlags } from '../../local-flags.ts';
-import { localProvision } from '../../local-provision.ts';
-import { startAdvice } from '../../start-advice.ts';
+import { readConfigFile } from '../../input/config-input.ts';
+import { type LocalFlags, localFlags, readLocalFlags } from '../../set-up/local-flags.ts';
+import { localProvision } from '../../set-up/local-provision.ts';
+import { startAdvice } from '../../set-up/start-advice.ts';
 import { UserError } from '../../user-error.ts';
 
 export default class ClusterInit extends ClusterCommand {
@@ -48,7 +48,7 @@ export default class ClusterInit extends ClusterCommand {
       throw new UserError('invalid-config', message, hint);
     }
     if (file !== undefined) {
-      const { refuseLateProblems } = await import('../../late-problems.ts');
+      const { refuseLateProblems } = await import('../../apply/late-problems.ts');
       await refuseLateProblems(String(flags.file), file, undefined);
     }
     const { initCluster } = await localProvision();

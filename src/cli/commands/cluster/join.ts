@@ -1,15 +1,15 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { CLOCK_WARNING_MS } from '../../../api/clock-problems.ts';
-import { clockDifferenceText } from '../../../model/duration.ts';
-import { SYNCHRONIZE_CLOCK } from '../../../model/time-sync.ts';
+import { SYNCHRONIZE_CLOCK } from '../../../model/nodes/time-sync.ts';
+import { clockDifferenceText } from '../../../model/text/duration.ts';
 import type { JoinReport } from '../../../provision/local-types.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { readInput } from '../../config-input.ts';
 import { durationFlag } from '../../flags.ts';
-import { type LocalFlags, localFlags, readLocalFlags } from '../../local-flags.ts';
-import { localProvision } from '../../local-provision.ts';
-import { startAdvice } from '../../start-advice.ts';
+import { readInput } from '../../input/config-input.ts';
+import { type LocalFlags, localFlags, readLocalFlags } from '../../set-up/local-flags.ts';
+import { localProvision } from '../../set-up/local-provision.ts';
+import { startAdvice } from '../../set-up/start-advice.ts';
 
 const JOIN_TIMEOUT_MS = 30_000;
 

@@ -2,11 +2,11 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { isUnwatched } from '../../../api/unwatched-nodes.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { type Done, makeChange } from '../../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
-import { previewEvent } from '../../preview.ts';
-import { joinCommand } from '../../supposed-commands.ts';
-import { waitUntilJoined } from '../../wait-until-settled.ts';
+import { type Done, makeChange } from '../../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { previewEvent } from '../../changes/preview.ts';
+import { joinCommand } from '../../changes/supposed-commands.ts';
+import { waitUntilJoined } from '../../waiting/wait-until-settled.ts';
 
 /** Nodes that stopped with the cluster and whose agents are there: they join by themselves. */
 function comingBack(status: StatusReport): readonly MemberStatus[] {

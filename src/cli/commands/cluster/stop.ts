@@ -1,10 +1,10 @@
 import type { FlagInput } from '@oclif/core/interfaces';
-import { finish } from '../../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
+import { finish } from '../../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { previewCommand } from '../../changes/preview.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
-import { previewCommand } from '../../preview.ts';
-import { waitUntilHalted } from '../../wait-until-settled.ts';
+import { waitUntilHalted } from '../../waiting/wait-until-settled.ts';
 
 export default class ClusterStop extends ChangeCommand {
   static override summary = 'Stop all resources on all nodes, until a boot or `cluster start`.';

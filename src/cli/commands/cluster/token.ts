@@ -1,14 +1,14 @@
 import { integer } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { socketPath } from '../../../client/socket-file.ts';
-import { spanText } from '../../../model/duration.ts';
-import { nodeDirectories } from '../../../model/node-directories.ts';
-import { TOKEN_USES_MAX, tokenUsesRefusal } from '../../../model/token-uses.ts';
+import { nodeDirectories } from '../../../model/nodes/node-directories.ts';
+import { TOKEN_USES_MAX, tokenUsesRefusal } from '../../../model/security/token-uses.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import type { TokenReport } from '../../../provision/local-types.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { durationFlag } from '../../flags.ts';
 import { invoker } from '../../invoker.ts';
-import { localProvision } from '../../local-provision.ts';
+import { localProvision } from '../../set-up/local-provision.ts';
 import { UserError } from '../../user-error.ts';
 
 const LIFETIME_MS = 3_600_000;

@@ -2,24 +2,33 @@ import { integer, string as text } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { compareVersions } from '../../../model/condition-holds.ts';
 import { firstVersionOf, LOWEST_LEVEL, levelOfVersion } from '../../../model/former-levels.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
+import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { VERSION } from '../../../model/version.ts';
-import { checkReconnect, reconnectObstacle } from '../../check-reconnect.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { upgradeFindings } from '../../doctor/upgrade-findings.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../flags.ts';
-import { otherBuilds, otherKinds } from '../../installed-package.ts';
 import { changesBetween } from '../../levels/changes-between.ts';
-import { askLowering, refuseFormerLevel, untilConverted } from '../../lower-level.ts';
-import { readPackageFile, refuseFormerLog, type UpgradePackage } from '../../package-version.ts';
-import { repositoryVersion } from '../../repository-version.ts';
+import { checkReconnect, reconnectObstacle } from '../../nodes/check-reconnect.ts';
 import { sharedWitnesses } from '../../shared-witness.ts';
-import { isDowngrade, quorumObstacle, upgradeObstacle, upgradeOrder } from '../../upgrade-plan.ts';
-import { upgradeNode, watchAfter } from '../../upgrade-run.ts';
+import { otherBuilds, otherKinds } from '../../upgrade/installed-package.ts';
+import { askLowering, refuseFormerLevel, untilConverted } from '../../upgrade/lower-level.ts';
+import {
+  readPackageFile,
+  refuseFormerLog,
+  type UpgradePackage,
+} from '../../upgrade/package-version.ts';
+import { repositoryVersion } from '../../upgrade/repository-version.ts';
+import {
+  isDowngrade,
+  quorumObstacle,
+  upgradeObstacle,
+  upgradeOrder,
+} from '../../upgrade/upgrade-plan.ts';
+import { upgradeNode, watchAfter } from '../../upgrade/upgrade-run.ts';
 import { UserError } from '../../user-error.ts';
 
 interface UpgradeResult {

@@ -3,16 +3,16 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { type ConfigProblem, problemText } from '../../../model/config-file/config-problem.ts';
 import { counted, listText } from '../../../model/reason-text.ts';
-import { allRules } from '../../../model/rule-names.ts';
+import { allRules } from '../../../model/rules/rule-names.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
+import { dataRemarks } from '../../apply/data-warnings.ts';
+import { type FileSurvival, survivalOfFile } from '../../apply/planned-survival.ts';
+import { stuckRulesIn } from '../../apply/stuck-warnings.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { type InputText, invalidConfig, readInput } from '../../config-input.ts';
-import { dataRemarks } from '../../data-warnings.ts';
+import { type InputText, invalidConfig, readInput } from '../../input/config-input.ts';
 import { resourceNames } from '../../known-names.ts';
-import { type FileSurvival, survivalOfFile } from '../../planned-survival.ts';
 import { type RuleView, ruleViews } from '../../render/rule-lines.ts';
-import { stuckRulesIn } from '../../stuck-warnings.ts';
 
 interface CheckResult {
   readonly valid: true;
@@ -39,10 +39,10 @@ export default class ConfigCheck extends ClusterCommand {
     if (read.kind === 'invalid') return this.#inCluster(input, read.problems);
     const { config, part } = read;
     const file = { text: input.text, config };
-    const { presentCluster, refuseLateProblems } = await import('../../late-problems.ts');
+    const { presentCluster, refuseLateProblems } = await import('../../apply/late-problems.ts');
     const present = await presentCluster(config);
     await refuseLateProblems(args.file, file, present);
-    const { configRemarks } = await import('../../../model/config-file/config-remarks.ts');
+    const { configRemarks } = await import('../../../model/config-file/checks/config-remarks.ts');
     const remarks = configRemarks(file.text, config, args.file, [
       ...stuckRulesIn(config, present?.status),
       ...dataRemarks(config, present?.status),
@@ -52,7 +52,7 @@ export default class ConfigCheck extends ClusterCommand {
     this.log(`${args.file}: ${what} is valid (${counted(resources, 'resource', 'resources')})`);
     const rules = ruleViews(allRules(config));
     for (const { id, text } of rules) this.log(`  ${id}: ${text}`);
-    const { checkSentences } = await import('../../../model/config-file/check-sentences.ts');
+    const { checkSentences } = await import('../../../model/config-file/checks/check-sentences.ts');
     for (const sentence of checkSentences(config)) this.log(safeText(`  ${sentence}`));
     for (const remark of remarks) {
       this.log(this.paint('warn', safeText(`! ${problemText(remark)}`)));
@@ -70,7 +70,7 @@ export default class ConfigCheck extends ClusterCommand {
 
   /** A part may name things of other parts, which only the cluster knows. */
   async #inCluster(input: InputText, problems: readonly ConfigProblem[]): Promise<CheckResult> {
-    const { partInput, withPartFile } = await import('../../part-file.ts');
+    const { partInput, withPartFile } = await import('../../apply/part-file.ts');
     const part = partInput(input);
     if (part === undefined) throw invalidConfig(input.name, problems);
     const [present, status] = await Promise.all([this.client.config(), this.client.status()]).catch(
@@ -81,7 +81,7 @@ export default class ConfigCheck extends ClusterCommand {
       },
     );
     const { config } = await withPartFile({ history: this.client, present, status }, part);
-    const { refuseLateProblems } = await import('../../late-problems.ts');
+    const { refuseLateProblems } = await import('../../apply/late-problems.ts');
     const cluster = { members: status.facts.members, config: present.config };
     await refuseLateProblems(input.name, { text: input.text, config }, cluster);
     const own = Object.values(config.parts?.[part.part] ?? {}).flat();

@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { ApplyCommand, type ApplyReport } from '../../apply-command.ts';
+import { ApplyCommand, type ApplyReport } from '../../apply/apply-command.ts';
 import { yesFlag } from '../../flags.ts';
 import { checkPartName } from '../../known-names.ts';
 

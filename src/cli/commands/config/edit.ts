@@ -5,10 +5,10 @@ import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { runProgram } from '../../../programs/run-program.ts';
-import { finish, generatedText, writeText } from '../../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
-import { readConfigFile } from '../../config-input.ts';
-import { risksOf } from '../../planned-survival.ts';
+import { risksOf } from '../../apply/planned-survival.ts';
+import { finish, generatedText, writeText } from '../../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { readConfigFile } from '../../input/config-input.ts';
 import { quoted } from '../../render/command-lines.ts';
 import { errorLines, reportedError } from '../../report-error.ts';
 import { UserError } from '../../user-error.ts';
@@ -51,7 +51,7 @@ export default class ConfigEdit extends ChangeCommand {
 
   /** Opens the editor until the text is valid, or the user quits. */
   async #validText(file: EditedFile, config: ClusterConfig): Promise<string> {
-    const { refuseLateProblems } = await import('../../late-problems.ts');
+    const { refuseLateProblems } = await import('../../apply/late-problems.ts');
     const { members } = (await this.client.status()).facts;
     for (;;) {
       const text = await file.edit();

@@ -8,10 +8,10 @@ import { isName } from '../../../model/ids.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { readBytes } from '../../config-input.ts';
 import { switchFlag } from '../../flags.ts';
-import { checkImport, problemLines } from '../../import-check.ts';
-import { noteLines } from '../../import-notes.ts';
+import { checkImport, problemLines } from '../../import/import-check.ts';
+import { noteLines } from '../../import/import-notes.ts';
+import { readBytes } from '../../input/config-input.ts';
 import { UserError } from '../../user-error.ts';
 
 export default class ImportKeepalived extends ClusterCommand {

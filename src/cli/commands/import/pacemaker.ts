@@ -4,9 +4,9 @@ import type { ImportedCib } from '../../../import/pacemaker/import-cib.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { checkImport, problemLines } from '../../import-check.ts';
-import { noteLines } from '../../import-notes.ts';
-import { readPacemaker } from '../../pacemaker-input.ts';
+import { checkImport, problemLines } from '../../import/import-check.ts';
+import { noteLines } from '../../import/import-notes.ts';
+import { readPacemaker } from '../../input/pacemaker-input.ts';
 
 export default class ImportPacemaker extends ClusterCommand {
   static override summary = 'Convert a Pacemaker configuration to YAML.';
@@ -42,7 +42,7 @@ async function importer(): Promise<(text: string) => ImportedCib | Promise<Impor
   const { parseCib } = await import('../../../import/pacemaker/parse-cib.ts');
   const nowS = Math.floor(Date.now() / 1000);
   const withAdvice = async (text: string, agents: Iterable<string>): Promise<ImportedCib> => {
-    const { installedMetadata } = await import('../../installed-metadata.ts');
+    const { installedMetadata } = await import('../../import/installed-metadata.ts');
     const found = await installedMetadata(agents);
     return importCib(text, nowS, (provider, type) => found.get(`${provider}/${type}`));
   };

@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { AddReport } from '../../../provision/remote/add-node.ts';
-import { AddCommand } from '../../add-command.ts';
+import { AddCommand } from '../../changes/add-command.ts';
 
 export default class NodeAdd extends AddCommand {
   static override summary = 'Add a server to this cluster, over SSH.';

@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { AddReport } from '../../../provision/remote/add-node.ts';
-import { AddCommand, type AddFlags } from '../../add-command.ts';
+import { AddCommand, type AddFlags } from '../../changes/add-command.ts';
 import { confirmOff } from '../../confirm.ts';
 import { typedFlag, yesFlag } from '../../flags.ts';
 

@@ -8,7 +8,7 @@ import {
   type PacemakerLink,
   pacemakerLinks,
   removeLinks,
-} from '../../pacemaker-links.ts';
+} from '../../import/pacemaker-links.ts';
 import { UserError } from '../../user-error.ts';
 
 /** Hooks and their rules for sudo have this path in their text. */

@@ -1,17 +1,17 @@
 import { string } from '@oclif/core/args';
 import { integer, string as text } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { isProbablyMistyped } from '../../../model/agents/missing-agent.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { resourceId } from '../../../model/ids.ts';
-import { isProbablyMistyped } from '../../../model/missing-agent.ts';
 import { safeText } from '../../../screen/safe-text.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
+import { dataWarnings } from '../../apply/data-warnings.ts';
+import { unstoppableWarnings } from '../../apply/unstoppable-warnings.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { createResource, parseParameters } from '../../changes/create-resource.ts';
+import { fullAgentName } from '../../changes/full-agent-name.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
-import { createResource, parseParameters } from '../../create-resource.ts';
-import { dataWarnings } from '../../data-warnings.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
-import { fullAgentName } from '../../full-agent-name.ts';
-import { unstoppableWarnings } from '../../unstoppable-warnings.ts';
 
 interface CreateFlags {
   group: string | undefined;
@@ -82,7 +82,7 @@ export default class ResourceCreate extends ChangeCommand {
       const { readConfig } = await import('../../../model/config-file/read-config.ts');
       const read = readConfig(text);
       if (read.kind === 'invalid') return;
-      const { hazardLines } = await import('../../../model/config-file/config-hazards.ts');
+      const { hazardLines } = await import('../../../model/config-file/checks/config-hazards.ts');
       this.doubt(hazardLines(read.config, before));
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
       this.doubt(dataWarnings(read.config, await this.client.status(), args.name));

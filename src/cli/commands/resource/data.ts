@@ -12,16 +12,16 @@ import {
 import { dataChange, usersWith } from '../../../model/local-data/data-change.ts';
 import { dataTies } from '../../../model/local-data/data-ties.ts';
 import type { DataUser } from '../../../model/local-data/data-users.ts';
+import type { Remedy } from '../../../model/quorum/survival.ts';
 import { dataNamesText, listText } from '../../../model/reason-text.ts';
-import type { Remedy } from '../../../model/survival.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { remedyLines } from '../../../screen/survival-lines.ts';
-import { makeChange } from '../../change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../change-command.ts';
+import { makeChange } from '../../changes/change.ts';
+import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { previewCommand } from '../../changes/preview.ts';
 import { confirm } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
 import { checkKnown, nodeNames, resourceNames } from '../../known-names.ts';
-import { previewCommand } from '../../preview.ts';
 import { UserError } from '../../user-error.ts';
 
 /** The data of one resource. */

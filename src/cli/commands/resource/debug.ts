@@ -1,7 +1,7 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { DebugAnswer } from '../../../client/control-client.ts';
-import { utcText } from '../../../model/utc-time.ts';
+import { utcText } from '../../../model/text/utc-time.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { switchFlag } from '../../flags.ts';

@@ -1,11 +1,11 @@
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { type ChangeOptions, type ChangeResult, changeConfig } from '../../change.ts';
-import { type ChangeReport, changeOptions } from '../../change-command.ts';
+import { type ChangeOptions, type ChangeResult, changeConfig } from '../../changes/change.ts';
+import { type ChangeReport, changeOptions } from '../../changes/change-command.ts';
 import { confirm } from '../../confirm.ts';
 import { yesFlag } from '../../flags.ts';
 import { checkChangeable, resourceNames } from '../../known-names.ts';
-import { ResourceCommand } from '../../resource-command.ts';
+import { ResourceCommand } from '../../resources/resource-command.ts';
 
 export default class ResourceDelete extends ResourceCommand {
   static override summary = 'Stop and delete a resource with its rules.';
@@ -33,7 +33,7 @@ async function deleteResource(
   yes: boolean,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
-  const editing = await import('../../../model/config-file/edit-config.ts');
+  const editing = await import('../../../model/config-file/edits/edit-config.ts');
   const { config, source } = await client.config();
   checkChangeable(config, resource);
   if (source !== undefined && resourceNames(config.resources).includes(resource)) {

@@ -1,12 +1,12 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
-import type { AgentMetadata, AgentParameter } from '../../../model/agent-metadata.ts';
-import { durationText } from '../../../model/duration.ts';
+import type { AgentMetadata, AgentParameter } from '../../../model/agents/agent-metadata.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import type { Paint } from '../../../screen/paint.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { tableLines } from '../../../screen/table.ts';
+import { fullAgentName } from '../../changes/full-agent-name.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
-import { fullAgentName } from '../../full-agent-name.ts';
 
 export default class ResourceDescribe extends ClusterCommand {
   static override summary =

@@ -1,14 +1,14 @@
 import { nearestWord } from '../../../base/nearest-word.ts';
-import type { Setting } from '../../../model/config-file/edit-parts.ts';
-import { type ChangeReport, changeOptions } from '../../change-command.ts';
+import type { Setting } from '../../../model/config-file/edits/edit-parts.ts';
+import { type ChangeReport, changeOptions } from '../../changes/change-command.ts';
 import {
   parseSettings,
   setSettings,
   settingsText,
   warningOfChange,
-} from '../../change-settings.ts';
+} from '../../changes/change-settings.ts';
 import { checkChangeable, checkKnown, resourceNames } from '../../known-names.ts';
-import { ResourceCommand } from '../../resource-command.ts';
+import { ResourceCommand } from '../../resources/resource-command.ts';
 import { UserError } from '../../user-error.ts';
 
 const example = 'restarts=5, start.timeout=90s, with.port=8080';
@@ -35,7 +35,7 @@ export default class ResourceSet extends ResourceCommand {
       throw new UserError('bad-request', `no setting of ${resource} is given`, example);
     }
     await checkKeys(settings);
-    const { placeOf } = await import('../../../model/config-file/edit-config.ts');
+    const { placeOf } = await import('../../../model/config-file/edits/edit-config.ts');
     const check = warningOfChange(this.client, (lines) => this.doubt(lines));
     const result = await setSettings(
       this.client,

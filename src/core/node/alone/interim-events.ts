@@ -1,4 +1,4 @@
-import { beyondLease } from '../../../model/beyond-lease.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import type { Happening, LocalHappening } from '../../../model/event.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';

@@ -1,7 +1,7 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { needsFirstPlace } from '../../../model/local-data/data-ties.ts';
-import type { ResourceSwitch } from '../../../model/resource-switch.ts';
+import type { ResourceSwitch } from '../../../model/resources/resource-switch.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';

@@ -1,7 +1,11 @@
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive, type NodeId, type ResourceId } from '../../../model/ids.ts';
 import { type Outcome, unchanged } from '../../../model/outcome.ts';
-import { type ResourceSwitch, switchText, withSwitch } from '../../../model/resource-switch.ts';
+import {
+  type ResourceSwitch,
+  switchText,
+  withSwitch,
+} from '../../../model/resources/resource-switch.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext, Unstamped } from '../context.ts';

@@ -2,8 +2,8 @@ import type { ApiRequest, InterimReport } from '../../../api/requests.ts';
 import { unreachable } from '../../../base/assert.ts';
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
 import type { ClusterConfig, Settings } from '../../../model/config.ts';
-import { PARTNER_WAIT_MS } from '../../../model/equal-pair.ts';
 import type { LocalHappening } from '../../../model/event.ts';
+import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import {
   type InstanceId,
   isExclusive,
@@ -11,13 +11,13 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../../model/ids.ts';
+import { mayRunAlone } from '../../../model/lease/runs-alone.ts';
+import { PARTNER_WAIT_MS } from '../../../model/quorum/equal-pair.ts';
 import type { Lack } from '../../../model/readiness/lacks.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import type { ResourceSwitch } from '../../../model/resource-switch.ts';
-import { allPrimitives } from '../../../model/resources.ts';
-import { mayRunAlone } from '../../../model/runs-alone.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import type { ResourceSwitch } from '../../../model/resources/resource-switch.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { type InstanceStatus, isAlive, works } from '../../../model/status.ts';
-import { mayOverlap } from '../../../model/takeover-needs.ts';
 import { Executor } from '../../executor/executor.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from '../../executor/executor-io.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';

@@ -1,4 +1,8 @@
-import { type ResourceSwitch, switchText, withSwitch } from '../../../model/resource-switch.ts';
+import {
+  type ResourceSwitch,
+  switchText,
+  withSwitch,
+} from '../../../model/resources/resource-switch.ts';
 import type { NodeContext } from '../context.ts';
 import type { CurrentReads } from '../log/current-reads.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';

@@ -1,8 +1,8 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
-import { EVICTION_LEVEL } from '../../../model/eviction.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { isOwnFault } from '../../../model/progress.ts';
-import { holdsOnlyOverlap } from '../../../model/runs-alone.ts';
+import { holdsOnlyOverlap } from '../../../model/lease/runs-alone.ts';
+import { EVICTION_LEVEL } from '../../../model/nodes/eviction.ts';
+import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type NodeContext, peerView } from '../context.ts';
 import { Heirs } from '../leader/heirs.ts';
 

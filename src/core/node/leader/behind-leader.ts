@@ -1,8 +1,8 @@
 import { Basis } from '../../../base/basis.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
-import { BEHIND_LEVEL } from '../../../model/behind.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { isOwnFault } from '../../../model/progress.ts';
+import { BEHIND_LEVEL } from '../../../model/nodes/behind.ts';
+import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';

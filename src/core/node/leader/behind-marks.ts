@@ -1,9 +1,9 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
-import { BEHIND_LEVEL } from '../../../model/behind.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { BEHIND_LEVEL } from '../../../model/nodes/behind.ts';
+import { type BehindCause, isOwnFault } from '../../../model/nodes/progress.ts';
 import type { Plan } from '../../../model/plan.ts';
-import { type BehindCause, isOwnFault } from '../../../model/progress.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { later, type NodeContext } from '../context.ts';

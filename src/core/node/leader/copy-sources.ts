@@ -1,7 +1,7 @@
-import { copyAttribute } from '../../../model/copy-holders.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { PlannedAction } from '../../../model/plan.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { copyAttribute } from '../../../model/resources/copy-holders.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import type { NodeContext } from '../context.ts';
 
 /**

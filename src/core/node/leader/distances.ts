@@ -1,7 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import type { Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { FAR_MS, SITES_LEVEL } from '../../../model/sites.ts';
+import { FAR_MS, SITES_LEVEL } from '../../../model/nodes/sites.ts';
 import { later, type NodeContext, peerView, roundTripMs } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';

@@ -1,11 +1,11 @@
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
-import { holdsUp } from '../../../model/behind.ts';
 import type { Command } from '../../../model/command.ts';
-import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { isOwnFault, type Progress } from '../../../model/progress.ts';
+import { holdsOnlyOverlap } from '../../../model/lease/runs-alone.ts';
+import { holdsUp } from '../../../model/nodes/behind.ts';
+import { EVICTION_LEVEL, type Eviction } from '../../../model/nodes/eviction.ts';
+import { isOwnFault, type Progress } from '../../../model/nodes/progress.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
-import { holdsOnlyOverlap } from '../../../model/runs-alone.ts';
 import { presentDisruption } from '../../../model/standing/disruption.ts';
 import { refusalText } from '../../../model/standing/harm.ts';
 import type { MemberStatus, Order } from '../../../model/status.ts';

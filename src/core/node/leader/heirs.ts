@@ -1,8 +1,8 @@
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
-import { canBeFenced } from '../../../model/fencing.ts';
+import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { mayRunTwice } from '../../../model/outlasting.ts';
+import { mayRunTwice } from '../../../model/lease/outlasting.ts';
 import type { Plan } from '../../../model/plan.ts';
+import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import type { Harm } from '../../../model/standing/harm.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { Guard, type Place } from '../../scheduler/faults/guard.ts';

@@ -1,7 +1,7 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import { compareText } from '../../../base/order.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { siteOf } from '../../../model/sites.ts';
+import { siteOf } from '../../../model/nodes/sites.ts';
 import { majority } from '../../raft/quorum.ts';
 import { isBehind, isHeard, type NodeContext, peerView } from '../context.ts';
 import { isWitness } from '../witness-role.ts';

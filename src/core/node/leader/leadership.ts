@@ -4,7 +4,7 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { PlannedAction } from '../../../model/plan.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { SAVED_FORMAT } from '../../../model/saved-state.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
 import { FED_HEARTBEAT_MS } from '../../raft/feeding.ts';

@@ -1,8 +1,8 @@
 import { INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../../../model/config.ts';
-import { copyKey, leftOutCopies } from '../../../model/fitness.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Assignment, Snapshot } from '../../../model/plan.ts';
-import { resourceContains } from '../../../model/resources.ts';
+import { copyKey, leftOutCopies } from '../../../model/resources/fitness.ts';
+import { resourceContains } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 

@@ -1,10 +1,10 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
+import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { influencesOf, reachedFrom } from '../../../model/runs/neighbours.ts';
 import { works } from '../../../model/status.ts';
-import { mayOverlap } from '../../../model/takeover-needs.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { withoutGivenUp } from '../../store/silent.ts';

@@ -1,7 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { type BehindCause, isOwnFault } from '../../../model/progress.ts';
+import { type BehindCause, isOwnFault } from '../../../model/nodes/progress.ts';
 import { isHeard, later, type NodeContext, peerView, progressOf } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 

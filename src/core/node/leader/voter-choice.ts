@@ -1,9 +1,9 @@
 import { sortedBy } from '../../../base/order.ts';
 import { type ClusterConfig, defaultNode, type NodeConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { siteOf } from '../../../model/sites.ts';
+import { siteOf } from '../../../model/nodes/sites.ts';
+import { VOTERS_MIN } from '../../../model/quorum/survival.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { VOTERS_MIN } from '../../../model/survival.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
 
 /** A voter that is away for this long loses its vote also if no learner can take it. */

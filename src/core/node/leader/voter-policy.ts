@@ -1,9 +1,9 @@
 import { sortedBy } from '../../../base/order.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { sharedWitnessesIn } from '../../../model/shared-witness.ts';
+import { sharedWitnessesIn } from '../../../model/quorum/shared-witness.ts';
+import { VOTERS_MAX, VOTERS_MIN } from '../../../model/quorum/survival.ts';
+import { twoNodeLack } from '../../../model/quorum/two-node.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { VOTERS_MAX, VOTERS_MIN } from '../../../model/survival.ts';
-import { twoNodeLack } from '../../../model/two-node.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
 import {
   AWAY_MS,

@@ -3,7 +3,7 @@ import { addMs, type Instant } from '../../../base/instant.ts';
 import { type Command, isForSection } from '../../../model/command.ts';
 import { commandLevels } from '../../../model/former-levels.ts';
 import type { Outcome } from '../../../model/outcome.ts';
-import { isSealed, sealedLines } from '../../../model/witness-view.ts';
+import { isSealed, sealedLines } from '../../../model/quorum/witness-view.ts';
 import type { RaftInput } from '../../raft/contract.ts';
 import type { Entry, RaftSnapshot } from '../../raft/entry.ts';
 import { ClusterState } from '../../store/cluster-state.ts';

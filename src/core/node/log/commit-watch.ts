@@ -1,5 +1,5 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
-import { AGE_LIMIT_MS } from '../../../model/progress.ts';
+import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
 import type { Raft } from '../../raft/raft.ts';
 
 /**

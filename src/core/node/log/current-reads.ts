@@ -1,6 +1,6 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { SITES_LEVEL } from '../../../model/sites.ts';
+import { SITES_LEVEL } from '../../../model/nodes/sites.ts';
 import { majority } from '../../raft/quorum.ts';
 import { isWorker, later, type NodeContext, roundTripMs } from '../context.ts';
 import type { NodePart, Role } from '../node-part.ts';

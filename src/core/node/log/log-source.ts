@@ -2,7 +2,7 @@ import { Basis } from '../../../base/basis.ts';
 import type { Instant } from '../../../base/instant.ts';
 import { textHash } from '../../../base/text-hash.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { FAR_MS } from '../../../model/sites.ts';
+import { FAR_MS } from '../../../model/nodes/sites.ts';
 import { isBehind, isWorker, later, type NodeContext, peerView, roundTripMs } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';

@@ -1,5 +1,5 @@
 import type { Command } from '../../../model/command.ts';
-import { isSealed } from '../../../model/witness-view.ts';
+import { isSealed } from '../../../model/quorum/witness-view.ts';
 import { noConfiguration } from '../../raft/configuration.ts';
 import type { CommandView } from '../../raft/contract.ts';
 import { Raft } from '../../raft/raft.ts';

@@ -1,4 +1,4 @@
-import { CLOCKS_AGREE_MS } from '../../../model/time-sync.ts';
+import { CLOCKS_AGREE_MS } from '../../../model/nodes/time-sync.ts';
 
 /**
  * The clock that a leader gives the cluster: its own, unless more nodes agree on another one. Between as many nodes it stays the

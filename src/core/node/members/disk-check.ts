@@ -1,5 +1,5 @@
 import type { Instant } from '../../../base/instant.ts';
-import type { BehindCause } from '../../../model/progress.ts';
+import type { BehindCause } from '../../../model/nodes/progress.ts';
 import type { NodeContext } from '../context.ts';
 import { type Slowness, TimedCheck } from './timed-check.ts';
 

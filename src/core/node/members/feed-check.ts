@@ -1,6 +1,6 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import type { BehindCause } from '../../../model/progress.ts';
+import type { BehindCause } from '../../../model/nodes/progress.ts';
 import { type NodeContext, peerView } from '../context.ts';
 import { answersEchoes, type Echo, PADDING } from './echoes.ts';
 import { type Slowness, TimedCheck } from './timed-check.ts';

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import { earliest, type Instant } from '../../../base/instant.ts';
 import type { Prng } from '../../../base/prng.ts';
-import { type FencedFailure, failuresToFence } from '../../../model/failure-fencing.ts';
+import { type FencedFailure, failuresToFence } from '../../../model/fencing/failure-fencing.ts';
 import {
   type FenceRunResult,
   type FencingConfig,
@@ -9,9 +9,9 @@ import {
   isProofOf,
   mayLookAt,
   noFencing,
-} from '../../../model/fencing.ts';
+} from '../../../model/fencing/fencing.ts';
+import type { UnfencedMark } from '../../../model/fencing/unfencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import type { UnfencedMark } from '../../../model/unfencing.ts';
 import { FenceLeader, type FenceLeaderEffect } from '../../fencing/fence-leader.ts';
 import { FenceRunner, type FenceRunnerEffect } from '../../fencing/fence-runner.ts';
 import { RACE_REQUEST } from '../../fencing/pair-race.ts';

@@ -1,13 +1,13 @@
 import { Basis } from '../../../base/basis.ts';
 import { sortedTexts } from '../../../base/order.ts';
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { isBound } from '../../../model/clone-shape.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { PAUSE_LEVEL } from '../../../model/hiccup.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';
 import { unitOf } from '../../../model/kinds/kinds.ts';
-import { isOnlyPaused, leaseLostOption } from '../../../model/lease-lost.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { PAUSE_LEVEL } from '../../../model/lease/hiccup.ts';
+import { isOnlyPaused, leaseLostOption } from '../../../model/lease/lease-lost.ts';
+import { isBound } from '../../../model/resources/clone-shape.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { GuardEntry } from '../../membership/heart-protocol.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';

@@ -1,12 +1,12 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant } from '../../../base/instant.ts';
 import { isSameData } from '../../../base/same-data.ts';
-import { detectMinMsOf, isLargeCluster } from '../../../model/cluster-size.ts';
 import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
-import { PAUSE_LEVEL } from '../../../model/hiccup.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
-import { pauseMaxMsOf } from '../../../model/lease-lost.ts';
+import { PAUSE_LEVEL } from '../../../model/lease/hiccup.ts';
+import { pauseMaxMsOf } from '../../../model/lease/lease-lost.ts';
+import { detectMinMsOf, isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import type { Configure } from '../../membership/heart-parts.ts';
 import type { HeartPeer, HeartTiming, HeartToAgent } from '../../membership/heart-protocol.ts';
 import { marginMs } from '../../membership/margin.ts';

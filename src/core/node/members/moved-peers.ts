@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../model/ids.ts';
-import { withAddresses } from '../../../model/member-links.ts';
+import { withAddresses } from '../../../model/network/member-links.ts';
 import type { MemberAddress } from '../../../model/status.ts';
 
 /** Addresses of another node that an operator has set on this machine while the cluster could not announce them. */

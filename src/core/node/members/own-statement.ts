@@ -5,7 +5,7 @@ import {
   type BehindCause,
   type Testimony,
   WITNESS_CHECK_MS,
-} from '../../../model/progress.ts';
+} from '../../../model/nodes/progress.ts';
 import type { AgentProgress, HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
 import { onlyVoterOf } from '../alone/interim-state.ts';

@@ -3,11 +3,11 @@ import type { TwoNodeReport, TwoNodeWhy } from '../../../api/two-node-report.ts'
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { Prng } from '../../../base/prng.ts';
 import { defaultOptions } from '../../../model/config.ts';
-import type { Eviction } from '../../../model/eviction.ts';
-import { type FenceRequest, type FenceTry, noFencing } from '../../../model/fencing.ts';
+import { type FenceRequest, type FenceTry, noFencing } from '../../../model/fencing/fencing.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { twoNodeLack } from '../../../model/two-node.ts';
+import type { Eviction } from '../../../model/nodes/eviction.ts';
+import { twoNodeLack } from '../../../model/quorum/two-node.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { PairRace, type RaceEffect } from '../../fencing/pair-race.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { Pair, type PairEffect, type PairFacts, type PairMessage } from '../../membership/pair.ts';

@@ -1,7 +1,7 @@
 import type { ProgressReport } from '../../../api/progress-report.ts';
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { AGE_LIMIT_MS, type Progress, type Testimony } from '../../../model/progress.ts';
+import { AGE_LIMIT_MS, type Progress, type Testimony } from '../../../model/nodes/progress.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { inInstants } from '../../membership/peer-progress.ts';
 import { isWorker, type NodeContext, peerView } from '../context.ts';

@@ -1,7 +1,7 @@
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import { EVICTION_LEVEL, type Eviction } from '../../../model/eviction.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { isOwnFault } from '../../../model/progress.ts';
+import { EVICTION_LEVEL, type Eviction } from '../../../model/nodes/eviction.ts';
+import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type NodeContext, peerView, progressOf } from '../context.ts';
 import { CONFIRM_MS } from '../leader/evictions.ts';
 import { Heirs } from '../leader/heirs.ts';

@@ -2,7 +2,7 @@ import type { AssumedReport } from '../../../api/pair-report.ts';
 import { quorumState } from '../../../api/quorum.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
-import { mayRunAlone } from '../../../model/runs-alone.ts';
+import { mayRunAlone } from '../../../model/lease/runs-alone.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { isSettled } from '../../transition/next-orders.ts';

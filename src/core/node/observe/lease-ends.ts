@@ -1,8 +1,8 @@
 /** Which instances of this node the heart stops, as far as the applied log knows them. */
 
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { isBound } from '../../../model/clone-shape.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { isBound } from '../../../model/resources/clone-shape.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
 import { needsLease, workOf } from '../work/instance-work.ts';

@@ -1,8 +1,8 @@
 import type { Instant } from '../../../base/instant.ts';
-import { isBound } from '../../../model/clone-shape.ts';
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';
-import { AGE_LIMIT_MS } from '../../../model/progress.ts';
+import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
+import { isBound } from '../../../model/resources/clone-shape.ts';
 import { probeOperation } from '../../executor/operations.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';

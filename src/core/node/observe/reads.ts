@@ -1,9 +1,9 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../api/requests.ts';
 import { isRunAlone, seenExplanation } from '../../../api/seen-explanation.ts';
 import { explain } from '../../../explain/explain.ts';
-import { canBeFenced } from '../../../model/fencing.ts';
+import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
-import { resourceById } from '../../../model/resources.ts';
+import { resourceById } from '../../../model/resources/resources.ts';
 import { placementsOf } from '../../scheduler/explain-placement.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

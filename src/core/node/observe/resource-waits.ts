@@ -1,10 +1,10 @@
 import { floatingOf, healthChecks, placedWith } from '../../../model/health/health-checks.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { mustRunOnce } from '../../../model/outlasting.ts';
+import { mustRunOnce } from '../../../model/lease/outlasting.ts';
 import { patienceWithConnection, patienceWithServer } from '../../../model/patience/patience.ts';
 import type { Waits } from '../../../model/patience/patience-text.ts';
-import { chainTo, settingsOf } from '../../../model/resource-settings.ts';
-import { resourceContains } from '../../../model/resources.ts';
+import { chainTo, settingsOf } from '../../../model/resources/resource-settings.ts';
+import { resourceContains } from '../../../model/resources/resources.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { nodePatience } from '../work/own-patience.ts';
 

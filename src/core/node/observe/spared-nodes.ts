@@ -1,6 +1,6 @@
 import type { ProgressReport } from '../../../api/progress-report.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { isOwnFault } from '../../../model/progress.ts';
+import { isOwnFault } from '../../../model/nodes/progress.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { isSilent, type NodeContext } from '../context.ts';
 import { Heirs } from '../leader/heirs.ts';

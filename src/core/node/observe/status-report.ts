@@ -9,11 +9,11 @@ import {
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { isAloneBy } from '../../../model/event-order.ts';
-import { canFence, mayLookAt, noFencing } from '../../../model/fencing.ts';
-import { firstStarts } from '../../../model/first-start.ts';
+import { canFence, mayLookAt, noFencing } from '../../../model/fencing/fencing.ts';
+import { certainEndMs } from '../../../model/fencing/watchdog.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { AGE_LIMIT_MS } from '../../../model/progress.ts';
-import { certainEndMs } from '../../../model/watchdog.ts';
+import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
+import { firstStarts } from '../../../model/resources/first-start.ts';
 import { heldByStorm } from '../../fencing/fence-step.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

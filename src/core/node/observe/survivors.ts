@@ -1,7 +1,7 @@
 import type { ClusterEvent, LocalHappening } from '../../../model/event.ts';
 import { inOrderOfTime } from '../../../model/event-order.ts';
-import { gateNameOf } from '../../../model/gate-number.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { gateNameOf } from '../../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { works } from '../../../model/status.ts';
 import { isActive, isHealthy } from '../../executor/role-check.ts';

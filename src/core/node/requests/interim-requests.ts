@@ -1,9 +1,13 @@
 import type { ApiRequest, ApiResponse } from '../../../api/requests.ts';
 import { isSameData } from '../../../base/same-data.ts';
-import { cloneShapeOf } from '../../../model/clone-shape.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { primitivesOf, resourceById, resourceContains } from '../../../model/resources.ts';
+import { cloneShapeOf } from '../../../model/resources/clone-shape.ts';
+import {
+  primitivesOf,
+  resourceById,
+  resourceContains,
+} from '../../../model/resources/resources.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import { assume, assumeSwitch, standsStill } from '../alone/interim-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '../../../api/requests.ts';
 import { whyNotRemoved } from '../../../model/local-data/data-refusals.ts';
-import { isVoteNeeded } from '../../../model/needed-vote.ts';
+import { isVoteNeeded } from '../../../model/quorum/needed-vote.ts';
 import { isHeard, type NodeContext } from '../context.ts';
 import { append, type Next, objected, refuse } from '../next-command.ts';
 

@@ -1,5 +1,6 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
+import { instanceId } from '../../../model/ids.ts';
 import {
   type ConnectionState,
   connectionAttributes,
@@ -7,12 +8,11 @@ import {
   DOWN_MS,
   type MissingConnection,
   missingConnections,
-} from '../../../model/connections.ts';
-import { instanceId } from '../../../model/ids.ts';
+} from '../../../model/network/connections.ts';
+import { readReachTargets } from '../../../model/network/reach-targets.ts';
 import { PATIENCE_LEVEL } from '../../../model/patience/patience.ts';
-import { readReachTargets } from '../../../model/reach-targets.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { isPlainStop } from '../../../model/status.ts';
 import type { Veto } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';

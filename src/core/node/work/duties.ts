@@ -1,7 +1,7 @@
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { nodesThatMayRun } from '../../../model/may-run.ts';
-import { monitorsOf } from '../../../model/monitors.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { monitorsOf } from '../../../model/resources/monitors.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
+import { nodesThatMayRun } from '../../../model/rules/may-run.ts';
 import type { InstanceStatus, Order } from '../../../model/status.ts';
 import type {
   AbsentInstance,

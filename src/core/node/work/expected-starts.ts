@@ -1,6 +1,6 @@
+import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { mayOverlap } from '../../../model/takeover-needs.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { expectedStart } from '../../executor/operations.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { isLarge, type NodeContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import { monitorsOf } from '../../../model/monitors.ts';
+import { monitorsOf } from '../../../model/resources/monitors.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import type { HeartToAgent, ShutGate } from '../../membership/heart-protocol.ts';
 import { viewPeriodMs } from '../../membership/view-schedule.ts';

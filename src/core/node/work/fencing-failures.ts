@@ -1,9 +1,9 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
 import { FAILURE_FENCES_LEVEL } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
-import { monitorsOf } from '../../../model/monitors.ts';
-import { onFailOf, onFailOfMonitor } from '../../../model/on-fail.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { monitorsOf } from '../../../model/resources/monitors.ts';
+import { onFailOf, onFailOfMonitor } from '../../../model/resources/on-fail.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import { isActive } from '../../executor/role-check.ts';
 import type { NodeContext } from '../context.ts';

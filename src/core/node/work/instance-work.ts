@@ -1,15 +1,15 @@
 // How this node runs an instance, and what the end of its lease does to it.
 
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
+import { endsWithLease, mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease-lost.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease/lease-lost.ts';
+import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceRole } from '../../../model/status.ts';
-import { endsWithLease, mayOverlap } from '../../../model/takeover-needs.ts';
 import { unitLimitedActions, WRITTEN_LEVEL } from '../../../model/written.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

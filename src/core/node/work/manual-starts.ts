@@ -1,9 +1,9 @@
 import { Basis } from '../../../base/basis.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
-import { onFailOf } from '../../../model/on-fail.ts';
+import { onFailOf } from '../../../model/resources/on-fail.ts';
+import { isWarm, serversOf } from '../../../model/resources/warm-standby.ts';
 import { works } from '../../../model/status.ts';
-import { isWarm, serversOf } from '../../../model/warm-standby.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { assume } from '../alone/interim-state.ts';

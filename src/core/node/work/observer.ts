@@ -2,19 +2,19 @@ import { Basis } from '../../../base/basis.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { DISARM_LEVEL } from '../../../model/disarmed.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import type { OperationResult } from '../../../model/operation.ts';
+import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import {
   isInMaintenance,
   isNews,
   isUnwatched,
   type Sighting,
   sightingOf,
-} from '../../../model/outside.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+} from '../../../model/lease/outside.ts';
+import type { OperationResult } from '../../../model/operation.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { probeOperation } from '../../executor/operations.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

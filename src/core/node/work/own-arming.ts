@@ -1,8 +1,8 @@
-import type { Disarmed, Unreleased } from '../../../model/disarmed.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import type { Disarmed, Unreleased } from '../../../model/lease/disarmed.ts';
+import { staysInGate } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
-import { staysInGate } from '../../../model/outside.ts';
 import { handOverOperation } from '../../executor/operations.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

@@ -4,7 +4,7 @@ import {
   loadIn,
   loadKinds,
   type NodeLoad,
-} from '../../../model/load.ts';
+} from '../../../model/nodes/load.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import type { Attributes } from './attributes.ts';
@@ -16,7 +16,7 @@ import type { Attributes } from './attributes.ts';
 const MEASUREMENTS_KEPT = 10;
 
 /**
- * Reports how busy this node is as attributes of the node (model/load.ts), for rules and the status. Each change costs an
+ * Reports how busy this node is as attributes of the node (model/nodes/load.ts), for rules and the status. Each change costs an
  * entry of the log and a new plan, so only lasting changes are reported, and small ones only while little is left.
  */
 export class OwnLoad implements NodePart {

@@ -1,3 +1,4 @@
+import { type Weakness, weaknessAttribute, weaknessesIn } from '../../../model/nodes/weaknesses.ts';
 import {
   attributeOf,
   type Lack,
@@ -5,7 +6,6 @@ import {
   lacksAttribute,
   listensAttribute,
 } from '../../../model/readiness/lacks.ts';
-import { type Weakness, weaknessAttribute, weaknessesIn } from '../../../model/weaknesses.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import type { Attributes } from './attributes.ts';

@@ -1,7 +1,7 @@
 import type { Instant } from '../../../base/instant.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
-import { primitiveById } from '../../../model/resources.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
 import { type Failure, type InstanceRole, NOT_RUNNING, type Order } from '../../../model/status.ts';
 import { isStopped } from '../../executor/forced-stop.ts';
 import { isActive, isHealthy } from '../../executor/role-check.ts';

@@ -1,12 +1,12 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
-import { type FitNews, isSameFitness } from '../../../model/fitness.ts';
-import { ENDED_WITH_LEASE } from '../../../model/hiccup.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { ENDED_WITH_LEASE } from '../../../model/lease/hiccup.ts';
 import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
-import { monitorsOf } from '../../../model/monitors.ts';
-import { failedMonitor } from '../../../model/on-fail.ts';
+import { type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
+import { monitorsOf } from '../../../model/resources/monitors.ts';
+import { failedMonitor } from '../../../model/resources/on-fail.ts';
 import type { FailedMonitor } from '../../../model/status.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

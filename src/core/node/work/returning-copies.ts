@@ -6,13 +6,9 @@
  */
 
 import { Basis } from '../../../base/basis.ts';
-import { checksByAttribute } from '../../../model/check-attribute.ts';
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
-import { connectionAttributes, missingConnections } from '../../../model/connections.ts';
 import type { Happening } from '../../../model/event.ts';
 import { featureModels } from '../../../model/feature-model.ts';
-import { fitResources } from '../../../model/fitness.ts';
 import {
   type InstanceId,
   isExclusive,
@@ -21,17 +17,21 @@ import {
   type ResourceId,
 } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { loadAttribute, loadKinds } from '../../../model/load.ts';
+import { connectionAttributes, missingConnections } from '../../../model/network/connections.ts';
+import { loadAttribute, loadKinds } from '../../../model/nodes/load.ts';
+import { weaknessAttribute } from '../../../model/nodes/weaknesses.ts';
 import type { OperationResult } from '../../../model/operation.ts';
-import { primitivesNamed } from '../../../model/primitives-named.ts';
 import { fileResources, filesAttribute } from '../../../model/readiness/file-readiness.ts';
 import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { primitiveById, resourceById } from '../../../model/resources.ts';
-import { ruleNames } from '../../../model/rule-names.ts';
+import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
+import { fitResources } from '../../../model/resources/fitness.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
+import { primitiveById, resourceById } from '../../../model/resources/resources.ts';
+import { checksByAttribute } from '../../../model/rules/check-attribute.ts';
+import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
+import { ruleNames } from '../../../model/rules/rule-names.ts';
 import type { Order } from '../../../model/status.ts';
 import { updateOf } from '../../../model/updates/update-status.ts';
-import { weaknessAttribute } from '../../../model/weaknesses.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
 import type { NodeContext } from '../context.ts';

@@ -1,8 +1,8 @@
-import { DISARM_LEVEL } from '../../../model/disarmed.ts';
 import { isExclusive, type NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
+import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/lease/outside.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/outside.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 

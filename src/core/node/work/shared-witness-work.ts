@@ -1,8 +1,8 @@
 import type { Command } from '../../../model/command.ts';
 import type { OperationResult } from '../../../model/operation.ts';
-import { SHARED_WITNESS_LEVEL } from '../../../model/shared-witness.ts';
+import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
+import { isWitnessCommand } from '../../../model/quorum/witness-commands.ts';
 import { NOT_RUNNING, type OrderAction } from '../../../model/status.ts';
-import { isWitnessCommand } from '../../../model/witness-commands.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';

@@ -1,5 +1,3 @@
-import type { Condition } from '../../../model/condition.ts';
-import { nextChangeMs } from '../../../model/condition-change.ts';
 import {
   type ClusterConfig,
   type ClusterOptions,
@@ -7,8 +5,10 @@ import {
   type NodeConfig,
   type ResourceConfig,
 } from '../../../model/config.ts';
-import { type FencingConfig, fenceDefaults } from '../../../model/fencing.ts';
-import { partsOf } from '../../../model/resource-settings.ts';
+import { type FencingConfig, fenceDefaults } from '../../../model/fencing/fencing.ts';
+import { partsOf } from '../../../model/resources/resource-settings.ts';
+import type { Condition } from '../../../model/rules/condition.ts';
+import { nextChangeMs } from '../../../model/rules/condition-change.ts';
 import type { NodeInput, PolicyInput, PolicyOptions } from '../policy/input.ts';
 import { constraintInputs } from './constraint-inputs.ts';
 import { resourceInputs } from './resource-inputs.ts';

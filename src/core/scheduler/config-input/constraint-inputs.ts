@@ -1,6 +1,3 @@
-import type { Condition } from '../../../model/condition.ts';
-import { dateHolds } from '../../../model/condition-holds.ts';
-import { conditionText } from '../../../model/condition-text.ts';
 import {
   type ClusterConfig,
   type ColocationRule,
@@ -11,7 +8,10 @@ import {
   type Rule,
 } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import type { Condition } from '../../../model/rules/condition.ts';
+import { dateHolds } from '../../../model/rules/condition-holds.ts';
+import { conditionText } from '../../../model/rules/condition-text.ts';
 import type {
   ConstraintInput,
   LocationInput,

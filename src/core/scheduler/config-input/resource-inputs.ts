@@ -1,5 +1,4 @@
-import { type AgentSpec, agentName } from '../../../model/agent-spec.ts';
-import { conditionHolds } from '../../../model/condition-holds.ts';
+import { type AgentSpec, agentName } from '../../../model/agents/agent-spec.ts';
 import {
   type BundleConfig,
   type CloneConfig,
@@ -16,7 +15,8 @@ import {
   defaultMetas,
   partsOf,
   variantMetas,
-} from '../../../model/resource-settings.ts';
+} from '../../../model/resources/resource-settings.ts';
+import { conditionHolds } from '../../../model/rules/condition-holds.ts';
 import type {
   AgentInput,
   BundleInput,

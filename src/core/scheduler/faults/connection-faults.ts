@@ -1,12 +1,12 @@
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import {
   connectionChangedMs,
   DOWN_MS,
   type MissingConnection,
   missingConnections,
   missingWays,
-} from '../../../model/connections.ts';
-import type { NodeId, ResourceId } from '../../../model/ids.ts';
-import { kindOf } from '../../../model/kinds/kinds.ts';
+} from '../../../model/network/connections.ts';
 import { patienceWithConnection } from '../../../model/patience/patience.ts';
 import { currentPlaces } from '../places.ts';
 import type { Situation } from '../situation.ts';

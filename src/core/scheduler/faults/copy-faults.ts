@@ -1,5 +1,5 @@
-import { fitResources, unfitText } from '../../../model/fitness.ts';
 import { primitiveOf } from '../../../model/ids.ts';
+import { fitResources, unfitText } from '../../../model/resources/fitness.ts';
 import type { Situation } from '../situation.ts';
 import type { Ties } from '../ties.ts';
 import { addressUnits, movesInstantly, unitOf } from '../updates/switchovers.ts';

@@ -1,8 +1,8 @@
-import { conditionNames } from '../../../model/condition.ts';
-import { isConnectionAttribute } from '../../../model/connections.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { returnAfterMs } from '../../../model/return-after.ts';
+import { isConnectionAttribute } from '../../../model/network/connections.ts';
+import { returnAfterMs } from '../../../model/resources/return-after.ts';
+import { conditionNames } from '../../../model/rules/condition.ts';
 import { type MemberStatus, works } from '../../../model/status.ts';
 import { currentPlaces } from '../places.ts';
 import type { Situation } from '../situation.ts';

@@ -1,7 +1,7 @@
 import { featureModels } from '../../../model/feature-model.ts';
+import { devicesToUnfence } from '../../../model/fencing/unfencing.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
-import { devicesToUnfence } from '../../../model/unfencing.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
 import { isUp, localAt } from '../facts.ts';

@@ -3,9 +3,9 @@
  * are emptied, and a stop there would not end either. So units that are there keep their place, and all others are banned.
  */
 
-import { needsProbeOn } from '../../../model/behind.ts';
 import { type ColocationRule, INFINITY_SCORE, type Rule } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { needsProbeOn } from '../../../model/nodes/behind.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { aboveAllScores } from '../faults/fault.ts';

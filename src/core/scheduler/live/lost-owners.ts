@@ -1,7 +1,7 @@
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { canBeFenced } from '../../../model/fencing.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { canBeFenced } from '../../../model/fencing/fencing.ts';
+import { mayOverlap, mayStillRun, waitsForProof } from '../../../model/fencing/takeover-needs.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { mayOverlap, mayStillRun, waitsForProof } from '../../../model/takeover-needs.ts';
 import { localAt, mayRun } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
 import { partOf, type Situation } from '../situation.ts';

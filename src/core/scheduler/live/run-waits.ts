@@ -4,7 +4,7 @@
  */
 
 import { isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { mayRunTwice } from '../../../model/outlasting.ts';
+import { mayRunTwice } from '../../../model/lease/outlasting.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { awaitsProof, concernedBy, type RunFacts, rivalsOf } from '../../../model/runs/rivals.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';

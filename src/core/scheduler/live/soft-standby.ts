@@ -4,9 +4,9 @@
  * standby holds again as soon as other nodes can run everything.
  */
 
-import { conditionNames } from '../../../model/condition.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
+import { conditionNames } from '../../../model/rules/condition.ts';
 import { localAt } from '../facts.ts';
 import type { FaultTable } from '../faults/fault-table.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';

@@ -1,7 +1,7 @@
 import { INFINITY_SCORE } from '../../../model/config.ts';
-import { awaitsFencing } from '../../../model/failure-fencing.ts';
-import { failedMonitor } from '../../../model/on-fail.ts';
+import { awaitsFencing } from '../../../model/fencing/failure-fencing.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { failedMonitor } from '../../../model/resources/on-fail.ts';
 import type { ClusterStatus, TicketStatus } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
 import type { MoveVerdict } from '../moves.ts';

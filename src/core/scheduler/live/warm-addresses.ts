@@ -6,11 +6,11 @@
  *  - A node keeps its address without working servers while no other node works, and otherwise for as long as a move takes.
  */
 
-import { copyKey, leftOutCopies } from '../../../model/fitness.ts';
 import { incidentOf, unansweringCopies } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
-import { isWarm } from '../../../model/warm-standby.ts';
+import { copyKey, leftOutCopies } from '../../../model/resources/fitness.ts';
+import { isWarm } from '../../../model/resources/warm-standby.ts';
 import { localAt } from '../facts.ts';
 import { aboveAllScores, type Fault } from '../faults/fault.ts';
 import { unansweredReason } from '../faults/health-faults.ts';

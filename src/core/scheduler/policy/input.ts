@@ -1,6 +1,6 @@
-import type { Comparison } from '../../../model/condition.ts';
 import type { MetaConfig, OnFail, RoleWord } from '../../../model/config.ts';
 import type { Reason } from '../../../model/reason.ts';
+import type { Comparison } from '../../../model/rules/condition.ts';
 import type { cloneSettings } from '../../../model/settings/copies.ts';
 import type { Given } from '../../../model/settings/setting.ts';
 import type { FailedOperations, PastInput } from './past.ts';

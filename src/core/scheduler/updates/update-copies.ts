@@ -1,8 +1,8 @@
-import { copyKey } from '../../../model/fitness.ts';
 import { unansweringCopies } from '../../../model/health/health-status.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { PlannedAction } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { copyKey } from '../../../model/resources/fitness.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
 import { reportOf } from '../../../model/updates/preparation.ts';
 import {

@@ -7,16 +7,16 @@
  *  - A copy that works is not taken while another one starts or stops, nor if the guard objects.
  */
 
-import { spanText } from '../../../model/duration.ts';
-import { unfitText } from '../../../model/fitness.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { currentSightings, isFailing } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { unfitText } from '../../../model/resources/fitness.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import { healthSettings } from '../../../model/settings/health.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import type { UpdateRule } from '../../../model/updates/update-rules.ts';
 import {
   awaitsAnswer,

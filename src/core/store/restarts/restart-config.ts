@@ -10,12 +10,12 @@ import {
 } from '../../../model/config.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { onFailOfMonitor } from '../../../model/on-fail.ts';
-import { primitivesNamed } from '../../../model/primitives-named.ts';
-import { chainTo, partsOf, settingsOf } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
-import { ruleNames } from '../../../model/rule-names.ts';
-import { addressesOf, isWarm, serversOf } from '../../../model/warm-standby.ts';
+import { onFailOfMonitor } from '../../../model/resources/on-fail.ts';
+import { chainTo, partsOf, settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
+import { addressesOf, isWarm, serversOf } from '../../../model/resources/warm-standby.ts';
+import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
+import { ruleNames } from '../../../model/rules/rule-names.ts';
 
 /** The resource at the top level of the configuration that contains a dead primitive. */
 export interface Whole {

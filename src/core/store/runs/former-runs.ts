@@ -1,12 +1,12 @@
 /** What a new configuration means for the runs that began under an earlier one. */
 
-import { LINK_LOCAL_LEVEL, type PlacedAddress } from '../../../model/address-identity.ts';
-import { cloneShapeOf } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { repeatedLinkLocals } from '../../../model/link-local-uses.ts';
-import { allPrimitives, primitiveById } from '../../../model/resources.ts';
+import { LINK_LOCAL_LEVEL, type PlacedAddress } from '../../../model/network/address-identity.ts';
+import { repeatedLinkLocals } from '../../../model/network/link-local-uses.ts';
+import { cloneShapeOf } from '../../../model/resources/clone-shape.ts';
+import { allPrimitives, primitiveById } from '../../../model/resources/resources.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Neighbours, stopOrderOf } from '../../../model/runs/neighbours.ts';
 import type { FormerPlace, RunRecord } from '../../../model/runs/run-record.ts';

@@ -1,7 +1,7 @@
 import { sortedTexts } from '../../../base/order.ts';
 import type { NewOrder } from '../../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { promotedMaxOf } from '../../../model/resources.ts';
+import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import { mayRunOnce } from '../../../model/runs/rivals.ts';
 import type { Order } from '../../../model/status.ts';
 import { instanceKey } from '../instance-key.ts';

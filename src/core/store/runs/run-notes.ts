@@ -1,9 +1,9 @@
 /** How orders, answers and probes begin, change and end the record of a run. */
 
-import { beyondLease } from '../../../model/beyond-lease.ts';
-import { cloneShapeOf, isBound } from '../../../model/clone-shape.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { isOnlyDemoted } from '../../../model/lease-lost.ts';
+import { isOnlyDemoted } from '../../../model/lease/lease-lost.ts';
+import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Custody, RUNS_LEVEL, type RunRecord } from '../../../model/runs/run-record.ts';
 import { beginnings, type InstanceStatus, type Order } from '../../../model/status.ts';

@@ -1,12 +1,12 @@
 /** The proofs that end the runs of a node without its answer. */
 
 import { sortedTexts } from '../../../base/order.ts';
+import { resourceNeedsProof } from '../../../model/fencing/takeover-needs.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { mustRunOnce } from '../../../model/outlasting.ts';
+import { mustRunOnce } from '../../../model/lease/outlasting.ts';
 import { concernedBy } from '../../../model/runs/rivals.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { resourceNeedsProof } from '../../../model/takeover-needs.ts';
 import { fromInstanceKey, keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
 import { skipsProbes } from '../unconfirmed.ts';

@@ -5,7 +5,7 @@ import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { applied, type Outcome, unchanged } from '../../../model/outcome.ts';
 import { type Need, needsOf } from '../../../model/readiness/needs.ts';
 import { holderNames, needsOn } from '../../../model/readiness/node-needs.ts';
-import { primitiveById } from '../../../model/resources.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
 import {
   PREPARATION_LEVEL,
   type PreparationJob,

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
-import { readHosts, type SshFlags, sshFlags, sshOptions } from '../../../cli/ssh-flags.ts';
+import { readHosts, type SshFlags, sshFlags, sshOptions } from '../../../cli/set-up/ssh-flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { WantedHost } from '../../../provision/remote/survey.ts';
 import type { SshOptions } from '../../../provision/ssh/ssh-session.ts';

@@ -2,12 +2,17 @@ import { writeFileSync } from 'node:fs';
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { CommandClass } from '../../../cli/command-table.ts';
-import { readConfigFile, validFile } from '../../../cli/config-input.ts';
 import { dryRunFlag } from '../../../cli/flags.ts';
+import { readConfigFile, validFile } from '../../../cli/input/config-input.ts';
 import { endLines, planLines } from '../../../cli/render/create-lines.ts';
 import { ProgressLines } from '../../../cli/render/progress-lines.ts';
-import { SshCommand } from '../../../cli/ssh-command.ts';
-import { type BuildFlags, buildFlags, installFlag, readNetworks } from '../../../cli/ssh-flags.ts';
+import { SshCommand } from '../../../cli/set-up/ssh-command.ts';
+import {
+  type BuildFlags,
+  buildFlags,
+  installFlag,
+  readNetworks,
+} from '../../../cli/set-up/ssh-flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
@@ -121,8 +126,8 @@ abstract class AdoptBegin extends SshCommand {
 
   /** With the name and the witnesses of the flags, or of the earlier run. */
   async #configuration(start: string, flags: Flags, former: AdoptionRecord | undefined) {
-    const { setNode } = await import('../../../model/config-file/edit-config.ts');
-    const { changeSettings } = await import('../../../model/config-file/edit-parts.ts');
+    const { setNode } = await import('../../../model/config-file/edits/edit-config.ts');
+    const { changeSettings } = await import('../../../model/config-file/edits/edit-parts.ts');
     const name = flags.name ?? former?.cluster;
     const named =
       name === undefined

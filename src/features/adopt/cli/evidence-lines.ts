@@ -1,6 +1,6 @@
 import { timeText } from '../../../cli/render/event-line.ts';
-import { durationText, spanText } from '../../../model/duration.ts';
 import { counted } from '../../../model/reason-text.ts';
+import { durationText, spanText } from '../../../model/text/duration.ts';
 import { PROBES_APART_MS } from '../model/evidence.ts';
 import type { Evidence } from '../model.ts';
 

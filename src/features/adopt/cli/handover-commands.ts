@@ -2,7 +2,7 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { dryRunFlag, switchFlag, yesFlag } from '../../../cli/flags.ts';
-import { SshCommand } from '../../../cli/ssh-command.ts';
+import { SshCommand } from '../../../cli/set-up/ssh-command.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { FinishReport } from '../provision/finish.ts';
 import type { HandoverReport } from '../provision/with-handover.ts';

@@ -1,8 +1,8 @@
 import { presentSurvival } from '../../../api/present-survival.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
+import { acceptOutage } from '../../../model/quorum/survival.ts';
 import type { SavedState } from '../../../model/saved-state.ts';
-import { acceptOutage } from '../../../model/survival.ts';
 import type { Outlook } from '../model.ts';
 import type { FormerManager } from '../provision/former-manager.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { FlagInput } from '@oclif/core/interfaces';
-import { SshCommand } from '../../../cli/ssh-command.ts';
+import { SshCommand } from '../../../cli/set-up/ssh-command.ts';
 import { socketPath } from '../../../client/socket-file.ts';
 import { blockedNodes } from '../model/block.ts';
 import type { AdoptionStatus, StatusOfHosts } from '../provision/adoption-status.ts';

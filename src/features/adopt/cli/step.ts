@@ -6,7 +6,7 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { untilArmed, untilReleased } from '../../../cli/wait-for-arming.ts';
+import { untilArmed, untilReleased } from '../../../cli/waiting/wait-for-arming.ts';
 import type { ManagerName } from '../provision/former-manager.ts';
 import type { NodeView } from '../provision/with-handover.ts';
 import { finishLines } from './plan-lines.ts';

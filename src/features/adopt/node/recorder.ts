@@ -7,9 +7,9 @@ import type { NodePart } from '../../../core/node/node-part.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { sightingOf } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
-import { sightingOf } from '../../../model/outside.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { type InstanceRole, isAlive } from '../../../model/status.ts';
 import { evidenceOf } from '../model/evidence.ts';
 import {

@@ -1,7 +1,7 @@
-import { readAddressList } from '../../../model/address-list.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { readAddressList } from '../../../model/network/address-list.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';
 import { readAddress } from '../../../runtime/resources/address-parameters.ts';
 import type { FormerManager } from './former-manager.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isRecord } from '../../../model/config-file/fields.ts';
-import { quoted } from '../../../model/shell-words.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import type { RemoteHost } from '../../../provision/remote/remote-host.ts';
 import type { ManagerName } from './former-manager.ts';
 

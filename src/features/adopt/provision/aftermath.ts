@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { spanText } from '../../../model/duration.ts';
 import { healthChecks } from '../../../model/health/health-checks.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../../model/resources.ts';
-import { endedServices, servicesIn } from '../../../model/services-in.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import { endedServices, servicesIn } from '../../../model/resources/services-in.ts';
 import { works } from '../../../model/status.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { plannedEnds } from './finish-faults.ts';
 import type { Handover } from './handover.ts';
 import { answerMs, type NodeView } from './with-handover.ts';

@@ -1,5 +1,5 @@
 import type { ClusterConfig } from '../../../model/config.ts';
-import { quoted } from '../../../model/shell-words.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import { RemoteCluster } from '../../../provision/remote/cluster-side.ts';
 import {
   type CreateOptions,

@@ -1,9 +1,9 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
-import { allPrimitives, primitivesOf } from '../../../model/resources.ts';
-import { quoted } from '../../../model/shell-words.ts';
-import { isCopied } from '../../../model/survival.ts';
-import { isWarm, serversOf } from '../../../model/warm-standby.ts';
+import { isCopied } from '../../../model/quorum/survival.ts';
+import { allPrimitives, primitivesOf } from '../../../model/resources/resources.ts';
+import { isWarm, serversOf } from '../../../model/resources/warm-standby.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import type { AdoptedHost } from './adopted-host.ts';
 import type { FormerManager } from './former-manager.ts';
 import type { Handover } from './handover.ts';

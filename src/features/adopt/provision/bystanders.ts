@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../../model/config.ts';
-import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import { isFloatingAddress } from '../../../model/config-file/checks/check-addresses.ts';
 import type { ResourceId } from '../../../model/ids.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { influencesOf, reachedFrom } from '../../../model/runs/neighbours.ts';
 
 /**

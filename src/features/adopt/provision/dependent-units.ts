@@ -1,4 +1,4 @@
-import { quoted } from '../../../model/shell-words.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import type { Fault } from '../../../provision/remote/fault.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';
 import { fault } from './faults.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
 import { sortedTexts } from '../../../base/order.ts';
-import { quoted } from '../../../model/shell-words.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import type { RemoteHost } from '../../../provision/remote/remote-host.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';
 import type { KeepalivedSource } from './former-manager.ts';

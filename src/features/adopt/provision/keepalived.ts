@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { addressIdentity } from '../../../model/address-identity.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { addressIdentity } from '../../../model/network/address-identity.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import {
   type AdoptedHost,
   type DeviceAddress,

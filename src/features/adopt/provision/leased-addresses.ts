@@ -1,7 +1,7 @@
-import { agentName } from '../../../model/agent-spec.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { changeSettings } from '../../../model/config-file/edit-parts.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { changeSettings } from '../../../model/config-file/edits/edit-parts.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 
 /** Parameters of IPaddr2 that the agent `address` has too, or that only tune its announcements. */
 const usual = /^(?:ip|cidr_netmask|nic|arp_(?:interval|count|bg|sender))$/;

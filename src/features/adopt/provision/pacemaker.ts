@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { quoted } from '../../../model/shell-words.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import type { Fault } from '../../../provision/remote/fault.ts';
 import { until } from '../../../provision/remote/host-work.ts';
 import type { OpenHost } from '../../../provision/remote/survey.ts';

@@ -1,12 +1,12 @@
 import { sightsOf, unseenPlaces } from '../../../api/seen-status.ts';
-import { unprovenOn } from '../../../model/awaiting-proof.ts';
-import { canBeFenced } from '../../../model/fencing.ts';
+import { unprovenOn } from '../../../model/fencing/awaiting-proof.ts';
+import { canBeFenced } from '../../../model/fencing/fencing.ts';
+import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources.ts';
-import { servicesIn } from '../../../model/services-in.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import { servicesIn } from '../../../model/resources/services-in.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { mayOverlap } from '../../../model/takeover-needs.ts';
 import type { Fault } from '../../../provision/remote/fault.ts';
 import { fault } from './faults.ts';
 import type { NodeView } from './with-handover.ts';

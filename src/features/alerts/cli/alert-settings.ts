@@ -1,6 +1,6 @@
-import { parseSettings } from '../../../cli/change-settings.ts';
+import { parseSettings } from '../../../cli/changes/change-settings.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import type { Setting } from '../../../model/config-file/edit-parts.ts';
+import type { Setting } from '../../../model/config-file/edits/edit-parts.ts';
 import { webhookPlace } from '../model.ts';
 
 /** Keys of an alert that are lists in the file; here commas do. */

@@ -1,11 +1,11 @@
 import { string } from '@oclif/core/args';
-import type { ChangeReport } from '../../../cli/change-command.ts';
+import type { ChangeReport } from '../../../cli/changes/change-command.ts';
+import { PartCommand } from '../../../cli/changes/part-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
-import { PartCommand } from '../../../cli/part-command.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { safeText, wrap } from '../../../screen/safe-text.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';

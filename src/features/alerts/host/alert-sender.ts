@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
 import { type ClusterEvent, type Happening, UNREPORTED } from '../../../model/event.ts';
 import { happeningText } from '../../../model/event-text.ts';
-import { utcText } from '../../../model/utc-time.ts';
+import { utcText } from '../../../model/text/utc-time.ts';
 import { type WebAnswer, webRequest } from '../../../runtime/net/web-request.ts';
 import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
 import { secretFile } from '../../../runtime/stored-secrets.ts';

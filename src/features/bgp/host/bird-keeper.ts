@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { cleanText } from '../../../base/clean-text.ts';
-import { secretOfParameter } from '../../../model/secret-names.ts';
+import { secretOfParameter } from '../../../model/security/secret-names.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { missingSecretText, storedSecret } from '../../../runtime/stored-secrets.ts';

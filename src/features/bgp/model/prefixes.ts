@@ -1,7 +1,7 @@
-import { readAddressList } from '../../../model/address-list.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { networkOf } from '../../../model/networks.ts';
+import { readAddressList } from '../../../model/network/address-list.ts';
+import { networkOf } from '../../../model/network/networks.ts';
 
 /** The routes of an address with `via: bgp`, such as `203.0.113.5/32`; none for any other resource. */
 export function prefixesOf({

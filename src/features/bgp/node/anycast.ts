@@ -1,8 +1,7 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { Command } from '../../../model/command.ts';
 import type { ClusterConfig, ResourceConfig } from '../../../model/config.ts';
-import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
-import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
+import { isFloatingAddress } from '../../../model/config-file/checks/check-addresses.ts';
 import { type HealthCheck, healthChecks, placedWith } from '../../../model/health/health-checks.ts';
 import {
   currentSightings,
@@ -11,8 +10,9 @@ import {
   type SightingNews,
 } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { copyKey, leftOutCopies, unfitText } from '../../../model/resources/fitness.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
 
 /** What answers at an anycast address: the other members of its clone, and of the clones that are placed with it. */

@@ -2,7 +2,7 @@ import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId, resourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import { complete } from '../../../model/settings/setting.ts';
 import { updateSettings } from '../../../model/settings/update.ts';
 import { type MemberStatus, works } from '../../../model/status.ts';

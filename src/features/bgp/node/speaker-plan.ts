@@ -2,7 +2,7 @@ import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { prefixesOf } from '../model/prefixes.ts';
 import type { PlannedRoute, SpeakerPlan } from '../model/speaker.ts';

@@ -4,14 +4,14 @@ import { string } from '@oclif/core/args';
 import { string as stringFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
-import { readBytes, readInput } from '../../../cli/config-input.ts';
 import { commandFeatures } from '../../../cli/feature-commands.ts';
 import { switchFlag } from '../../../cli/flags.ts';
-import { checkImport } from '../../../cli/import-check.ts';
+import { checkImport } from '../../../cli/import/import-check.ts';
+import { readBytes, readInput } from '../../../cli/input/config-input.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { isName } from '../../../model/ids.ts';
-import { isAddress } from '../../../model/ip-address.ts';
-import { passwordOf } from '../../../model/password-of.ts';
+import { isAddress } from '../../../model/network/ip-address.ts';
+import { passwordOf } from '../../../model/security/password-of.ts';
 import type { ComposeWithSecrets, ImportedCompose } from '../import/compose/import-compose.ts';
 import { summaryLines } from './summary-lines.ts';
 

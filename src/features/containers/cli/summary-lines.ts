@@ -1,5 +1,5 @@
-import { problemLines } from '../../../cli/import-check.ts';
-import { noteLines } from '../../../cli/import-notes.ts';
+import { problemLines } from '../../../cli/import/import-check.ts';
+import { noteLines } from '../../../cli/import/import-notes.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { ImportedCompose } from '../import/compose/import-compose.ts';

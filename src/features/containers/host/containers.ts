@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync } from 'node:fs';
-import { gateOf } from '../../../model/gate-number.ts';
 import type { ReadyCheck } from '../../../model/health/ready-check.ts';
 import { Streak } from '../../../model/health/streak.ts';
 import { type InstanceId, instanceId, isExclusive } from '../../../model/ids.ts';
+import { gateOf } from '../../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
-import { Redactor } from '../../../model/redactor.ts';
+import { Redactor } from '../../../model/security/redactor.ts';
 import type { CheckAround, CheckLimits } from '../../../runtime/checks/instance-check.ts';
 import {
   controllersIn,

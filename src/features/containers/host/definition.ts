@@ -1,6 +1,6 @@
 import { type ReadyCheck, readReady } from '../../../model/health/ready-check.ts';
 import type { Operation } from '../../../model/operation.ts';
-import { secretOfParameter } from '../../../model/secret-names.ts';
+import { secretOfParameter } from '../../../model/security/secret-names.ts';
 import {
   type CheckAround,
   type CheckLimits,

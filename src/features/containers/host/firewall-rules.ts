@@ -1,5 +1,5 @@
 import { BlockList } from 'node:net';
-import { isIpv4 } from '../../../model/ip-address.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 
 /** The programs that show the rules of podman's back ends. CNI uses iptables too. */

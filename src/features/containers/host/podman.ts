@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { ProgramEnd } from '../../../base/program-end.ts';
-import { compareVersions } from '../../../model/condition-holds.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { programVersion } from '../../../runtime/program-version.ts';
 import { linesOf } from '../../../runtime/resources/command.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { createInterface } from 'node:readline';
-import { isIpv4 } from '../../../model/ip-address.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
 import { type FlowFilter, forgetUdpFlows } from '../../../runtime/conntrack.ts';
 import { programPath } from '../../../runtime/run-program.ts';
 import type { PublishedPort } from '../model/container.ts';

@@ -1,11 +1,11 @@
 import type { Place } from '../../../import/notes.ts';
 import { quotedWord } from '../../../import/quoted-word.ts';
-import { agentName } from '../../../model/agent-spec.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { BundleConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { isName } from '../../../model/ids.ts';
-import { isIpv4 } from '../../../model/ip-address.ts';
-import { isSecretName, SECRET_MASK } from '../../../model/mask-secrets.ts';
-import { splitWords } from '../../../model/words.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
+import { isSecretName, SECRET_MASK } from '../../../model/security/mask-secrets.ts';
+import { splitWords } from '../../../model/text/words.ts';
 import { isVolume, optionRefusal, readPort } from '../model/container.ts';
 
 type Texts = Readonly<Record<string, string>>;

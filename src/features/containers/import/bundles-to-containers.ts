@@ -10,7 +10,7 @@ import {
 } from '../../../model/config.ts';
 import { operationDefaults, operationTimes } from '../../../model/config-file/read-primitives.ts';
 import { type ResourceId, resourceId } from '../../../model/ids.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { cloneSettings, groupSettings } from '../../../model/settings/copies.ts';
 import { complete } from '../../../model/settings/setting.ts';
 import {

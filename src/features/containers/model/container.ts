@@ -1,7 +1,7 @@
 import { isName } from '../../../model/ids.ts';
-import { isAddress } from '../../../model/ip-address.ts';
-import { SECRET_SCHEME, secretOfParameter } from '../../../model/secret-names.ts';
-import { splitWords } from '../../../model/words.ts';
+import { isAddress } from '../../../model/network/ip-address.ts';
+import { SECRET_SCHEME, secretOfParameter } from '../../../model/security/secret-names.ts';
+import { splitWords } from '../../../model/text/words.ts';
 import { type Limit, readLimits } from './limits.ts';
 
 /** The feature level from which nodes know the agent `container`. */

@@ -1,9 +1,9 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
 import type { CommandClass } from '../../../cli/command-table.ts';
-import { readBytes } from '../../../cli/config-input.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { switchFlag, yesFlag } from '../../../cli/flags.ts';
+import { readBytes } from '../../../cli/input/config-input.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { TreeStat } from '../client/tree-client.ts';
 import { pathArgument, TreeCommand } from './tree-command.ts';

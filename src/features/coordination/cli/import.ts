@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import { string } from '@oclif/core/args';
 import { string as textFlag } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { unreadable } from '../../../cli/unreadable.ts';
+import { unreadable } from '../../../cli/input/unreadable.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { counted } from '../../../model/reason-text.ts';
 import type { CopiedNode, CopyCounts } from '../client/tree-copy.ts';

@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { readInput } from '../../../cli/config-input.ts';
 import { durationFlag } from '../../../cli/flags.ts';
+import { readInput } from '../../../cli/input/config-input.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { LockedRun } from './locked-run.ts';
 import { commandError, TreeCommand } from './tree-command.ts';

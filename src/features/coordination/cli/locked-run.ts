@@ -1,5 +1,5 @@
 import { UserError } from '../../../cli/user-error.ts';
-import { durationText } from '../../../model/duration.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { Held, LockOptions, TreeLock } from '../client/tree-lock.ts';
 import { exitCodeOf, GuardedCommand } from './guarded-command.ts';

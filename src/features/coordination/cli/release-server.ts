@@ -1,6 +1,6 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { poll } from '../../../cli/wait-until-settled.ts';
+import { poll } from '../../../cli/waiting/wait-until-settled.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { servingNodes } from '../problems.ts';

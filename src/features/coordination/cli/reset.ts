@@ -1,5 +1,9 @@
 import type { FlagInput } from '@oclif/core/interfaces';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../../cli/change-command.ts';
+import {
+  ChangeCommand,
+  type ChangeReport,
+  changeOptions,
+} from '../../../cli/changes/change-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
 import { waitForNewGroup } from './tree-backup.ts';

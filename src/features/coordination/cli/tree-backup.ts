@@ -9,12 +9,12 @@ import {
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { StatusReport } from '../../../api/requests.ts';
-import { notWritten, unreadable } from '../../../cli/unreadable.ts';
+import { notWritten, unreadable } from '../../../cli/input/unreadable.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { poll } from '../../../cli/wait-until-settled.ts';
+import { poll } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { nodeDirectories } from '../../../model/node-directories.ts';
+import { nodeDirectories } from '../../../model/nodes/node-directories.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { coordinationPlace, restoredSnapshot } from '../model/coordination-place.ts';
 import { servingNodes } from '../problems.ts';

@@ -3,7 +3,7 @@ import { string as textFlag } from '@oclif/core/flags';
 import type { Arg, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
-import { readInput } from '../../../cli/config-input.ts';
+import { readInput } from '../../../cli/input/config-input.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { TreeClient } from '../client/tree-client.ts';

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { SettledChange } from '../../../cli/feature-commands.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { POLL_MS, poll } from '../../../cli/wait-until-settled.ts';
+import { POLL_MS, poll } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { servingNodes } from '../problems.ts';

@@ -1,4 +1,4 @@
-import type { NodeDirectories } from '../../../model/node-directories.ts';
+import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
 
 /** The user of the coordination service; packages create it. */
 export const COORDINATION_USER = 'holdfast-coordination';

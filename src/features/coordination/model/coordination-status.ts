@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../model/ids.ts';
+import { VOTERS_MAX } from '../../../model/quorum/survival.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { VOTERS_MAX } from '../../../model/survival.ts';
 import type { CoordinationConfig, CoordinationMember } from '../model.ts';
 
 /** The replicated tree that the servers have now, as the cluster's log has it. */

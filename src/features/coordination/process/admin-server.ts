@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { httpRefusal, type OwnNames } from '../../../model/http-guard.ts';
-import { isLoopback } from '../../../model/ip-address.ts';
+import { isLoopback } from '../../../model/network/ip-address.ts';
+import { httpRefusal, type OwnNames } from '../../../model/security/http-guard.ts';
 import { adminCommands, answerCommand } from './admin-commands.ts';
 import type { ServerView } from './server-view.ts';
 

@@ -5,7 +5,7 @@ import {
   type TLSSocket,
   type Server as TlsServer,
 } from 'node:tls';
-import { isLoopback } from '../../../model/ip-address.ts';
+import { isLoopback } from '../../../model/network/ip-address.ts';
 import { Admission, type Guest } from '../../../runtime/service/admission.ts';
 import { HandshakePace } from '../../../runtime/service/handshake-pace.ts';
 import type { RareJournal } from '../../../runtime/service/rare-journal.ts';

@@ -1,7 +1,7 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { usualVoters, VOTERS_MIN } from '../../../model/quorum/survival.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { usualVoters, VOTERS_MIN } from '../../../model/survival.ts';
 import type { LeaderAround, SectionEntry } from '../../../sections/section.ts';
 import {
   type CoordinationGroupStatus,

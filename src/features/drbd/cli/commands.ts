@@ -1,12 +1,16 @@
 import { string } from '@oclif/core/args';
-import { makeChange } from '../../../cli/change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../../cli/change-command.ts';
+import { makeChange } from '../../../cli/changes/change.ts';
+import {
+  ChangeCommand,
+  type ChangeReport,
+  changeOptions,
+} from '../../../cli/changes/change-command.ts';
+import { previewCommand } from '../../../cli/changes/preview.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { confirmOff } from '../../../cli/confirm.ts';
 import { typedFlag, waitFlag } from '../../../cli/flags.ts';
 import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
-import { previewCommand } from '../../../cli/preview.ts';
 import { nodeId } from '../../../model/ids.ts';
 import { banIn } from '../model/bans.ts';
 import { banPeers, unbanPeers } from './handlers.ts';

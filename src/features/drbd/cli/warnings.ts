@@ -1,4 +1,4 @@
-import { askLacks, withoutAnswer } from '../../../cli/lacks-with.ts';
+import { askLacks, withoutAnswer } from '../../../cli/apply/lacks-with.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Need } from '../../../model/readiness/needs.ts';

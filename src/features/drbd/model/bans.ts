@@ -1,7 +1,7 @@
-import { agentName } from '../../../model/agent-spec.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { DRBD_AGENT } from '../agent.ts';
 

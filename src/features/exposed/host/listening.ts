@@ -1,5 +1,5 @@
-import { keyOf } from '../../../model/config-file/check-addresses.ts';
-import { isLoopback } from '../../../model/ip-address.ts';
+import { keyOf } from '../../../model/config-file/checks/check-addresses.ts';
+import { isLoopback } from '../../../model/network/ip-address.ts';
 import { holderOf, portOf, readSockets } from '../../../runtime/readiness/listeners.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 

@@ -1,4 +1,4 @@
-import { addressText } from '../../../model/address-port.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import type { Place } from '../model.ts';
 import type { WatchedServer } from './watched-servers.ts';
 

@@ -1,5 +1,5 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
-import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import { isFloatingAddress } from '../../../model/config-file/checks/check-addresses.ts';
 import {
   type Floating,
   floatingOf,
@@ -7,8 +7,8 @@ import {
   placedWith,
 } from '../../../model/health/health-checks.ts';
 import type { ResourceId } from '../../../model/ids.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import { balancerName } from '../../farms/model.ts';
 
 /** A resource that is placed with floating addresses, and has no `health` that asks a port. */

@@ -1,6 +1,6 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { Driver } from '../../../driver/driver.ts';
-import { readAddressPort } from '../../../model/address-port.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import { FarmController, type FarmEffect, type FarmInput } from '../core/farm-controller.ts';

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { readAddressPort } from '../../../model/address-port.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { type UdpPlan, type UdpServer, udpPlan } from '../core/udp-plan.ts';
 import { wantedServers } from '../core/wanted-servers.ts';

@@ -1,14 +1,22 @@
 import { string } from '@oclif/core/args';
 import { integer } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { type ChangeOptions, type ChangeResult, changeConfig } from '../../../cli/change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../../cli/change-command.ts';
+import {
+  type ChangeOptions,
+  type ChangeResult,
+  changeConfig,
+} from '../../../cli/changes/change.ts';
+import {
+  ChangeCommand,
+  type ChangeReport,
+  changeOptions,
+} from '../../../cli/changes/change-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { durationFlag, switchFlag } from '../../../cli/flags.ts';
 import { checkKnown } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { poll } from '../../../cli/wait-until-settled.ts';
+import { poll } from '../../../cli/waiting/wait-until-settled.ts';
 import type { FarmConfig } from '../model.ts';
 import {
   backEndRows,
@@ -81,7 +89,7 @@ abstract class FarmChange extends ChangeCommand {
     options: ChangeOptions,
   ): Promise<ChangeResult> {
     const { changeFarm } = await import('../config/edit-farm.ts');
-    const { checkedText } = await import('../../../cli/checked-text.ts');
+    const { checkedText } = await import('../../../cli/changes/checked-text.ts');
     return changeConfig(
       this.client,
       `${this.words} ${name} ${line}`,

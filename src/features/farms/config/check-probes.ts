@@ -1,6 +1,6 @@
-import { checkDemands, readListCheck } from '../../../model/config-file/check-health.ts';
+import { checkDemands, readListCheck } from '../../../model/config-file/checks/check-health.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
-import { durationText } from '../../../model/duration.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import { checkedPath, type FarmConfig, isCheckedBySilence } from '../model.ts';
 
 /** The request by which the balancers check their back ends. */

@@ -1,8 +1,8 @@
-import { readAddressPort } from '../../../model/address-port.ts';
 import type { NewerValue } from '../../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
-import { isIpv4, isLoopback } from '../../../model/ip-address.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
+import { isIpv4, isLoopback } from '../../../model/network/ip-address.ts';
 import { checkedPath, type FarmConfig, farmAddresses } from '../model.ts';
 
 const UDP_LEVEL = 12;

@@ -1,5 +1,5 @@
-import { readAddressPort } from '../../../model/address-port.ts';
-import { changeSettings, setNames } from '../../../model/config-file/edit-parts.ts';
+import { changeSettings, setNames } from '../../../model/config-file/edits/edit-parts.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
 import type { FarmConfig } from '../model.ts';
 
 /** The settings of a farm that commands change. */

@@ -1,9 +1,9 @@
 import { textHash } from '../../../base/text-hash.ts';
-import { readAddressPort } from '../../../model/address-port.ts';
-import { durationText, TIMER_MAX_MS } from '../../../model/duration.ts';
 import { readStatuses } from '../../../model/health/health-form.ts';
 import { isName } from '../../../model/ids.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
 import { usualValues } from '../../../model/settings/setting.ts';
+import { durationText, TIMER_MAX_MS } from '../../../model/text/duration.ts';
 import { farmSettings } from '../config/settings.ts';
 import { checkedPath, type FarmConfig, farmPlace, readListener } from '../model.ts';
 import { peersLines, type TablePeers, tableLine } from './shared-table.ts';

@@ -1,6 +1,6 @@
 import { textHash } from '../../../base/text-hash.ts';
-import type { AddressPort } from '../../../model/address-port.ts';
-import { isIpv4 } from '../../../model/ip-address.ts';
+import type { AddressPort } from '../../../model/network/address-port.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
 import { serverAddress, type UdpPlan, type UdpServer } from './udp-plan.ts';
 
 /** nftables has other words for each version of IP. */

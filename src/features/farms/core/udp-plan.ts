@@ -1,4 +1,4 @@
-import { type AddressPort, readAddressPort } from '../../../model/address-port.ts';
+import { type AddressPort, readAddressPort } from '../../../model/network/address-port.ts';
 import { type FarmConfig, readListener } from '../model.ts';
 import { type FarmServer, serverName } from './wanted-servers.ts';
 

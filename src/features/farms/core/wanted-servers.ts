@@ -1,5 +1,5 @@
-import { readAddressPort } from '../../../model/address-port.ts';
-import { isIpv4, isIpv6 } from '../../../model/ip-address.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
+import { isIpv4, isIpv6 } from '../../../model/network/ip-address.ts';
 import type { Catalog, ServiceInstance } from '../../services/model/catalog.ts';
 import type { FarmConfig } from '../model.ts';
 

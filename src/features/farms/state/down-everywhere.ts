@@ -1,5 +1,5 @@
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
-import { resourceContains } from '../../../model/resources.ts';
+import { resourceContains } from '../../../model/resources/resources.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import type { BalancerStatus } from '../model/farm-status.ts';
 

@@ -11,7 +11,7 @@ import { type NodeId, type ResourceId, resourceId } from '../../../model/ids.ts'
 import { type FileResource, fileResources } from '../../../model/readiness/file-readiness.ts';
 import { excludedOn } from '../../../model/readiness/node-needs.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { resourceContains } from '../../../model/resources.ts';
+import { resourceContains } from '../../../model/resources/resources.ts';
 import { ASK_ATTEMPTS, ASK_PAUSE_MS } from '../model/push.ts';
 import type { Tree } from '../model/tree.ts';
 import type { FileCheck, FileSet } from '../model.ts';

@@ -1,10 +1,10 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import type { Asked } from '../../../cli/guarded.ts';
+import type { Asked } from '../../../cli/changes/guarded.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { copyKey } from '../../../model/fitness.ts';
 import { unansweringCopies } from '../../../model/health/health-status.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import type { FileResource } from '../../../model/readiness/file-readiness.ts';
+import { copyKey } from '../../../model/resources/fitness.ts';
 import { works } from '../../../model/status.ts';
 import { isServing } from '../model/places.ts';
 

@@ -1,5 +1,5 @@
-import { SECRET_MASK } from '../../../model/mask-secrets.ts';
-import { withoutSecrets } from '../../../model/redactor.ts';
+import { SECRET_MASK } from '../../../model/security/mask-secrets.ts';
+import { withoutSecrets } from '../../../model/security/redactor.ts';
 import type { Scan } from './process/scan.ts';
 
 const LINE_MAX_CHARS = 300;

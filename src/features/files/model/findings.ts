@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../model/ids.ts';
 import type { FileVerdict } from '../../../model/readiness/file-readiness.ts';
-import { utcText } from '../../../model/utc-time.ts';
+import { utcText } from '../../../model/text/utc-time.ts';
 import type { FileReport, FileSet, NodeCheck } from '../model.ts';
 import { isMeantFor, isUnderWay, isWorking, type PushAround, resultOf } from './push.ts';
 

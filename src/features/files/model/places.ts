@@ -1,10 +1,10 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { placedWith } from '../../../model/health/health-checks.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { chainTo, settingsOf } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { chainTo, settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
+import { addressesOf, warmGroupOf } from '../../../model/resources/warm-standby.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
-import { addressesOf, warmGroupOf } from '../../../model/warm-standby.ts';
 
 /**
  * Whether clients get a resource from the node with these instances. Of several copies that is the promoted one, or the one

@@ -1,8 +1,8 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { onFailOf } from '../../../model/on-fail.ts';
 import { verdictValue } from '../../../model/readiness/file-readiness.ts';
+import { onFailOf } from '../../../model/resources/on-fail.ts';
 import { findingsOf, verdictOf } from '../model/findings.ts';
 import { isServing } from '../model/places.ts';
 import { isWorking, type PushAround, resultOf } from '../model/push.ts';

@@ -1,6 +1,6 @@
-import { type Amount, bytesText, parseAmount } from '../../../model/amount.ts';
-import { spanText } from '../../../model/duration.ts';
-import type { FitConfig } from '../../../model/fitness.ts';
+import type { FitConfig } from '../../../model/resources/fitness.ts';
+import { type Amount, bytesText, parseAmount } from '../../../model/text/amount.ts';
+import { spanText } from '../../../model/text/duration.ts';
 
 /** What a node has measured for one copy. A text in place of a figure says why there is none. */
 export interface FitSample {

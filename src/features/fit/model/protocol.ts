@@ -1,7 +1,7 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
-import type { FitConfig } from '../../../model/fitness.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
+import type { FitConfig } from '../../../model/resources/fitness.ts';
 import type { FitSample } from './fit-finding.ts';
 
 /** A copy on this node whose conditions are to be checked. */

@@ -1,7 +1,7 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import { type FitConfig, type FitNews, isSameFitness } from '../../../model/fitness.ts';
 import { Streak } from '../../../model/health/streak.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { type FitConfig, type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
 import type { Unfit } from '../../../model/status.ts';
 import type { FitFinding } from '../model/fit-finding.ts';
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { ProgramEnd } from '../../../base/program-end.ts';
-import { keyOf } from '../../../model/config-file/check-addresses.ts';
-import { networkOf } from '../../../model/networks.ts';
+import { keyOf } from '../../../model/config-file/checks/check-addresses.ts';
+import { networkOf } from '../../../model/network/networks.ts';
 import type { Device } from '../../../runtime/gate/devices.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { syncDirectory } from '../model.ts';

@@ -1,6 +1,6 @@
-import { isLinkLocal } from '../../../model/address-identity.ts';
-import { floatingAddresses } from '../../../model/config-file/check-addresses.ts';
+import { floatingAddresses } from '../../../model/config-file/checks/check-addresses.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { isLinkLocal } from '../../../model/network/address-identity.ts';
 import type {
   AddressPlace,
   DeclaredNeed,

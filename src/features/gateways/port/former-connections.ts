@@ -1,9 +1,9 @@
 import { endText } from '../../../base/program-end.ts';
 import type { PortAround } from '../../../daemon/port.ts';
-import { floatingAddresses, keyOf } from '../../../model/config-file/check-addresses.ts';
+import { floatingAddresses, keyOf } from '../../../model/config-file/checks/check-addresses.ts';
 import { type InstanceId, primitiveOf, resourceId } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { resourceById } from '../../../model/resources.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { resourceById } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { lookAtDevices } from '../../../runtime/resources/host-devices.ts';

@@ -1,6 +1,6 @@
 // The rules of nftables for each duty, as text.
 
-import { placeOfIdentity } from '../../../model/address-identity.ts';
+import { placeOfIdentity } from '../../../model/network/address-identity.ts';
 import type { Duty } from '../model/protocol.ts';
 
 /** Where the addresses of a duty are on this host. */

@@ -1,6 +1,10 @@
 import { isIPv4 } from 'node:net';
-import { addressIdentity, isLinkLocal, placeOfIdentity } from '../../../model/address-identity.ts';
 import { instanceId } from '../../../model/ids.ts';
+import {
+  addressIdentity,
+  isLinkLocal,
+  placeOfIdentity,
+} from '../../../model/network/address-identity.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { type IpAnswer, IpBatch } from '../../../runtime/gate/ip-batch.ts';
 import { journal } from '../../../runtime/journal.ts';

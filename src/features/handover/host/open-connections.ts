@@ -1,4 +1,4 @@
-import { placeOfIdentity } from '../../../model/address-identity.ts';
+import { placeOfIdentity } from '../../../model/network/address-identity.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { listConnections, sourceFilter } from '../../wake/host/connection-list.ts';
 import type { Connections } from '../../wake/model.ts';

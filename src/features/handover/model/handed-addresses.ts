@@ -1,13 +1,13 @@
-import { cloneShapeOf } from '../../../model/clone-shape.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
-import { isFloatingAddress } from '../../../model/config-file/check-addresses.ts';
+import { isFloatingAddress } from '../../../model/config-file/checks/check-addresses.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { relationsOf } from '../../../model/relations.ts';
-import { chainTo, settingsOf } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
-import { isWarm } from '../../../model/warm-standby.ts';
+import { cloneShapeOf } from '../../../model/resources/clone-shape.ts';
+import { chainTo, settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
+import { isWarm } from '../../../model/resources/warm-standby.ts';
+import { relationsOf } from '../../../model/rules/relations.ts';
 import type { HandoverMode } from '../model.ts';
 
 /** A floating address whose planned moves take care of its clients. */

@@ -7,7 +7,7 @@ import {
   standbyPortOf,
   workingCopies,
 } from '../../../model/health/health-status.ts';
-import { nodesThatMayRun } from '../../../model/may-run.ts';
+import { nodesThatMayRun } from '../../../model/rules/may-run.ts';
 import type { CheckReport, ClosedNode } from '../problems.ts';
 import { type Placement, placementOf, workersOf } from './targets.ts';
 

@@ -12,9 +12,9 @@ import {
   standbyPortOf,
 } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { onFailOf } from '../../../model/on-fail.ts';
 import type { Patience } from '../../../model/patience/patience.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { onFailOf } from '../../../model/resources/on-fail.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { isSpared } from './alike-copies.ts';
 import type { CheckSeries } from './check-series.ts';
 import type { Placement, Target } from './targets.ts';

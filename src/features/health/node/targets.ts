@@ -1,9 +1,9 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
-import { missingConnections } from '../../../model/connections.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { promotedMaxOf } from '../../../model/resources.ts';
+import { missingConnections } from '../../../model/network/connections.ts';
+import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { drainingNodes } from '../../handover/state.ts';
 

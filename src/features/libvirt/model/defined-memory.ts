@@ -1,8 +1,8 @@
-import { agentName } from '../../../model/agent-spec.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { DOMAIN_AGENT } from '../agent.ts';
 

@@ -1,7 +1,7 @@
-import { compareVersions } from '../../../model/condition-holds.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
+import { virtualMacOf } from '../../../model/network/virtual-mac.ts';
 import type { AddressPlace, HostNeed, UnmetNeed } from '../../../model/readiness/host-needs.ts';
-import { virtualMacOf } from '../../../model/virtual-mac.ts';
+import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { programVersion } from '../../../runtime/program-version.ts';
 import { programLack, type Trouble } from '../../../runtime/readiness/find-lacks.ts';

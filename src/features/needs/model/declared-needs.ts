@@ -3,8 +3,8 @@ import { featureModels } from '../../../model/feature-model.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { DeclaredNeed } from '../../../model/readiness/host-needs.ts';
 import { excludedOn, type NodeFacts } from '../../../model/readiness/node-needs.ts';
-import { parametersOn } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { parametersOn } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 
 export interface Declared {
   /** With its parameters on the node. */

@@ -1,8 +1,8 @@
 import { type FSWatcher, readdirSync, watch } from 'node:fs';
 import { join } from 'node:path';
-import { mayBeSameAddress } from '../../../model/address-identity.ts';
-import { keyOf } from '../../../model/config-file/check-addresses.ts';
+import { keyOf } from '../../../model/config-file/checks/check-addresses.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
+import { mayBeSameAddress } from '../../../model/network/address-identity.ts';
 import { allForms } from '../../../runtime/gate/address-forms.ts';
 import { findDevice, isFloating } from '../../../runtime/gate/devices.ts';
 import { readText } from '../../../runtime/gate/proc.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gateOf } from '../../../model/gate-number.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import { gateOf } from '../../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';

@@ -1,6 +1,6 @@
-import { plainAddress } from '../../../model/address-identity.ts';
-import { isAddress } from '../../../model/ip-address.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
+import { plainAddress } from '../../../model/network/address-identity.ts';
+import { isAddress } from '../../../model/network/ip-address.ts';
 import type { State } from './states.ts';
 
 /** The parameters of a resource of the kind `notify`. */

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
 import { defined } from '../../../base/assert.ts';
-import { reconnectObstacle } from '../../../cli/check-reconnect.ts';
-import { type Asked, askGuard, guarded, withoutNode } from '../../../cli/guarded.ts';
-import { switchNode } from '../../../cli/switch-node.ts';
+import { type Asked, askGuard, guarded, withoutNode } from '../../../cli/changes/guarded.ts';
+import { reconnectObstacle } from '../../../cli/nodes/check-reconnect.ts';
+import { switchNode } from '../../../cli/nodes/switch-node.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';

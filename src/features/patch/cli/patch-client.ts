@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ignorePassing } from '../../../cli/wait-until-settled.ts';
+import { ignorePassing } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { Patch } from '../model.ts';
 

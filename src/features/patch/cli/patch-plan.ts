@@ -1,9 +1,9 @@
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { StatusProblem } from '../../../api/status-problem.ts';
-import { upgradeObstacle } from '../../../cli/upgrade-plan.ts';
-import { markText } from '../../../model/behind.ts';
+import { upgradeObstacle } from '../../../cli/upgrade/upgrade-plan.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { markText } from '../../../model/nodes/behind.ts';
 import { resourceViews } from '../../../screen/resource-view.ts';
 import type { Baseline } from '../model.ts';
 

@@ -3,20 +3,20 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
-import { checkDataOn } from '../../../cli/check-data.ts';
-import { checkReconnect, reconnectObstacle } from '../../../cli/check-reconnect.ts';
+import { harmNow, withoutNode } from '../../../cli/changes/guarded.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { dryRunFlag, durationFlag, switchFlag, yesFlag } from '../../../cli/flags.ts';
-import { harmNow, withoutNode } from '../../../cli/guarded.ts';
+import { checkDataOn } from '../../../cli/nodes/check-data.ts';
+import { checkReconnect, reconnectObstacle } from '../../../cli/nodes/check-reconnect.ts';
 import { printable } from '../../../cli/render/run-lines.ts';
 import { chooseNodes } from '../../../cli/run/choose-nodes.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { type NodeId, nodeId } from '../../../model/ids.ts';
+import { sharedWitnessesIn } from '../../../model/quorum/shared-witness.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { sharedWitnessesIn } from '../../../model/shared-witness.ts';
-import { shownCommand } from '../../../model/shown-command.ts';
+import { shownCommand } from '../../../model/security/shown-command.ts';
 import { refusalText } from '../../../model/standing/harm.ts';
 import {
   DOWN_TEXT,

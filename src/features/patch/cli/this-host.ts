@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { programOf } from '../../../api/host-commands.ts';
-import { withoutSecrets } from '../../../model/redactor.ts';
+import { withoutSecrets } from '../../../model/security/redactor.ts';
 
 export interface CommandEnd {
   /** Undefined: it was killed, or could not be started. */

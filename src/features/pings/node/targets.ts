@@ -1,11 +1,11 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { missingConnections } from '../../../model/connections.ts';
 import { type Floating, floatingOf, healthChecks } from '../../../model/health/health-checks.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { missingConnections } from '../../../model/network/connections.ts';
 import { HOST_NEEDS_LEVEL } from '../../../model/readiness/host-needs.ts';
-import { primitivesOf } from '../../../model/resources.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
 import { exposed } from '../../exposed/state.ts';
 import { observersOf } from '../../health/node/targets.ts';

@@ -6,7 +6,7 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { POSITION_MAX_BYTES, POSITIONS_LEVEL, type Position, valueFault } from '../model.ts';
 import { checkName, ownRun, runInEnvironment } from './own-run.ts';

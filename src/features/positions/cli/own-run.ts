@@ -3,8 +3,8 @@ import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { instanceId, primitiveOf, resourceId } from '../../../model/ids.ts';
-import { ownersOf } from '../../../model/owners.ts';
-import { resourceById } from '../../../model/resources.ts';
+import { ownersOf } from '../../../model/resources/owners.ts';
+import { resourceById } from '../../../model/resources/resources.ts';
 import { type TaskStatus, tasksById } from '../../tasks/model.ts';
 
 /** `HOLDFAST_RUN`, if this process is a part of that task. 0: the run began without a quorum. */

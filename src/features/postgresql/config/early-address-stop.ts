@@ -1,7 +1,7 @@
 import type { ClusterConfig, OrderRule, ResourceConfig } from '../../../model/config.ts';
 import type { LateProblem } from '../../../model/config-file/problem-at.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
 import { pgsqlCopy } from '../model/pgsql-agent.ts';
 
 /**

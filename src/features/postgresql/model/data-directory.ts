@@ -1,4 +1,4 @@
-import { agentName } from '../../../model/agent-spec.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { kindOf, unitOf } from '../../../model/kinds/kinds.ts';
 import { REDHAT_DATA } from './pgsql-agent.ts';

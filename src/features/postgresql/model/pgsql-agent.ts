@@ -3,7 +3,7 @@
  * copy, and refuses to start that copy again, because it cannot see whether its data fits that of the next primary.
  */
 
-import { type AgentSpec, agentName } from '../../../model/agent-spec.ts';
+import { type AgentSpec, agentName } from '../../../model/agents/agent-spec.ts';
 
 /** Where a replicating copy has its files, and how it reaches its primary. */
 export interface PgsqlCopy {

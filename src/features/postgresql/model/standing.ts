@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { type ClusterStatus, promotionAttribute } from '../../../model/status.ts';
 

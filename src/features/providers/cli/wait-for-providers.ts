@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import type { SettledChange } from '../../../cli/feature-commands.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { poll } from '../../../cli/wait-until-settled.ts';
+import { poll } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { type ProviderAddress, waitText } from '../problems.ts';
 

@@ -2,8 +2,8 @@ import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig } from '../../
 import type { LateProblem } from '../../../model/config-file/problem-at.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import type { ResourceId } from '../../../model/ids.ts';
-import { isIpv4 } from '../../../model/ip-address.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { addressOf, assignedAddresses } from '../model/assigned-addresses.ts';
 
 /** What DigitalOcean cannot do with IPv4 addresses. These are warnings, because running clusters may have such files. */

@@ -2,7 +2,7 @@ import { networkInterfaces } from 'node:os';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
-import { secretOfParameter } from '../../../model/secret-names.ts';
+import { secretOfParameter } from '../../../model/security/secret-names.ts';
 import { missingSecretText, storedSecret } from '../../../runtime/stored-secrets.ts';
 import { addressOf } from '../model/assigned-addresses.ts';
 import { type ApiAnswer, type ApiCall, CALL_MAX_MS, type Target } from '../model/protocol.ts';

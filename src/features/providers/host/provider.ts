@@ -1,5 +1,5 @@
 import type { Texts } from '../../../model/kinds/parameters.ts';
-import { networkOf, parseNetwork } from '../../../model/networks.ts';
+import { networkOf, parseNetwork } from '../../../model/network/networks.ts';
 import type { ApiFault } from '../model/protocol.ts';
 import { type Destination, SERVER_ATTRIBUTE } from '../model.ts';
 

@@ -2,9 +2,9 @@ import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
-import { nodesThatMayRun } from '../../../model/may-run.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import { nodesThatMayRun } from '../../../model/rules/may-run.ts';
 import { isProvider, providerTitles, SERVER_ATTRIBUTE } from '../model.ts';
 import type { Target } from './protocol.ts';
 

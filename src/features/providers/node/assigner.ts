@@ -1,6 +1,6 @@
 import { addMs, type Instant, instant, latest, msBetween } from '../../../base/instant.ts';
 import type { Machine } from '../../../base/machine.ts';
-import type { ConnectionState } from '../../../model/connections.ts';
+import type { ConnectionState } from '../../../model/network/connections.ts';
 import { type ApiAnswer, type ApiCall, type ApiFault, CALL_MAX_MS } from '../model/protocol.ts';
 import type { Destination, Finding } from '../model.ts';
 import { CallPace } from './call-pace.ts';

@@ -1,11 +1,11 @@
 import type { FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
-import { askResource } from '../../../cli/ask-resource.ts';
-import { checkDataOf } from '../../../cli/check-data.ts';
+import { guarded } from '../../../cli/changes/guarded.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
-import { guarded } from '../../../cli/guarded.ts';
-import { goneSince } from '../../../cli/upgrade-plan.ts';
+import { checkDataOf } from '../../../cli/nodes/check-data.ts';
+import { askResource } from '../../../cli/resources/ask-resource.ts';
+import { goneSince } from '../../../cli/upgrade/upgrade-plan.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { RebalanceMove } from '../../../forecast/rebalance.ts';
 import { primitiveOf } from '../../../model/ids.ts';

@@ -1,8 +1,12 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import { sortedTexts } from '../../../base/order.ts';
-import { type Done, makeChange } from '../../../cli/change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../../../cli/change-command.ts';
+import { type Done, makeChange } from '../../../cli/changes/change.ts';
+import {
+  ChangeCommand,
+  type ChangeReport,
+  changeOptions,
+} from '../../../cli/changes/change-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { switchFlag } from '../../../cli/flags.ts';

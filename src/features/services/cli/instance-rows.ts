@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { type Sight, sightsOf } from '../../../api/seen-status.ts';
-import { addressText } from '../../../model/address-port.ts';
 import { primitiveOf } from '../../../model/ids.ts';
-import { primitivesOf, resourceById } from '../../../model/resources.ts';
+import { addressText } from '../../../model/network/address-port.ts';
+import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
 import type { Cell, Row } from '../../../screen/table.ts';
 import type { ServiceInstance } from '../model/catalog.ts';

@@ -1,6 +1,6 @@
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { LateAnswer, type Reply, replyTo } from '../../../client/exchange.ts';
-import { nodeDirectories } from '../../../model/node-directories.ts';
+import { nodeDirectories } from '../../../model/nodes/node-directories.ts';
 import { discoveryPlace, localSocket } from '../model/discovery.ts';
 
 /** An instance of a service as a program needs it. */

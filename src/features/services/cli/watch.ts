@@ -3,7 +3,7 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
-import { addressText } from '../../../model/address-port.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import { runProgram } from '../../../programs/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
 import { type FoundInstance, LocalDiscovery } from './local-discovery.ts';

@@ -1,11 +1,11 @@
-import { readSettings, shapeOf } from '../../../model/config-file/declared-settings.ts';
-import { readFields } from '../../../model/config-file/fields.ts';
-import type { Place } from '../../../model/config-file/findings.ts';
 import {
   checkListen,
   checkPath,
   checkPorts,
-} from '../../../model/config-file/listening-service.ts';
+} from '../../../model/config-file/checks/listening-service.ts';
+import { readSettings, shapeOf } from '../../../model/config-file/declared-settings.ts';
+import { readFields } from '../../../model/config-file/fields.ts';
+import type { Place } from '../../../model/config-file/findings.ts';
 import { shown } from '../../../model/config-file/shown.ts';
 import { complete } from '../../../model/settings/setting.ts';
 import type { DiscoveryConfig } from '../model/discovery.ts';

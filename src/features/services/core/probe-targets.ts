@@ -1,5 +1,5 @@
-import { isIpv4 } from '../../../model/ip-address.ts';
-import { networkOf } from '../../../model/networks.ts';
+import { isIpv4 } from '../../../model/network/ip-address.ts';
+import { networkOf } from '../../../model/network/networks.ts';
 import type { CatalogNode } from '../model/catalog.ts';
 
 /** An address of this host, with the length of its network. */

@@ -1,7 +1,7 @@
-import type { AccessRole } from '../../../model/access.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import type { LegacyKind } from '../../../model/legacy-http.ts';
-import type { NodeDirectories } from '../../../model/node-directories.ts';
+import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
+import type { AccessRole } from '../../../model/security/access.ts';
+import type { LegacyKind } from '../../../model/security/legacy-http.ts';
 import type { Complete } from '../../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../../model/settings-file.ts';
 import type { discoverySettings } from '../config/discovery-settings.ts';

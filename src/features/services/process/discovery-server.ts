@@ -1,6 +1,6 @@
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
-import type { HostAddress } from '../../../model/listen-addresses.ts';
+import type { HostAddress } from '../../../model/network/listen-addresses.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { hostAddresses, Listeners } from '../../../runtime/service/listeners.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';

@@ -1,8 +1,8 @@
 import { sortedBy, sortedTexts } from '../../../base/order.ts';
 import { textHash } from '../../../base/text-hash.ts';
-import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import { addressForm } from '../model/address-form.ts';
 import type { AddressProbe } from '../model/catalog.ts';

@@ -1,4 +1,4 @@
-import { addressText } from '../../../model/address-port.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import type { RegisteredCheck, Registration } from '../model/registration.ts';

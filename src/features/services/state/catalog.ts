@@ -1,7 +1,7 @@
 import { sortedBy } from '../../../base/order.ts';
-import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import type { ClusterStatus, MemberStatus } from '../../../model/status.ts';
 import type {
   AddressProbe,

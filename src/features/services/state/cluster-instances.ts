@@ -1,4 +1,3 @@
-import { copyKey, leftOutCopies, unfitText } from '../../../model/fitness.ts';
 import { unansweringCopies } from '../../../model/health/health-status.ts';
 import {
   type InstanceId,
@@ -8,6 +7,7 @@ import {
   type ResourceId,
 } from '../../../model/ids.ts';
 import { reasonText } from '../../../model/reason-text.ts';
+import { copyKey, leftOutCopies, unfitText } from '../../../model/resources/fitness.ts';
 import type {
   ClusterStatus,
   InstanceStatus,

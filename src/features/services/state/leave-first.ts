@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { relationsOf } from '../../../model/relations.ts';
-import { primitivesOf, resourceById } from '../../../model/resources.ts';
+import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
+import { relationsOf } from '../../../model/rules/relations.ts';
 import {
   type ClusterStatus,
   type InstanceStatus,

@@ -1,7 +1,7 @@
 import { cleanText } from '../../../base/clean-text.ts';
 import { ArgumentFault as Fault, type Values } from '../../../model/arguments/argument.ts';
 import { integerIn, listOf, oneOf, readMap } from '../../../model/arguments/readers.ts';
-import { isIpv4, isIpv6 } from '../../../model/ip-address.ts';
+import { isIpv4, isIpv6 } from '../../../model/network/ip-address.ts';
 import type { ServiceStatus, ServiceWeights } from '../model/catalog.ts';
 import {
   type CheckKind,

@@ -1,9 +1,9 @@
 import type { ClusterConfig } from '../../../model/config.ts';
-import { floatingAddresses } from '../../../model/config-file/check-addresses.ts';
+import { floatingAddresses } from '../../../model/config-file/checks/check-addresses.ts';
 import type { ResourceId } from '../../../model/ids.ts';
-import { chainTo } from '../../../model/resource-settings.ts';
-import { primitivesOf } from '../../../model/resources.ts';
-import { isWarm } from '../../../model/warm-standby.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../../model/resources/resources.ts';
+import { isWarm } from '../../../model/resources/warm-standby.ts';
 import type { ServedRole, ServiceConfig } from '../model.ts';
 
 /** A service that the cluster runs, with the primitives behind it. */

@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
-import { addressText } from '../../../model/address-port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { addressText } from '../../../model/network/address-port.ts';
 import type { SectionWrite } from '../../../sections/section-request.ts';
 import { isSameName, type ServiceStatus } from '../model/catalog.ts';
 import type { Registration } from '../model/registration.ts';

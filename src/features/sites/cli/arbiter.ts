@@ -5,7 +5,7 @@ import type { OptionFlag } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { ArbiterReport } from '../arbiter/arbiter.ts';
 import type { ArbiterAnswer, ArbiterRequest } from '../arbiter/serve-arbiter.ts';

@@ -1,14 +1,14 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
-import { type ChangeOptions, type Done, makeChange } from '../../../cli/change.ts';
-import { type ChangeReport, changeOptions } from '../../../cli/change-command.ts';
+import { type ChangeOptions, type Done, makeChange } from '../../../cli/changes/change.ts';
+import { type ChangeReport, changeOptions } from '../../../cli/changes/change-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { TicketCommand } from '../../../cli/commands/ticket-commands.ts';
 import { confirmOff } from '../../../cli/confirm.ts';
 import { durationFlag, switchFlag } from '../../../cli/flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { WISH_MS } from '../model/records.ts';
 import { keepOffText, type SharedTicket } from '../problems.ts';

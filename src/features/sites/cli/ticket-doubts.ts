@@ -1,8 +1,8 @@
 import type { FeatureDoubts } from '../../../cli/feature-commands.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { spanText } from '../../../model/duration.ts';
+import type { StopTimes } from '../../../model/fencing/watchdog.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
-import type { StopTimes } from '../../../model/watchdog.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { longestStop, ticketTimes } from '../model/ticket-times.ts';
 import type { TicketConfig } from '../model.ts';
 

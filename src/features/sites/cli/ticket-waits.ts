@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { didYouMean } from '../../../base/nearest-word.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { WISH_MS } from '../model/records.ts';
 import type { SharedTicket, SitesReport } from '../problems.ts';
 

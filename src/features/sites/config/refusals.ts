@@ -1,10 +1,10 @@
-import { beyondLease } from '../../../model/beyond-lease.ts';
+import { beyondLease } from '../../../model/agents/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { mustRunOnce } from '../../../model/outlasting.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { mustRunOnce } from '../../../model/lease/outlasting.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { warmGroupOf } from '../../../model/resources/warm-standby.ts';
 import { rulesOf, type TicketUser, usersOf } from '../../../model/runs/ticket-users.ts';
-import { warmGroupOf } from '../../../model/warm-standby.ts';
 
 export interface Refusal {
   readonly message: string;

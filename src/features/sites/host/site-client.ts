@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, type RequestOptions, request } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';
-import { type AddressPort, addressText } from '../../../model/address-port.ts';
+import { type AddressPort, addressText } from '../../../model/network/address-port.ts';
 import type { SiteIdentity } from '../model/trust.ts';
 import { ANSWER_BYTES_MAX, peerFingerprint, readJson, reasonOf, SiteRefusal } from './site-wire.ts';
 

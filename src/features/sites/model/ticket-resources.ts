@@ -1,5 +1,5 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
-import { primitivesNamed } from '../../../model/primitives-named.ts';
+import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
 import type { TicketConfig } from '../model.ts';
 

@@ -1,11 +1,11 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
+import { certainEndMs, type StopTimes } from '../../../model/fencing/watchdog.ts';
 import type { ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { primitivesNamed } from '../../../model/primitives-named.ts';
-import { relationsOf } from '../../../model/relations.ts';
-import { promotedMaxOf } from '../../../model/resources.ts';
+import { promotedMaxOf } from '../../../model/resources/resources.ts';
+import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
+import { relationsOf } from '../../../model/rules/relations.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
-import { certainEndMs, type StopTimes } from '../../../model/watchdog.ts';
 import type { TicketConfig } from '../model.ts';
 
 /** The times of an automatic ticket at this site, in ms. They follow each other. */

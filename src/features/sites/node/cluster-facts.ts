@@ -1,11 +1,11 @@
 import { sortedTexts } from '../../../base/order.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
-import { isDoubted } from '../../../model/awaiting-proof.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { actingConfig } from '../../../model/disarmed.ts';
-import { unfitText } from '../../../model/fitness.ts';
+import { isDoubted } from '../../../model/fencing/awaiting-proof.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
+import { actingConfig } from '../../../model/lease/disarmed.ts';
+import { unfitText } from '../../../model/resources/fitness.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import { type TicketUsers, usersOf, usesTicket } from '../../../model/runs/ticket-users.ts';
 import { complete } from '../../../model/settings/setting.ts';

@@ -1,6 +1,6 @@
 import { didYouMean } from '../../../base/nearest-word.ts';
 import { type ClusterConfig, FOREVER_MS } from '../../../model/config.ts';
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import type { SectionWrite } from '../../../sections/section-request.ts';
 import { type Contact, holderOf, isUnbacked, type TicketWish } from '../model/records.ts';
 import { otherSites, type SiteConfig, type TicketConfig } from '../model.ts';

@@ -1,4 +1,4 @@
-import { spanText } from '../../../model/duration.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import type { Paint } from '../../../screen/paint.ts';
 import { cut } from '../../../screen/safe-text.ts';
 import type { Screen } from '../../../screen/status-screen.ts';

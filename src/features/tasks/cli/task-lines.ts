@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { type Sight, sightsOf } from '../../../api/seen-status.ts';
-import { spanText } from '../../../model/duration.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { utcText } from '../../../model/utc-time.ts';
+import { spanText } from '../../../model/text/duration.ts';
+import { utcText } from '../../../model/text/utc-time.ts';
 import type { Screen } from '../../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../../screen/table.ts';
 import type { LocalRun } from '../model/local-run.ts';

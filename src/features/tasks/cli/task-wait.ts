@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { otherExitCodes } from '../../../api/exit-codes.ts';
-import { LastingNote } from '../../../cli/lasting-note.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { ignorePassing } from '../../../cli/wait-until-settled.ts';
-import { spanText } from '../../../model/duration.ts';
+import { LastingNote } from '../../../cli/waiting/lasting-note.ts';
+import { ignorePassing } from '../../../cli/waiting/wait-until-settled.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import { paintFor } from '../../../screen/paint.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { ArrayRun, TaskEnd, TaskStatus } from '../model.ts';

@@ -1,6 +1,6 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { LateProblem } from '../../../model/config-file/problem-at.ts';
-import { runsJobsOfHost, ShellLine, shellOf } from '../../../model/shell-line.ts';
+import { runsJobsOfHost, ShellLine, shellOf } from '../../../model/text/shell-line.ts';
 import type { TaskConfig } from '../model.ts';
 
 /** Reports tasks with habits of crontabs that do something else in a task. */

@@ -1,7 +1,7 @@
-import { type Amounts, hasCapacity } from '../../../model/capacity.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { LateProblem } from '../../../model/config-file/problem-at.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { type Amounts, hasCapacity } from '../../../model/rules/capacity.ts';
 
 /** Reports tasks that use more than any node has, so that they never run. */
 export function oversizedTasks(config: ClusterConfig): readonly LateProblem[] {

@@ -1,5 +1,5 @@
 import { userInfo } from 'node:os';
-import { ShellLine, shellOf } from '../../../model/shell-line.ts';
+import { ShellLine, shellOf } from '../../../model/text/shell-line.ts';
 import {
   asUser,
   inDirectory,

@@ -1,8 +1,8 @@
 import { closeSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { unreachable } from '../../../base/assert.ts';
-import { gateNumber } from '../../../model/gate-number.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../../model/ids.ts';
+import { gateNumber } from '../../../model/lease/gate-number.ts';
 import { counted } from '../../../model/reason-text.ts';
 import type { Cell, Gate } from '../../../runtime/gate/gate.ts';
 import { signalProcess } from '../../../runtime/gate/proc.ts';

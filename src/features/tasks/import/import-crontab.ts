@@ -1,6 +1,6 @@
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { linesText, type Note, Notes, type Place } from '../../../import/notes.ts';
-import { runsJobsOfHost } from '../../../model/shell-line.ts';
+import { runsJobsOfHost } from '../../../model/text/shell-line.ts';
 import { parseSchedule } from '../model/task-schedule.ts';
 import { HOME_DIRECTORY } from '../model.ts';
 import { jobCommand } from './job-command.ts';

@@ -1,6 +1,6 @@
 import type { Place } from '../../../import/notes.ts';
 import { quotedWord } from '../../../import/quoted-word.ts';
-import { isBourneShell, ShellLine } from '../../../model/shell-line.ts';
+import { isBourneShell, ShellLine } from '../../../model/text/shell-line.ts';
 
 /** Programs that leave their work to a background process. */
 const detaching =

@@ -1,6 +1,6 @@
 import type { ClusterOptions } from '../../../model/config.ts';
+import { mayStillRun, needsProof } from '../../../model/fencing/takeover-needs.ts';
 import type { MemberStatus } from '../../../model/status.ts';
-import { mayStillRun, needsProof } from '../../../model/takeover-needs.ts';
 import type { TaskRun } from '../model.ts';
 
 /**

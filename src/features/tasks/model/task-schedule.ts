@@ -1,4 +1,4 @@
-import { parseDuration } from '../../../model/duration.ts';
+import { parseDuration } from '../../../model/text/duration.ts';
 
 /** When a task is due: at multiples of an interval since 1970, or by a pattern of crontab(5). */
 export type Schedule =

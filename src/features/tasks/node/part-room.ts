@@ -1,9 +1,14 @@
 import type { NodeContext } from '../../../core/node/context.ts';
-import { type Amounts, countsCapacity, timesFitting, withoutUse } from '../../../model/capacity.ts';
 import { withMeasuredUses } from '../../../model/feature-model.ts';
 import { primitiveOf } from '../../../model/ids.ts';
-import { settingsOf } from '../../../model/resource-settings.ts';
-import { primitiveById } from '../../../model/resources.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
+import {
+  type Amounts,
+  countsCapacity,
+  timesFitting,
+  withoutUse,
+} from '../../../model/rules/capacity.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { type TaskConfig, tasksById } from '../model.ts';
 import { tasks } from '../state.ts';

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../base/assert.ts';
 import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/command.ts';
-import { spanText } from '../../../model/duration.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
+import { spanText } from '../../../model/text/duration.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import { allParts, noParts } from '../model/part-set.ts';
 import {

@@ -1,6 +1,6 @@
-import { hasCapacity } from '../../../model/capacity.ts';
 import type { PrimitiveConfig, Rule } from '../../../model/config.ts';
 import { type NodeId, type ResourceId, resourceId } from '../../../model/ids.ts';
+import { hasCapacity } from '../../../model/rules/capacity.ts';
 import type { LeaderAround } from '../../../sections/section.ts';
 import { type SpreadNode, type TaskConfig, type TaskStatus, tasksById } from '../model.ts';
 import { type NodeUse, usesOfRuns } from './task-uses.ts';

@@ -1,6 +1,6 @@
-import { type Amounts, countsCapacity } from '../../../model/capacity.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { type Amounts, countsCapacity } from '../../../model/rules/capacity.ts';
 import { partCount } from '../model/part-set.ts';
 import { type SpreadNode, type TaskStatus, tasksById } from '../model.ts';
 

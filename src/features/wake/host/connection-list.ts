@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
-import { addressIdentity, placeOfIdentity } from '../../../model/address-identity.ts';
+import { addressIdentity, placeOfIdentity } from '../../../model/network/address-identity.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
 

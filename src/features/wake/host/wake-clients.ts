@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
-import { placeOfIdentity } from '../../../model/address-identity.ts';
+import { placeOfIdentity } from '../../../model/network/address-identity.ts';
 import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { type Connection, type Connections, endsOf } from '../model.ts';

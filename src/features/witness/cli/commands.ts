@@ -1,12 +1,12 @@
 import { string } from '@oclif/core/args';
-import { clusterBy, readHost, viaFlag } from '../../../cli/add-command.ts';
+import { clusterBy, readHost, viaFlag } from '../../../cli/changes/add-command.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
-import { readInput } from '../../../cli/config-input.ts';
 import { confirm } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
-import { localFlags, readLocalFlags } from '../../../cli/local-flags.ts';
-import { sshFlags, sshOptions } from '../../../cli/ssh-flags.ts';
+import { readInput } from '../../../cli/input/config-input.ts';
+import { localFlags, readLocalFlags } from '../../../cli/set-up/local-flags.ts';
+import { sshFlags, sshOptions } from '../../../cli/set-up/ssh-flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { ClusterReport } from '../process/witness-protocol.ts';

@@ -1,5 +1,5 @@
 import type { ClusterConfig } from '../../../model/config.ts';
-import type { NodeDirectories } from '../../../model/node-directories.ts';
+import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
 import type { JoinWish } from './witness-protocol.ts';
 
 /** Work that needs large modules and is rare: a process of its own does it, so that the witness remains small. */

@@ -1,8 +1,8 @@
 import { text } from 'node:stream/consumers';
-import { setNode } from '../../../model/config-file/edit-config.ts';
+import { setNode } from '../../../model/config-file/edits/edit-config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { writeConfig } from '../../../model/config-file/write-config.ts';
-import type { NodeDirectories } from '../../../model/node-directories.ts';
+import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
 import { loadNodeFile } from '../../../runtime/identity/node-file.ts';
 import { fingerprint } from '../../../runtime/pki/authority.ts';
 import { parseJoinToken } from '../../../runtime/pki/join-token.ts';

@@ -6,7 +6,7 @@ import type {
   SnapshotWanted,
 } from '../../../daemon/sealed-snapshots.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { sealedSnapshot } from '../../../model/witness-view.ts';
+import { sealedSnapshot } from '../../../model/quorum/witness-view.ts';
 
 export interface SnapshotFetcherOptions {
   readonly self: NodeId;

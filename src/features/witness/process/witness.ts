@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { isLargeCluster } from '../../../model/cluster-size.ts';
 import { nodeId } from '../../../model/ids.ts';
-import type { NodeDirectories } from '../../../model/node-directories.ts';
-import { WITNESS_CHECK_MS } from '../../../model/progress.ts';
+import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
+import { WITNESS_CHECK_MS } from '../../../model/nodes/progress.ts';
+import { isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import { WriteCheck } from '../../../runtime/disk/write-check.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { everySecond } from '../../../runtime/time/every-second.ts';

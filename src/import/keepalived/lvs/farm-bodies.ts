@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
-import { readAddressPort } from '../../../model/address-port.ts';
-import { keyOf } from '../../../model/config-file/check-addresses.ts';
+import { keyOf } from '../../../model/config-file/checks/check-addresses.ts';
 import type { Plain } from '../../../model/config-file/plain.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
+import { readAddressPort } from '../../../model/network/address-port.ts';
 import type { Names } from '../../names.ts';
 import type { NodeSettings, VirtualServer } from '../node-settings.ts';
 import type { OfNode } from '../per-node.ts';

@@ -1,5 +1,5 @@
 import { type Plain, unless } from '../../../model/config-file/plain.ts';
-import { durationText } from '../../../model/duration.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import type { Remarks } from '../remarks.ts';
 import type { ScriptFiles } from '../scripts/script-files.ts';
 import { scriptMeaning } from '../scripts/script-meaning.ts';

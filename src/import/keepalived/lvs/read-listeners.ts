@@ -1,5 +1,9 @@
-import { readAddressList } from '../../../model/address-list.ts';
-import { type AddressPort, addressText, readAddressPort } from '../../../model/address-port.ts';
+import { readAddressList } from '../../../model/network/address-list.ts';
+import {
+  type AddressPort,
+  addressText,
+  readAddressPort,
+} from '../../../model/network/address-port.ts';
 import type { Statement } from '../parse.ts';
 import type { Remarks } from '../remarks.ts';
 

@@ -1,6 +1,6 @@
-import { addressText, readAddressPort } from '../../../model/address-port.ts';
 import { type Plain, some, unless } from '../../../model/config-file/plain.ts';
-import { durationText } from '../../../model/duration.ts';
+import { addressText, readAddressPort } from '../../../model/network/address-port.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import type { VirtualServer } from '../node-settings.ts';
 import type { Statement } from '../parse.ts';
 import type { Remarks } from '../remarks.ts';

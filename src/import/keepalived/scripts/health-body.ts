@@ -1,6 +1,6 @@
 import { type Plain, unless } from '../../../model/config-file/plain.ts';
-import { durationText } from '../../../model/duration.ts';
-import { isLoopback } from '../../../model/ip-address.ts';
+import { isLoopback } from '../../../model/network/ip-address.ts';
+import { durationText } from '../../../model/text/duration.ts';
 import type { Check } from '../node-settings.ts';
 import type { NetworkProbe } from './network-probe.ts';
 

@@ -1,5 +1,5 @@
 import { readHealthForm } from '../../../model/health/health-form.ts';
-import { splitWords } from '../../../model/words.ts';
+import { splitWords } from '../../../model/text/words.ts';
 
 /** A question over the network, in the terms of `health:`. */
 export interface NetworkProbe {

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { splitWords } from '../../../model/words.ts';
+import { splitWords } from '../../../model/text/words.ts';
 import { relationToKeepalived } from './keepalived-itself.ts';
 import type { NetworkProbe } from './network-probe.ts';
 import { SCRIPT_BYTES_MAX, type ScriptFiles } from './script-files.ts';

@@ -1,6 +1,6 @@
 import { parseDocument } from 'yaml';
-import { isSameNode } from '../add-config.ts';
-import { resourceSections } from '../edit-config.ts';
+import { isSameNode } from '../edits/add-config.ts';
+import { resourceSections } from '../edits/edit-config.ts';
 import { resourceLikeKeys } from '../feature-config.ts';
 import { fieldOf } from '../fields.ts';
 import type { LateProblem } from '../problem-at.ts';

@@ -1,8 +1,8 @@
 import { type Document, isMap, isSeq, parseDocument, visit } from 'yaml';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { PartConfig } from '../../config.ts';
-import { addDocument, isSameNode } from '../add-config.ts';
-import { editText, removeAt, setAt } from '../edit-text.ts';
+import { addDocument, isSameNode } from '../edits/add-config.ts';
+import { editText, removeAt, setAt } from '../edits/edit-text.ts';
 import { entriesOf, fieldOf } from '../fields.ts';
 import { plainFile } from '../kept-settings.ts';
 import { listsOf, type Thing, thingsIn, thingsOfPart, thingText } from './things.ts';

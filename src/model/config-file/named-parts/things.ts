@@ -2,7 +2,7 @@ import type { PartConfig } from '../../config.ts';
 import { namedKeys, serviceKeys } from '../feature-config.ts';
 import { entriesOf, fieldOf } from '../fields.ts';
 import type { Path } from '../findings.ts';
-import { ruleIdOf } from '../read-rules.ts';
+import { ruleIdOf } from '../rules/read-rules.ts';
 
 /** The feature level from which every node can read `parts:`. */
 export const PARTS_LEVEL = 15;

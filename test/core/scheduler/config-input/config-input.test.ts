@@ -4,7 +4,7 @@ import {
   configInput,
 } from '../../../../src/core/scheduler/config-input/config-input.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
-import { parseUtc, utcText } from '../../../../src/model/utc-time.ts';
+import { parseUtc, utcText } from '../../../../src/model/text/utc-time.ts';
 
 const now = parseUtc('2026-11-20T14:30:00Z') ?? 0;
 

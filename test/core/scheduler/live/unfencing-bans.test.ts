@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { schedule } from '../../../../src/core/scheduler/schedule.ts';
-import type { FenceDevice } from '../../../../src/model/fencing.ts';
-import { noFencing } from '../../../../src/model/fencing.ts';
+import type { FenceDevice } from '../../../../src/model/fencing/fencing.ts';
+import { noFencing } from '../../../../src/model/fencing/fencing.ts';
+import { unfencedMark } from '../../../../src/model/fencing/unfencing.ts';
 import { nodeId } from '../../../../src/model/ids.ts';
 import type { Snapshot } from '../../../../src/model/plan.ts';
-import { unfencedMark } from '../../../../src/model/unfencing.ts';
 import { device } from '../../fencing/fence-world.ts';
 import { primitiveConfig } from '../script.ts';
 import { type Known, knownCluster } from './known-cluster.ts';

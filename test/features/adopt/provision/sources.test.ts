@@ -16,7 +16,7 @@ import {
   withoutHold,
 } from '../../../../src/features/adopt/provision/pacemaker-cib.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
-import { allPrimitives } from '../../../../src/model/resources.ts';
+import { allPrimitives } from '../../../../src/model/resources/resources.ts';
 import { runOrThrow } from '../../../lab/command.ts';
 
 describe('the files of keepalived', () => {

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/features/containers/import/compose/variables.ts';
 import { TextBudget } from '../../../../src/import/limits.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
-import { allPrimitives } from '../../../../src/model/resources.ts';
+import { allPrimitives } from '../../../../src/model/resources/resources.ts';
 
 const dollar = '$';
 

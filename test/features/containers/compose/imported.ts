@@ -6,8 +6,8 @@ import {
 import type { Note } from '../../../../src/import/notes.ts';
 import type { PrimitiveConfig } from '../../../../src/model/config.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
-import { allPrimitives } from '../../../../src/model/resources.ts';
-import { ruleSentence } from '../../../../src/model/rule-text.ts';
+import { allPrimitives } from '../../../../src/model/resources/resources.ts';
+import { ruleSentence } from '../../../../src/model/rules/rule-text.ts';
 
 /** A project in /srv/shop after its import. Services have their names of Compose. */
 export interface Imported {

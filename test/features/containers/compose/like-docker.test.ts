@@ -5,7 +5,7 @@ import {
   withWorkdir,
 } from '../../../../src/features/containers/host/like-docker.ts';
 import { readContainer } from '../../../../src/features/containers/model/container.ts';
-import { configRemarks } from '../../../../src/model/config-file/config-remarks.ts';
+import { configRemarks } from '../../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
 import { imported } from './imported.ts';
 

@@ -18,7 +18,7 @@ import {
   readCoordinationFile,
 } from '../../../../src/features/coordination/model.ts';
 import { CoordinationKeeper } from '../../../../src/features/coordination/port.ts';
-import type { NodeDirectories } from '../../../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../../../src/model/nodes/node-directories.ts';
 import { complete, type Written } from '../../../../src/model/settings/setting.ts';
 import { alpha, beta, configOf, gamma, StoreWorld } from '../../../core/store/store-world.ts';
 import { eventually } from '../../../eventually.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type FitSample, judgeSample } from '../../../../src/features/fit/model/fit-finding.ts';
-import type { FitConfig } from '../../../../src/model/fitness.ts';
+import type { FitConfig } from '../../../../src/model/resources/fitness.ts';
 
 const MB = 2 ** 20;
 const times = { everyMs: 1000, forMs: 10_000 };

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterConfig } from '../../../../src/model/config.ts';
+import { configRemarks } from '../../../../src/model/config-file/checks/config-remarks.ts';
 import { configChanges } from '../../../../src/model/config-file/config-changes.ts';
-import { configRemarks } from '../../../../src/model/config-file/config-remarks.ts';
-import { deleteResource } from '../../../../src/model/config-file/edit-config.ts';
+import { deleteResource } from '../../../../src/model/config-file/edits/edit-config.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../../src/model/config-file/read-for-cluster.ts';
 import { writeConfig } from '../../../../src/model/config-file/write-config.ts';

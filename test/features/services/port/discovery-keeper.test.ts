@@ -11,7 +11,7 @@ import {
 } from '../../../../src/features/services/model/discovery.ts';
 import { DiscoveryKeeper } from '../../../../src/features/services/port.ts';
 import type { ClusterConfig } from '../../../../src/model/config.ts';
-import type { NodeDirectories } from '../../../../src/model/node-directories.ts';
+import type { NodeDirectories } from '../../../../src/model/nodes/node-directories.ts';
 import { complete, type Written } from '../../../../src/model/settings/setting.ts';
 import { alpha, configOf } from '../../../core/store/store-world.ts';
 import { removeScratch } from '../../../remove-scratch.ts';

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { taskSettings } from '../../../../src/features/tasks/config/settings.ts';
 import type { TaskConfig } from '../../../../src/features/tasks/model.ts';
 import { PartRoom } from '../../../../src/features/tasks/node/part-room.ts';
-import type { Amounts } from '../../../../src/model/capacity.ts';
 import { nodeId, resourceId } from '../../../../src/model/ids.ts';
+import type { Amounts } from '../../../../src/model/rules/capacity.ts';
 import { complete } from '../../../../src/model/settings/setting.ts';
 import { Script } from '../../../core/scheduler/script.ts';
 

@@ -1,6 +1,6 @@
 import { nodeId, resourceId } from '../../../../model/ids.ts';
-import { neededMembers } from '../../../../model/independent-members.ts';
 import type { Reason } from '../../../../model/reason.ts';
+import { neededMembers } from '../../../../model/resources/independent-members.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { cloneIn, isPromotable, numberOfInstance } from '../read/tree.ts';
 import { roles } from '../roles.ts';

@@ -1,5 +1,5 @@
-import type { ComparedAs, Comparison, ComparisonSign } from '../../../../model/condition.ts';
-import { compareVersions } from '../../../../model/condition-holds.ts';
+import type { ComparedAs, Comparison, ComparisonSign } from '../../../../model/rules/condition.ts';
+import { compareVersions } from '../../../../model/rules/condition-holds.ts';
 import type { Test } from '../input.ts';
 import type { Node, Resource } from '../read/cluster.ts';
 import { INFINITE, scoreOf } from '../scores.ts';

@@ -1,4 +1,4 @@
-import { isSecretName } from '../../../../model/mask-secrets.ts';
+import { isSecretName } from '../../../../model/security/mask-secrets.ts';
 
 /** `postgres://USER:PASSWORD@HOST`. */
 const inUrl = /:\/\/[^\s/:@]*:([^\s/@$][^\s/@]*)@/;

@@ -1,6 +1,6 @@
 import type { Place } from '../../../../import/notes.ts';
 import { quotedWord } from '../../../../import/quoted-word.ts';
-import { durationText } from '../../../../model/duration.ts';
+import { durationText } from '../../../../model/text/duration.ts';
 import type { Value } from './value.ts';
 
 export interface Health {

@@ -1,6 +1,6 @@
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
-import { madeId } from '../../../../model/config-file/rule-parts.ts';
+import { madeId } from '../../../../model/config-file/rules/rule-parts.ts';
 import type { Value } from './value.ts';
 
 const conditions = [

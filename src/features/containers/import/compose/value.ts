@@ -11,7 +11,7 @@ import {
 } from 'yaml';
 import type { Place } from '../../../../import/notes.ts';
 import { switchWord } from '../../../../model/config-file/switch-words.ts';
-import { parseShallow, tooDeepText, YAML_DEPTH_MAX } from '../../../../model/yaml-depth.ts';
+import { parseShallow, tooDeepText, YAML_DEPTH_MAX } from '../../../../model/text/yaml-depth.ts';
 import { ComposeMistake } from './mistake.ts';
 
 type Content = string | undefined | readonly Value[] | Map<string, Value>;

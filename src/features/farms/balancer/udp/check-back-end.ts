@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { endText } from '../../../../base/program-end.ts';
-import type { AddressPort } from '../../../../model/address-port.ts';
 import { readStatuses } from '../../../../model/health/health-form.ts';
 import type { Finding, Question } from '../../../../model/health/question.ts';
-import { isIpv4 } from '../../../../model/ip-address.ts';
+import type { AddressPort } from '../../../../model/network/address-port.ts';
+import { isIpv4 } from '../../../../model/network/ip-address.ts';
 import { ask } from '../../../../runtime/checks/ask.ts';
 import { sendDatagram } from '../../../../runtime/checks/ask-dns.ts';
 import { attempt } from '../../../../runtime/checks/attempt.ts';

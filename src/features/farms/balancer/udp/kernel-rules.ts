@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { isIpv4 } from '../../../../model/ip-address.ts';
+import { isIpv4 } from '../../../../model/network/ip-address.ts';
 import { forgetUdpFlows } from '../../../../runtime/conntrack.ts';
 import { NftSession } from '../../../../runtime/nft-session.ts';
 import { readRefusals, refusalsCommand } from '../../core/nft-table.ts';

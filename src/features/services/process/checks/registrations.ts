@@ -1,6 +1,6 @@
-import { addressText } from '../../../../model/address-port.ts';
 import { rareQuestion, targetText } from '../../../../model/health/health-checks.ts';
 import type { NodeId } from '../../../../model/ids.ts';
+import { addressText } from '../../../../model/network/address-port.ts';
 import type { CheckOrder } from '../../core/watched-check.ts';
 import { addressForm } from '../../model/address-form.ts';
 import type { AddressProbe, Catalog } from '../../model/catalog.ts';

@@ -1,5 +1,5 @@
-import { type AccessRole, includesRole } from '../../../../model/access.ts';
 import type { NodeId } from '../../../../model/ids.ts';
+import { type AccessRole, includesRole } from '../../../../model/security/access.ts';
 import type { ServiceInstance } from '../../model/catalog.ts';
 import type { CatalogCopy } from '../agent/catalog-copy.ts';
 import type { OwnServices } from '../checks/own-services.ts';

@@ -1,7 +1,7 @@
 import { nameWords } from '../../../../model/config-file/texts.ts';
-import { durationText } from '../../../../model/duration.ts';
 import { isName } from '../../../../model/ids.ts';
-import { nameFault } from '../../../../model/name-fault.ts';
+import { durationText } from '../../../../model/text/duration.ts';
+import { nameFault } from '../../../../model/text/name-fault.ts';
 import type { ServiceStatus } from '../../model/catalog.ts';
 import {
   type CheckKind,

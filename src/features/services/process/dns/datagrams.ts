@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
-import { isIpv4 } from '../../../../model/ip-address.ts';
-import { listenAddresses } from '../../../../model/listen-addresses.ts';
+import { isIpv4 } from '../../../../model/network/ip-address.ts';
+import { listenAddresses } from '../../../../model/network/listen-addresses.ts';
 import { journal } from '../../../../runtime/journal.ts';
 import { hostAddresses } from '../../../../runtime/service/listeners.ts';
 import type { Answerer } from './answerer.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../../model/ids.ts';
-import { addressBytes } from '../../../../model/networks.ts';
+import { addressBytes } from '../../../../model/network/networks.ts';
 import type { Catalog, CatalogNode, ServiceInstance } from '../../model/catalog.ts';
 import type { Distance } from '../nearness.ts';
 import type { Domain } from './asked-name.ts';

@@ -1,4 +1,4 @@
-import { listenAddresses } from '../../../../model/listen-addresses.ts';
+import { listenAddresses } from '../../../../model/network/listen-addresses.ts';
 import { hostAddresses, Listeners } from '../../../../runtime/service/listeners.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { TreeServer } from '../../../coordination/client/tree-connection.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isIpv6, isLoopback } from '../../../../model/ip-address.ts';
+import { isIpv6, isLoopback } from '../../../../model/network/ip-address.ts';
 import type { CatalogNode } from '../../model/catalog.ts';
 import type { EtcdFile } from '../../model/etcd.ts';
 import { allowsRemoteWrites } from './access.ts';

@@ -1,6 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
-import { type AccessRole, includesRole } from '../../../../model/access.ts';
+import { type AccessRole, includesRole } from '../../../../model/security/access.ts';
 import type { TokenRole } from '../../model/discovery.ts';
 
 /** What programs on this host may do without a token. */

@@ -1,5 +1,5 @@
-import type { AccessRole } from '../../../../model/access.ts';
-import type { LegacyUse } from '../../../../model/legacy-http.ts';
+import type { AccessRole } from '../../../../model/security/access.ts';
+import type { LegacyUse } from '../../../../model/security/legacy-http.ts';
 
 /** A request of a client of the discovery service, whose body has arrived. */
 export interface HttpCall {

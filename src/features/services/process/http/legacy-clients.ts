@@ -1,5 +1,9 @@
 import type { ControlClient } from '../../../../client/control-client.ts';
-import { acceptedKinds, type LegacyKind, type LegacyUse } from '../../../../model/legacy-http.ts';
+import {
+  acceptedKinds,
+  type LegacyKind,
+  type LegacyUse,
+} from '../../../../model/security/legacy-http.ts';
 import { RecentUses } from '../../../../runtime/service/recent-uses.ts';
 
 /** Decides whether clients may rely on what an older release accepted, and reports to the cluster when they do. */

@@ -1,5 +1,5 @@
-import { isIpv4 } from '../../../../model/ip-address.ts';
-import { type HostAddress, listenAddresses } from '../../../../model/listen-addresses.ts';
+import { isIpv4 } from '../../../../model/network/ip-address.ts';
+import { type HostAddress, listenAddresses } from '../../../../model/network/listen-addresses.ts';
 import { type DiscoveryConfig, type DiscoveryPart, listenOf } from '../../model/discovery.ts';
 
 type Listening = Pick<DiscoveryConfig, 'listen' | 'listenFor'>;

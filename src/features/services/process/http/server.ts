@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import type { AccessRole } from '../../../../model/access.ts';
-import { httpRefusal, type OwnNames } from '../../../../model/http-guard.ts';
-import type { LegacyUse } from '../../../../model/legacy-http.ts';
+import type { AccessRole } from '../../../../model/security/access.ts';
+import { httpRefusal, type OwnNames } from '../../../../model/security/http-guard.ts';
+import type { LegacyUse } from '../../../../model/security/legacy-http.ts';
 import {
   Admission,
   type Guest,

@@ -1,12 +1,12 @@
 import { sortedTexts } from '../../../../base/order.ts';
-import { spanText } from '../../../../model/duration.ts';
 import type { ClusterEvent } from '../../../../model/event.ts';
 import { inOrderOfTime } from '../../../../model/event-order.ts';
 import { eventText } from '../../../../model/event-text.ts';
 import { primitiveOf, type ResourceId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
-import { primitivesOf } from '../../../../model/resources.ts';
-import { addressesOf, isWarm } from '../../../../model/warm-standby.ts';
+import { primitivesOf } from '../../../../model/resources/resources.ts';
+import { addressesOf, isWarm } from '../../../../model/resources/warm-standby.ts';
+import { spanText } from '../../../../model/text/duration.ts';
 import { eventMoods } from '../../../../screen/event-moods.ts';
 import { resourceViews } from '../../../../screen/resource-view.ts';
 import { servingOf } from '../../../../timeline/timeline.ts';

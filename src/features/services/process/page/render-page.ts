@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { problemsOf } from '../../../../api/problems.ts';
 import { quorumState } from '../../../../api/quorum.ts';
-import { spanText } from '../../../../model/duration.ts';
+import { spanText } from '../../../../model/text/duration.ts';
 import type { Mood } from '../../../../screen/paint.ts';
 import { failoverText, type Headline, headlineOf } from '../../../../screen/status-screen.ts';
 import { coordinationText } from '../../../coordination/problems.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { spanText } from '../../../../model/duration.ts';
+import { spanText } from '../../../../model/text/duration.ts';
 import type { Mood } from '../../../../screen/paint.ts';
 import { cut } from '../../../../screen/safe-text.ts';
 import type { ServiceInstance, ServiceStatus } from '../../model/catalog.ts';

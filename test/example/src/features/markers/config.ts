@@ -1,8 +1,8 @@
+import { checkPath } from '../../model/config-file/checks/listening-service.ts';
 import { readSettings, settingsBody, shapeOf } from '../../model/config-file/declared-settings.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { readFields } from '../../model/config-file/fields.ts';
 import type { Place } from '../../model/config-file/findings.ts';
-import { checkPath } from '../../model/config-file/listening-service.ts';
 import { some } from '../../model/config-file/plain.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { MARKERS_LEVEL, type MarkerConfig, markerSettings } from './model.ts';

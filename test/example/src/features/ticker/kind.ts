@@ -1,8 +1,8 @@
-import type { AgentSpecs } from '../../model/agent-spec.ts';
+import type { AgentSpecs } from '../../model/agents/agent-spec.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
 import { FEATURE_LEVEL } from '../../model/version.ts';
 
-declare module '../../model/agent-spec.ts' {
+declare module '../../model/agents/agent-spec.ts' {
   interface AgentSpecs {
     /** Appends a line to a file ten times a second. */
     readonly ticker: { readonly kind: 'ticker' };

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { roleOf } from '../../../../../src/features/services/process/http/access.ts';
 import { DiscoveryHttp } from '../../../../../src/features/services/process/http/server.ts';
-import type { AccessRole } from '../../../../../src/model/access.ts';
+import type { AccessRole } from '../../../../../src/model/security/access.ts';
 import { RareJournal } from '../../../../../src/runtime/service/rare-journal.ts';
 import { freePorts } from '../../../../free-ports.ts';
 import { ServedNode } from '../support/served-node.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { StatusReport } from '../../../../../src/api/requests.ts';
 import { LegacyClients } from '../../../../../src/features/services/process/http/legacy-clients.ts';
-import { acceptedKinds, legacyKinds } from '../../../../../src/model/legacy-http.ts';
+import { acceptedKinds, legacyKinds } from '../../../../../src/model/security/legacy-http.ts';
 import { calm } from '../../../../cli/support/status-fixture.ts';
 import { ServedNode } from '../support/served-node.ts';
 

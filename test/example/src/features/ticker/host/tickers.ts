@@ -1,4 +1,4 @@
-import { gateOf } from '../../../model/gate-number.ts';
+import { gateOf } from '../../../model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { runCommand } from '../../../runtime/resources/command.ts';
 import { commandResult, gateShut, ocf, result } from '../../../runtime/resources/result.ts';

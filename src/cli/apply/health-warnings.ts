@@ -1,0 +1,83 @@
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { ControlClient } from '../../client/control-client.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import {
+  type HealthCheck,
+  healthChecks,
+  questionKey,
+  targetText,
+} from '../../model/health/health-checks.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
+import { works } from '../../model/status.ts';
+import { withoutAnswer } from './lacks-with.ts';
+
+/** A change must not wait long for a service that hangs. */
+const TIMEOUT_MAX_MS = 5000;
+const ASKED_MAX = 50;
+
+/**
+ * The new or changed checks that the running services fail, one line each. The agent of this node asks, so a check that only
+ * another node can make is left to `status`, like one whose service changes as well.
+ */
+export async function healthWarnings(
+  client: ControlClient,
+  before: ClusterConfig | undefined,
+  after: ClusterConfig,
+): Promise<readonly string[]> {
+  if (before === undefined) return [];
+  const known = new Set(healthChecks(before).map(questionKey));
+  const fresh = healthChecks(after).filter((check) => !known.has(questionKey(check)));
+  const status = fresh.length === 0 ? undefined : await client.status().catch(withoutAnswer);
+  if (status === undefined) return [];
+  const nodesOf = (id: ResourceId | undefined): readonly NodeId[] =>
+    id === undefined || definition(before, id) !== definition(after, id)
+      ? []
+      : status.facts.instances
+          .filter((it) => primitiveOf(it.instance) === id && works(it))
+          .map(({ node }) => node);
+  const lines = fresh.slice(0, ASKED_MAX).map((check) => {
+    const { floating, server, isRemote, ownAddress } = check;
+    const servers = nodesOf(server);
+    const owner = nodesOf(floating?.resource).find((node) => servers.includes(node));
+    if (floating !== undefined && owner !== undefined && (isRemote || owner === status.self)) {
+      return tried(client, check, floating.address, owner);
+    }
+    return servers.includes(status.self) ? tried(client, check, ownAddress, status.self) : [];
+  });
+  return (await Promise.all(lines)).flat();
+}
+
+function definition(config: ClusterConfig, id: ResourceId): string {
+  const { agent, parameters } = primitiveById(config, id) ?? {};
+  return canonicalJson([agent, parameters]);
+}
+
+async function tried(
+  client: ControlClient,
+  check: HealthCheck,
+  address: string,
+  node: NodeId,
+): Promise<readonly string[]> {
+  const { check: line, status, text, host, ca, verify, connectOnly } = check.written;
+  const timeoutMs = Math.min(check.timeoutMs, TIMEOUT_MAX_MS);
+  const asked = { check: line, address, timeoutMs, status, text, host, ca, verify, connectOnly };
+  const answer = await client.ask('check-health', asked).catch(withoutAnswer);
+  const head = `${check.subject}: health fails, although ${check.server} runs on ${node}`;
+  return (answer?.doubts ?? []).map(
+    (doubt) => `${head}: ${targetText(check, address)}: ${doubt}; ${remedy(check, doubt, node)}`,
+  );
+}
+
+function remedy({ form }: HealthCheck, doubt: string, node: NodeId): string {
+  if (form.kind === 'command') return `try it as root on ${node}`;
+  if (/CA\b/.test(doubt)) return 'name the file of its CA with `ca`, or set `verify: false`';
+  if (doubt.startsWith('certificate'))
+    return 'replace the certificate, correct the name, or set `verify: false`';
+  if (doubt.startsWith('HTTP status'))
+    return 'correct the path or the host name, or expect this `status`';
+  if (doubt.startsWith('no answer')) return 'correct the port, or allow a longer `timeout`';
+  if (/connection|unreachable/.test(doubt))
+    return `compare the port and the firewall with \`ss -ltunp\` on ${node}`;
+  return 'correct the check';
+}

@@ -1,0 +1,86 @@
+import { featureStatuses } from '../../api/feature-status.ts';
+import { waitRemedy } from '../../api/update-problems.ts';
+import type { ControlClient } from '../../client/control-client.ts';
+import type { Unstamped } from '../../forecast/dry-run.ts';
+import type { Question } from '../../forecast/question.ts';
+import type { Command } from '../../model/command.ts';
+import { reasonText } from '../../model/reason-text.ts';
+import { type ResourceSwitch, withSwitch } from '../../model/resources/resource-switch.ts';
+import type { SavedState } from '../../model/saved-state.ts';
+import { waitText } from '../../model/updates/update-text.ts';
+import { configFor } from '../apply/config-for.ts';
+import { askLacks } from '../apply/lacks-with.ts';
+import { stepText } from '../render/forecast-text.ts';
+import type { Done } from './change.ts';
+
+/** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */
+export async function previewCommand(
+  client: ControlClient,
+  command: Unstamped<Command>,
+): Promise<Done> {
+  const { wouldChange } = await import('../../forecast/preview-command.ts');
+  const saved = await client.state();
+  return wouldChange(saved, command)
+    ? effectsOf(client, saved, { commands: [command] })
+    : { changed: false };
+}
+
+/** The same about something that happens to it. */
+export async function previewEvent(
+  client: ControlClient,
+  question: Partial<Question>,
+): Promise<Done> {
+  return effectsOf(client, await client.state(), question);
+}
+
+/** The same about a new text of the configuration that the agent has accepted, and commands that follow it. */
+export async function previewText(
+  client: ControlClient,
+  text: string,
+  commands: readonly Unstamped<Command>[] = [],
+): Promise<Done> {
+  const config = await configFor(text, await client.config(), await client.status());
+  return previewEvent(client, { config, commands });
+}
+
+/** The same about a start or stop on a node that continues alone. */
+export async function previewSwitch(client: ControlClient, item: ResourceSwitch): Promise<Done> {
+  const { savedConfig } = await import('../../forecast/preview-command.ts');
+  const saved = await client.state();
+  const config = savedConfig(saved);
+  return effectsOf(client, saved, { config: config && withSwitch(config, item) });
+}
+
+/** All steps until the cluster has settled. Probes change nothing, and there are many. */
+async function effectsOf(
+  client: ControlClient,
+  saved: SavedState,
+  question: Partial<Question>,
+): Promise<Done> {
+  const { previewOf, savedConfig } = await import('../../forecast/preview-command.ts');
+  const { preparationsFor } = await import('../../forecast/update-waits.ts');
+  const reports = preparationsFor(saved, question).map(async ({ node, needs, reportsWith }) =>
+    reportsWith(needs.length === 0 ? [] : await askLacks(client, node, needs)),
+  );
+  const commands = [...(question.commands ?? []), ...(await Promise.all(reports)).flat()];
+  const { steps, unfulfilled, waiting = [] } = previewOf(saved, { ...question, commands });
+  const waits = waiting.map(
+    ({ resource, wait }) =>
+      `the update of ${resource} would not finish: ${waitText(wait)}; ${waitRemedy(resource, wait)}`,
+  );
+  const config = question.config ?? savedConfig(saved);
+  const status = steps.some(({ action }) => action === 'stop') ? await client.status() : undefined;
+  const notes = featureStatuses.flatMap(
+    (feature) => (status && config && feature.previewed?.(status, config, steps)) ?? [],
+  );
+  return {
+    changed: true,
+    steps: [...steps.filter(({ action }) => action !== 'probe').map(stepText), ...notes],
+    notRunning: unfulfilled
+      .map(({ instance, action, reason }) => {
+        const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;
+        return `${what}: ${reasonText(reason)}`;
+      })
+      .concat(waits),
+  };
+}

@@ -1,0 +1,98 @@
+import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
+import { type InstanceId, type NodeId, primitiveOf } from '../ids.ts';
+import { kindOf } from '../kinds/kinds.ts';
+import type { OperationResult } from '../operation.ts';
+import { settingsOf } from '../resources/resource-settings.ts';
+import {
+  type InstanceRole,
+  type InstanceStatus,
+  isAlive,
+  NOT_RUNNING,
+  runningCodes,
+} from '../status.ts';
+
+/** An instance runs where the end of the lease does not stop it: something else has started it, or it was released. */
+export interface Outside {
+  /** Why it cannot be taken over without a restart; undefined: it can. */
+  readonly obstacle?: string | undefined;
+  /** It has run since the cluster was disarmed. */
+  readonly isFromDisarmed?: true | undefined;
+}
+
+/** How an operation treats what the cluster has not started. */
+export interface Seeking {
+  /** All that runs counts as outside, and an address may be the only one of its device. */
+  readonly isDisarmed: boolean;
+  /** Another program may be in charge, so the probe must not do what a monitor of its agent repairs in passing. */
+  readonly isReadOnly: boolean;
+  /** The addresses of the node's own links, which are never floating ones. */
+  readonly links: readonly string[];
+}
+
+/** The result of a probe of an instance that its node does not own. */
+export interface Sighting extends Pick<Outside, 'obstacle'> {
+  readonly instance: InstanceId;
+  readonly role: InstanceRole;
+  /** It neither runs nor is stopped: the exit code of the probe. The obstacle is its reason. */
+  readonly failedWith?: number | undefined;
+  readonly reloadable?: readonly string[] | undefined;
+}
+
+const PROMOTED: readonly number[] = [8, 191];
+const NOT_INSTALLED = 5;
+
+type Probed = Pick<OperationResult, 'status' | 'exitCode' | 'reason' | 'outside' | 'reloadable'>;
+
+export function sightingOf(instance: InstanceId, result: Probed): Sighting {
+  const { status, exitCode, reason, outside, reloadable } = result;
+  const isDown = exitCode === NOT_RUNNING || exitCode === NOT_INSTALLED;
+  if (isDown || status === 'refused' || status === 'not-installed') {
+    return { instance, role: 'stopped' };
+  }
+  if (status !== 'done' || !runningCodes.includes(exitCode)) {
+    return { instance, role: 'started', failedWith: exitCode, obstacle: reason };
+  }
+  const role = PROMOTED.includes(exitCode) ? 'promoted' : 'started';
+  const found = outside ?? { obstacle: 'its agent cannot take over what runs' };
+  return { instance, role, ...found, ...(reloadable && { reloadable }) };
+}
+
+/** Whether no monitor of an owner says how the instance is. */
+export function isUnwatched(status: InstanceStatus): boolean {
+  const { assignment, blocked, role, outside, migratedTo, arrivingFrom } = status;
+  if (blocked !== undefined || (migratedTo ?? arrivingFrom) !== undefined) return false;
+  if (role !== 'stopped' && !isAlive(status)) return true;
+  return assignment === undefined && (role === 'stopped' || outside !== undefined);
+}
+
+/** Whether a sighting changes a status. An owner keeps its failure until the instance runs again. */
+export function isNews(status: InstanceStatus | undefined, sighting: Sighting): boolean {
+  if (status === undefined || !isUnwatched(status)) return false;
+  const { role, failedWith, obstacle } = sighting;
+  if (status.assignment !== undefined) return role !== 'stopped' && failedWith === undefined;
+  if (status.role !== role) return true;
+  // The words of a failure may differ each time.
+  if (failedWith !== undefined) return status.failed?.exitCode !== failedWith;
+  return !isAlive(status) && role !== 'stopped' ? true : status.outside?.obstacle !== obstacle;
+}
+
+/** Whether an instance is in maintenance on a node: by the cluster, the node or its resource. */
+export function isInMaintenance(
+  config: ClusterConfig,
+  instance: InstanceId,
+  node: NodeId,
+): boolean {
+  return (
+    config.options.maintenance ||
+    config.nodes[node]?.maintenance === true ||
+    settingsOf(config, primitiveOf(instance)).maintenance
+  );
+}
+
+/** Whether a resource ends with the lease also while the cluster is disarmed. */
+export function staysInGate({
+  agent,
+  parameters,
+}: Pick<PrimitiveConfig, 'agent' | 'parameters'>): boolean {
+  return kindOf(agent).staysInGate?.(parameters, agent) === true;
+}
