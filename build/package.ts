@@ -123,13 +123,13 @@ function nextSteps(files: readonly string[]): string {
   const [first = ''] = files;
   const deb = files.find((file) => file.endsWith(`_${ownArchitecture()}.deb`));
   const where = `\n${files.length === 2 ? 'Both' : 'The'} packages are in ${dirname(first)}.`;
-  if (deb === undefined) return `${where} How to install them: docs/install.md`;
+  if (deb === undefined) return `${where} How to install them: docs/start/install.md`;
   return `${where} What to do next:
 
   apt-get install ${quotedWord(deb)}
   holdfast cluster create -f examples/web-site.yaml --nodes root@SERVER,root@SERVER,root@SERVER --package ${quotedWord(deb)}
 
-The first command is for this machine, the second makes a cluster of three servers over SSH: docs/install.md`;
+The first command is for this machine, the second makes a cluster of three servers over SSH: docs/start/install.md`;
 }
 
 /** The words of a flag such as `--format deb,rpm`. Throws for an unknown one. */

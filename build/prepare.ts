@@ -364,7 +364,7 @@ export const suitePackages: readonly DebianPackage[] = [
 /** For tests that compare imported files with the programs that they were written for. */
 export const importPackages: readonly DebianPackage[] = ['cron', 'keepalived', 'gcc', 'libc6-dev'];
 
-/** For tests of the scripts in docs/fit.md, and of the examples with MariaDB. Its package brings Galera. */
+/** For tests of the scripts in docs/concepts/fit.md, and of the examples with MariaDB. Its package brings Galera. */
 export const databasePackages: readonly DebianPackage[] = ['mariadb-server', 'redis-server'];
 
 /** For tests of hooks that call the commands of Pacemaker. */

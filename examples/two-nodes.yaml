@@ -3,8 +3,8 @@
 cluster: shop
 resources:
   ip: { agent: address, with: { ip: 192.0.2.10/24 } } # a free address of your network
-  web: { agent: "systemd:nginx", health: http } # both nodes ask whether it answers: docs/health.md
+  web: { agent: "systemd:nginx", health: http } # both nodes ask whether it answers: docs/concepts/health.md
 groups:
-  # It writes no shared data, so that either node may continue alone with it: docs/two-nodes.md
+  # It writes no shared data, so that either node may continue alone with it: docs/guides/two-nodes.md
   # nginx runs on both, and only the address moves.
   site: { members: [ip, web], overlap: allowed, warm-standby: true }

@@ -9,7 +9,7 @@ resources:
   web:
     # The unit of the package nginx. The cluster starts it: systemctl disable --now nginx
     agent: systemd:nginx
-    # The nodes ask whether it answers at the floating address: docs/health.md
+    # The nodes ask whether it answers at the floating address: docs/concepts/health.md
     health: http
     start: { timeout: 40s }
     monitor: { every: 10s, timeout: 20s }

@@ -23,39 +23,41 @@ interface Heading {
 }
 
 /** Pages that are documents of the project, too. */
-const documents: readonly (Heading & { readonly document: string })[] = [
+const documents: readonly (Heading & { readonly files: readonly string[] })[] = [
   {
     name: 'holdfast.yaml',
     section: 5,
     about: 'configuration file of a holdfast cluster',
-    document: 'docs/configuration.md',
+    files: ['docs/reference/configuration.md'],
   },
   {
     name: 'holdfast-concepts',
     section: 7,
     about: 'how holdfast decides where services run, and what is protected',
-    document: 'docs/concepts.md',
+    files: ['docs/concepts/lease.md', 'docs/concepts/protection.md', 'docs/concepts/placement.md'],
   },
   {
     name: 'holdfast-troubleshooting',
     section: 7,
     about: 'split brain, no quorum, failed stop: symptoms, causes, remedies',
-    document: 'docs/troubleshooting.md',
+    files: ['docs/guides/troubleshooting.md'],
   },
   {
     name: 'holdfast-agent',
     section: 8,
     about: 'the service of a node in a holdfast cluster',
-    document: 'docs/holdfast-service.md',
+    files: ['docs/reference/holdfast-service.md'],
   },
 ];
 
 /** All manual pages. `date`: of the newest change, as people write it. */
 export async function manPages(date: string): Promise<readonly ManPage[]> {
-  const pages = documents.map(({ document, ...heading }) => {
-    const markdown = readFileSync(join(root, document), 'utf8');
+  const pages = documents.map(({ files, ...heading }) => {
+    const markdown = files
+      .map((file) => readFileSync(join(root, file), 'utf8').replace(/^# /, '## '))
+      .join('\n');
     // What stands before the first section is the description.
-    const described = markdown.replace(/^# .*$/m, '## Description');
+    const described = markdown.replace(/^.*/, '## Description');
     return page(heading, date, manFromMarkdown(described));
   });
   return [await commandPage(date), ...pages];

@@ -17,7 +17,7 @@ import { runProgram } from '../../src/programs/run-program.ts';
 import { bundle } from '../bundle.ts';
 import { debianChangelog } from './changelog.ts';
 import { copyrightFile } from './copyright.ts';
-import { installedPage } from './installed-page.ts';
+import { installedPage, manualPages } from './installed-page.ts';
 import { manPages } from './man-pages.ts';
 import type { NodeFiles } from './node-files.ts';
 
@@ -129,9 +129,7 @@ const directories: Readonly<Record<string, number>> = {
 
 /** The manual; `docs/dev` is for developers. */
 function writePages(at: (path: string) => string): void {
-  const pages = ['docs/*.md', 'examples/**/*.md'].flatMap((pattern) =>
-    globSync(pattern, { cwd: root }),
-  );
+  const pages = [...manualPages(root), ...globSync('examples/**/*.md', { cwd: root })];
   for (const page of pages) {
     const to = at(`${documentation}/${page.replace(/^docs\//, '')}`);
     writeFileSync(to, installedPage(readFileSync(join(root, page), 'utf8')));

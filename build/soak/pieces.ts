@@ -112,7 +112,7 @@ function onHosts(): readonly Piece[] {
       minutes: 2,
       runs: 'programs',
     }),
-    // It needs the agents of SUSE (docs/sap-hana.md).
+    // It needs the agents of SUSE (docs/applications/sap-hana.md).
     ...testFiles('lab', process.env.HOLDFAST_SAPHANASR ? [sapHanaTest] : [], {
       part: 'sap-hana',
       packages: [...debian.testPackages, ...debian.hookPackages],

@@ -1,5 +1,5 @@
 # A web server on AWS. Its address lies outside the range of the VPC, and a route leads it to the active instance.
-# Rights and preparations: docs/cloud.md.
+# Rights and preparations: docs/guides/cloud.md.
 cluster: shop
 
 fencing:

@@ -1,5 +1,5 @@
 # A web server on Azure. The address belongs to a load balancer, whose TCP probe on port 61000 finds the active machine.
-# With an HTTP probe of /health/web you need no resource `probe`. Rights and preparations: docs/cloud.md.
+# With an HTTP probe of /health/web you need no resource `probe`. Rights and preparations: docs/guides/cloud.md.
 cluster: shop
 
 fencing:

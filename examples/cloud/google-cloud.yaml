@@ -1,5 +1,5 @@
 # A web server on Google Cloud. Its address lies outside all subnets of the VPC, and a route leads it to the active
-# instance. Rights and preparations: docs/cloud.md.
+# instance. Rights and preparations: docs/guides/cloud.md.
 cluster: shop
 
 fencing:

@@ -15,7 +15,7 @@ resources:
     with: { ip: 203.0.113.100/24, device: eth1, mac: virtual, mac-device: gw-wan }
 
 groups:
-  # A gateway writes no shared data, so either machine may continue alone with it: docs/two-nodes.md
+  # A gateway writes no shared data, so either machine may continue alone with it: docs/guides/two-nodes.md
   gateway: { members: [wan, lan], overlap: allowed, keep-connections: true, return-after: 30s }
 
 rules:

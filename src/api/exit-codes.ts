@@ -38,7 +38,7 @@ export const otherExitCodes = {
   interrupted: 130,
 } as const;
 
-/** The table that `holdfast help exit-codes` prints; held against `docs/commands.md` by a test. */
+/** The table that `holdfast help exit-codes` prints; held against `docs/reference/commands.md` by a test. */
 export const exitCodeTable: readonly (readonly [code: number, meaning: string])[] = [
   [0, 'done, or nothing to do'],
   [1, 'config diff, replay: different; query: unknown; check, doctor: a warning'],

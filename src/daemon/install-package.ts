@@ -36,7 +36,8 @@ export function installPackage(build: WantedBuild, directory: string): string | 
 function installation(build: WantedBuild, manager: PackageManager): string {
   const install = manager.installHoldfast(build, true);
   if ('version' in build) {
-    const none = 'this host has no repository of holdfast: see /usr/share/doc/holdfast/install.md';
+    const none =
+      'this host has no repository of holdfast: see /usr/share/doc/holdfast/start/install.md';
     return `[ -n "$(${manager.showRepository})" ] || { echo ${quoted(none)}; exit 1; }
 ${manager.refreshRepository} && ${install}`;
   }

@@ -7,7 +7,7 @@ export const VERSION = '0.2.2274';
 /**
  * The highest feature level that this program knows. It grows with a version that writes into the log what the version
  * before it cannot read; nothing of that is written before the cluster's level is raised (docs/dev/adr/0021).
- * "Formats" in docs/operations.md says what each level has added.
+ * "Formats" in docs/reference/upgrade-notes.md says what each level has added.
  */
 export const FEATURE_LEVEL = 22;
 

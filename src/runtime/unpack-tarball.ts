@@ -17,7 +17,7 @@ export function unpackTarball(file: string, root: string = '/'): string {
 export function upgradeByTarball(file: string, root: string = '/'): string {
   const refusal = [
     'error: holdfast 0.1.0 cannot read the log on this machine, which has format 2, and would not start',
-    'hint: keep this version, or see "Going back" in /usr/share/doc/holdfast/operations.md',
+    'hint: keep this version, or see "Going back" in /usr/share/doc/holdfast/guides/upgrade.md',
   ];
   const refuse = `printf '%s\\n' '${refusal.join("' '")}' >&2; false`;
   const isFormer = `tar -tzf ${file} | grep -q '^holdfast-0\\.1\\.'`;

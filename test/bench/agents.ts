@@ -19,7 +19,7 @@ import { ServiceWatch } from '../machines/service-watch.ts';
 import { measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
 
-const page = join(projectRoot, 'docs/tested.md');
+const page = join(projectRoot, 'docs/reference/tested.md');
 const [begin, end] = ['<!-- service agents -->', '<!-- end -->'];
 /** The watch looks every 10 ms, and a busy machine lets it wait. */
 const marginMs = 300;
@@ -179,7 +179,7 @@ function writeTable(table: string): void {
 
 /**
  * Cuts off a node that runs the service agents of Debian's resource-agents, looks at its processes and sockets, and writes
- * into docs/tested.md what became of them. With `--only` it tries those agents and leaves the page as it is.
+ * into docs/reference/tested.md what became of them. With `--only` it tries those agents and leaves the page as it is.
  */
 export async function agents({ only, report, progress }: BenchOptions): Promise<void> {
   const isWanted = ({ agent }: CataloguedAgent): boolean =>

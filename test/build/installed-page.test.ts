@@ -1,15 +1,12 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { installedPage } from '../../build/package/installed-page.ts';
+import { installedPage, manualPages } from '../../build/package/installed-page.ts';
 
 const root = join(import.meta.dirname, '../..');
 
 test('links between installed pages lead to installed files', () => {
-  const pages = [
-    ...globSync('docs/*.md', { cwd: root }),
-    ...globSync('examples/**/*.md', { cwd: root }),
-  ];
+  const pages = [...manualPages(root), ...globSync('examples/**/*.md', { cwd: root })];
   expect(pages.length).toBeGreaterThan(20);
   /** Where a file of the project lies below /usr/share/doc/holdfast, and back. */
   const installed = (path: string): string => path.replace(/^docs\//, '');

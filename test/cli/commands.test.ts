@@ -957,7 +957,10 @@ fencing: { devices: { ipmi: { agent: fence_test, nodes: [alpha, bravo, charlie] 
 describe('help', () => {
   test('the exit codes are those of the documentation', async () => {
     const { out } = await run('help', 'exit-codes');
-    const documented = readFileSync(join(import.meta.dirname, '../../docs/commands.md'), 'utf8');
+    const documented = readFileSync(
+      join(import.meta.dirname, '../../docs/reference/commands.md'),
+      'utf8',
+    );
     for (const line of out.trimEnd().split('\n')) {
       const [, code, meaning] = /^ *(\d+) {2}(.*)$/.exec(line) ?? [];
       expect(documented).toContain(`| ${code} | ${meaning} |`);
@@ -966,7 +969,10 @@ describe('help', () => {
 
   test('every command has a summary, an example and a place in the documentation', async () => {
     const { commandTable } = await import('../../src/cli/command-table.ts');
-    const documented = readFileSync(join(import.meta.dirname, '../../docs/commands.md'), 'utf8');
+    const documented = readFileSync(
+      join(import.meta.dirname, '../../docs/reference/commands.md'),
+      'utf8',
+    );
     for (const name of commandTable.keys()) {
       const { out, exitCode } = await run('help', ...name.split(' '));
       expect(exitCode, name).toBe(0);

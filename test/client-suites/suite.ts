@@ -13,7 +13,7 @@ export interface Suite {
   readonly build: (directory: string) => Promise<readonly (readonly string[])[]>;
   /** The tests in the output of a command, and whether each has passed. */
   readonly results: (output: string) => readonly (readonly [test: string, passed: boolean])[];
-  /** Tests that must fail, each with the reason. Differences from ZooKeeper are in docs/coordination.md. */
+  /** Tests that must fail, each with the reason. Differences from ZooKeeper are in docs/applications/coordination.md. */
   readonly differences: Readonly<Record<string, string>>;
 }
 

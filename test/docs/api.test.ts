@@ -16,7 +16,7 @@ import { statusRequests } from '../../src/api/declared/status.ts';
 import { registry } from '../../src/sections/registry.ts';
 import { requestRows } from './request-rows.ts';
 
-const page = join(import.meta.dirname, '../../docs/api.md');
+const page = join(import.meta.dirname, '../../docs/reference/api.md');
 /** A table of the page: the requests of which it is made. */
 const tablePattern = /(<!-- requests: (.+?) -->\n)[\s\S]*?(<!-- end -->)/g;
 

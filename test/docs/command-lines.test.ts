@@ -59,7 +59,7 @@ describe('commands in the documents', () => {
     }
   });
 
-  const tutorials = readFileSync(join(root, 'docs/tutorials.md'), 'utf8').split(/^## /m);
+  const tutorials = readFileSync(join(root, 'docs/start/tutorials.md'), 'utf8').split(/^## /m);
   test.each(tutorials.slice(1).map((text) => text.split('\n')))(
     'the tutorial "%s" leads where it says',
     async (_title, ...lines) => {

@@ -7,7 +7,7 @@ import { loadCommand } from '../../src/cli/dispatch.ts';
 import { describeCommand } from '../../src/cli/help/help.ts';
 import { commandGroups } from '../../src/cli/help/help-groups.ts';
 
-const page = join(import.meta.dirname, '../../docs/commands.md');
+const page = join(import.meta.dirname, '../../docs/reference/commands.md');
 
 /** Flags that the page explains once for all commands. */
 const common = /^--(?:json|wait|dry-run)\b|--yes$/;
@@ -41,7 +41,7 @@ async function tables(): Promise<ReadonlyMap<string, readonly string[]>> {
   return all.set('exit codes', ['| code | meaning |', '|---|---|', ...codes]);
 }
 
-test('docs/commands.md has the tables that the program makes', async () => {
+test('docs/reference/commands.md has the tables that the program makes', async () => {
   const text = readFileSync(page, 'utf8');
   let made = text;
   for (const [subject, lines] of await tables()) {

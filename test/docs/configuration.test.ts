@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { manualPages } from '../../build/package/installed-page.ts';
 import { problemText } from '../../src/model/config-file/config-problem.ts';
 import { configJsonSchema } from '../../src/model/config-file/json-schema.ts';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
@@ -46,8 +47,7 @@ function problemsOf(text: string): readonly string[] {
 }
 
 describe('documented configurations', () => {
-  const pages = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
-  for (const file of ['README.md', ...pages.map((name) => `docs/${name}`)]) {
+  for (const file of ['README.md', ...manualPages(root)]) {
     const examples = examplesOf(file);
     for (const [i, example] of examples.entries()) {
       test(`${file}, example ${i + 1}, is in order`, () => {
@@ -64,7 +64,11 @@ describe('documented configurations', () => {
   }
 
   test('every key of the language is documented', () => {
-    const pages = ['docs/configuration.md', 'docs/fencing.md', 'docs/alerts.md'];
+    const pages = [
+      'docs/reference/configuration.md',
+      'docs/guides/fencing.md',
+      'docs/guides/alerts.md',
+    ];
     const text = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n');
     const keys = schemaKeys(configJsonSchema())
       .filter((path) => !path.includes(' = '))

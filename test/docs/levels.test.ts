@@ -5,7 +5,7 @@ import { changesBetween } from '../../src/cli/levels/changes-between.ts';
 import { type LevelChanges, levelChanges } from '../../src/cli/levels/level-changes.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 
-const page = join(import.meta.dirname, '../../docs/operations.md');
+const page = join(import.meta.dirname, '../../docs/reference/upgrade-notes.md');
 /** The last level of the versions that call themselves 0.1.0. */
 const FIRST_LEVEL = 10;
 
@@ -28,7 +28,7 @@ test('the tables of what an upgrade changes are made from the list of the levels
 });
 
 test('the list and the table of formats have each feature level, with the same versions', () => {
-  const formats = readFileSync(page, 'utf8').split('### Formats')[1]?.split('\n#')[0] ?? '';
+  const formats = readFileSync(page, 'utf8').split('## Formats')[1]?.split('\n#')[0] ?? '';
   const rows = [...formats.matchAll(/^\| (\d+)(?: to (\d+))? \| (?:up to |from )?(\S+) \|/gm)];
   const versions = rows.flatMap(([, first, last = first, version]) =>
     Array.from({ length: Number(last) - Number(first) + 1 }, () => version),

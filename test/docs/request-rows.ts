@@ -1,7 +1,7 @@
 import { type Declaration, placeOf } from '../../src/api/declared/declaration.ts';
 import type { Argument } from '../../src/model/arguments/argument.ts';
 
-/** The rows of docs/api.md for some requests. */
+/** The rows of docs/reference/api.md for some requests. */
 export function requestRows(requests: readonly Declaration[]): readonly string[] {
   return requests.map((request) => {
     const { route, role, args = {}, means = '`done`' } = request;

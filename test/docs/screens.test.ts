@@ -1,6 +1,7 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { manualPages } from '../../build/package/installed-page.ts';
 import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
 import { topFrame } from '../../src/cli/top/top-frame.ts';
 import { firstState, withEvents } from '../../src/cli/top/top-state.ts';
@@ -22,16 +23,15 @@ import { wallMs } from '../cli/support/status-fixture.ts';
 import { configOf, nothing, runningState, savedFrom, siteText } from '../forecast/sample.ts';
 import { situations } from './situations.ts';
 
-const folder = join(import.meta.dirname, '../../docs');
+const root = join(import.meta.dirname, '../..');
 /**
  * A screen of a page: its size, the situation, the command, and what it shows. `| problems`: only its first lines, to the
  * first empty one.
  */
 const screenPattern =
   /<!-- screen (\d+)x(\d+) ([a-z-]+): (.+?)( \| problems)? -->\n([\s\S]*?)<!-- end -->/g;
-const pages = readdirSync(folder).filter(
-  (name) =>
-    name.endsWith('.md') && readFileSync(join(folder, name), 'utf8').includes('<!-- screen'),
+const pages = manualPages(root).filter((name) =>
+  readFileSync(join(root, name), 'utf8').includes('<!-- screen'),
 );
 
 const names = ['alpha', 'bravo', 'charlie'];
@@ -145,12 +145,12 @@ async function screenOf(
 }
 
 test('there are pages with screens', () => {
-  expect(pages).toContain('screens.md');
-  expect(pages).toContain('troubleshooting.md');
+  expect(pages).toContain('docs/reference/screens.md');
+  expect(pages).toContain('docs/guides/troubleshooting.md');
 });
 
-test.each(pages)('docs/%s shows what the commands print', async (name) => {
-  const page = join(folder, name);
+test.each(pages)('%s shows what the commands print', async (name) => {
+  const page = join(root, name);
   const text = readFileSync(page, 'utf8');
   let made = text;
   const tooLarge: string[] = [];

@@ -22,7 +22,7 @@ import {
   type Settings,
 } from '../../src/model/settings/setting.ts';
 
-const page = join(import.meta.dirname, '../../docs/configuration.md');
+const page = join(import.meta.dirname, '../../docs/reference/configuration.md');
 /** A table of the page: the settings of which it is made. */
 const tablePattern = /(<!-- settings: (.+?) -->\n)[\s\S]*?(<!-- end -->)/g;
 

@@ -17,11 +17,11 @@ beforeAll(async () => {
 });
 afterAll(() => lab?.down());
 
-/** The script for a server in docs/fit.md. */
+/** The script for a server in docs/concepts/fit.md. */
 function scriptFor(server: string): string {
-  const page = readFileSync(join(projectRoot, 'docs/fit.md'), 'utf8');
+  const page = readFileSync(join(projectRoot, 'docs/concepts/fit.md'), 'utf8');
   const found = new RegExp(`^For ${server},[^]*?\`\`\`sh\\n([^]*?)\`\`\``, 'm').exec(page);
-  if (found?.[1] === undefined) throw new Error(`docs/fit.md has no script for ${server}`);
+  if (found?.[1] === undefined) throw new Error(`docs/concepts/fit.md has no script for ${server}`);
   return found[1];
 }
 

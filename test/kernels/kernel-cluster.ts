@@ -36,7 +36,7 @@ export interface KernelClusterOptions
   readonly prepare?: ((host: Host, lab: Lab) => Promise<unknown>) | undefined;
 }
 
-/** Hosts with kernels and the package, which have become a cluster of the name `kernels` by the commands of docs/install.md. */
+/** Hosts with kernels and the package, which have become a cluster of the name `kernels` by the commands of docs/start/install.md. */
 export class KernelCluster {
   readonly lab: Lab;
   readonly nodes: readonly Host[];

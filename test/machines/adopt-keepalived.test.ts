@@ -16,7 +16,7 @@ const steps = {
   ],
 };
 
-describe("the steps of docs/coming-from-keepalived.md, with Debian's keepalived", () => {
+describe("the steps of docs/start/coming-from-keepalived.md, with Debian's keepalived", () => {
   const packages = new TestPackages();
   let cluster: FormerCluster;
   let adoption: Adoption;

@@ -18,7 +18,7 @@ const faults = [
   ['undo', 'starting corosync', 'pacemaker'],
 ];
 
-describe("the steps of docs/coming-from-pacemaker.md, with Debian's Pacemaker", {
+describe("the steps of docs/start/coming-from-pacemaker.md, with Debian's Pacemaker", {
   timeout: 600_000,
 }, () => {
   const packages = new TestPackages();

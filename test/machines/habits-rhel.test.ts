@@ -5,7 +5,7 @@ import { Gateway, gatewayPackages, lineOf, promised, sh, soon } from './habits.t
 import { deb, describeAdoption, describeWebServer } from './readme-steps.ts';
 
 const system = { habits: 'rhel', release: 'trixie', packages: gatewayPackages } as const;
-const opened = lineOf('install.md', 'firewall-cmd --permanent');
+const opened = lineOf('start/install.md', 'firewall-cmd --permanent');
 
 describe.each([
   { release: 'trixie', firewalld: 2, filter: 'loose' },
@@ -77,7 +77,10 @@ ${opened.replace('--permanent', '--permanent --zone=internal --add-port=3780/udp
   test('it survives a power-off', () => gateway.expectToSurvivePowerOff());
 
   test('the next agent follows the parent into another zone, but not against the administrator', async () => {
-    await sh(bravo, lineOf('host-needs.md', 'firewall-offline-cmd').replace('internal', 'dmz'));
+    await sh(
+      bravo,
+      lineOf('guides/host-needs.md', 'firewall-offline-cmd').replace('internal', 'dmz'),
+    );
     await sh(alpha, 'systemctl restart holdfast');
     for (const host of [bravo, alpha])
       await sh(

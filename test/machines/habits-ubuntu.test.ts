@@ -4,7 +4,7 @@ import { Gateway, gatewayPackages, lineOf, promised, sh, soon } from './habits.t
 import { deb, describeAdoption, describeWebServer } from './readme-steps.ts';
 
 const system = { habits: 'ubuntu', release: 'bookworm', packages: gatewayPackages } as const;
-const opened = lineOf('install.md', 'ufw allow 7400');
+const opened = lineOf('start/install.md', 'ufw allow 7400');
 
 describe('a gateway with ufw', () => {
   let gateway: Gateway;

@@ -99,7 +99,7 @@ export async function install(host: Host, deb: string): Promise<string> {
   return host.execOrThrow(['apt-get', 'install', '-y', '-q', '/srv/holdfast.deb']);
 }
 
-/** Machines, by default three, that have become a cluster by the commands of docs/install.md, with a site behind a floating IP. */
+/** Machines, by default three, that have become a cluster by the commands of docs/start/install.md, with a site behind a floating IP. */
 export class MachineCluster {
   readonly lab: Lab;
 

@@ -149,7 +149,7 @@ async function expectToSurvivePowerOff(): Promise<Host> {
 
 export function describeWebServer(system?: ReadmeSystem): void {
   describe(headings.webServer, () => {
-    /** An incident gets only one move (docs/health.md), and would last for another minute. */
+    /** An incident gets only one move (docs/concepts/health.md), and would last for another minute. */
     async function endIncident(): Promise<void> {
       await untilWhole();
       await holdfast(reader.desk, 'resource', 'cleanup', 'site');

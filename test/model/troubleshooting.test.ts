@@ -4,7 +4,7 @@ import { causeKindOf } from '../../src/model/cause-order.ts';
 import { reasonText } from '../../src/model/reason-text.ts';
 import { reasonExamples } from './reason-examples.ts';
 
-const page = readFileSync(new URL('../../docs/troubleshooting.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
 
 /** What the page quotes, as patterns in which `…` stands for anything. */
 const quoted: readonly RegExp[] = [...page.matchAll(/^\| (`.*?) \| /gm)]

@@ -49,33 +49,33 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^src\/cli\/command-table\.ts$/, text: /\['stonith / },
   // OCF 1.0: names that agents of before its 1.1 ask for, and commands that agents call.
   {
-    file: /^(?:(?:src|test)\/(?:runtime\/resources\/ocf|stand-in|daemon\/stand-ins)|docs\/resource-agents)/,
+    file: /^(?:(?:src|test)\/(?:runtime\/resources\/ocf|stand-in|daemon\/stand-ins)|docs\/\w+\/resource-agents)/,
     text: /'(?:master|slave)'|crm_master|:master\||master-|_(?:master|slave)_|stonith|Current DC/,
   },
   {
-    file: /^docs\/(?:coming-from-pacemaker|glossary|dev\/conformance)\.md$/,
+    file: /^docs\/\w+\/(?:coming-from-pacemaker|glossary|conformance)\.md$/,
     text: /`[^`]*stonith[^`]*`/,
   },
   { file: /^test\/bench\/(?:scheduler\/cibs|peers)\.ts$/, text: /'stonith-enabled(?:=false)?'/ },
   // keepalived: a state, and settings.
   { file: /^test\/e2e\/ipv6\/link-local/, text: /'MASTER/ },
-  { file: /^docs\/glossary\.md$/, text: /`MASTER`|`garp_master_/ },
+  { file: /^docs\/\w+\/glossary\.md$/, text: /`MASTER`|`garp_master_/ },
   {
-    file: /^(?:(?:src|test)\/(?:import\/keepalived|features\/notify)\/|test\/(?:e2e|bench)\/(?:imports\/(?:debian-)?)?keepalived|docs\/coming-from-keepalived|docs\/dev\/adr\/0127)/,
+    file: /^(?:(?:src|test)\/(?:import\/keepalived|features\/notify)\/|test\/(?:e2e|bench)\/(?:imports\/(?:debian-)?)?keepalived|docs\/\w+\/coming-from-keepalived|docs\/dev\/adr\/0127)/,
     text: /(?:is|notify_|_)?master(?:_|\b)|weight(?:ed)?/i,
   },
   // keepalived and Pacemaker: their states and settings, where the cluster takes over from them.
   {
-    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-(?:managers|pairs)|docs\/adopt\.md)/,
+    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-(?:managers|pairs)|docs\/\w+\/adopt\.md)/,
     text: /master|stonith|\bDC\b/i,
   },
   // ocf:heartbeat:pgsql: a parameter.
   { file: /^(?:test\/e2e|examples)\/postgresql/, text: /master_ip:|_slave:/ },
-  { file: /^docs\/tutorials\.md$/, text: /with\.master_ip=/ },
+  { file: /^docs\/\w+\/tutorials\.md$/, text: /with\.master_ip=/ },
   { file: /(?:pgsql-agent|former-primary\.test)\.ts$/, text: /master_ip:/ },
   // MariaDB and Redis: statements, settings and fields.
   {
-    file: /^(?:docs\/fit\.md|test\/e2e\/fit-scripts\.test\.ts)$/,
+    file: /^(?:docs\/\w+\/fit\.md|test\/e2e\/fit-scripts\.test\.ts)$/,
     text: /master_\w+|show master status|replication slave|role:slave/,
   },
   {
@@ -94,7 +94,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^test\/compatibility\/testdata\//, text: /(?:^|")stonith |weight|notify \.master/ },
   // Load balancers, DNS (SRV) and Consul: the share of the clients that an instance gets.
   {
-    file: /^(?:src|test)\/.*(?:service|catalog|registration|discovery|farm)|^docs\/(?:services|farms|configuration|api|commands)\.md$/,
+    file: /^(?:src|test)\/.*(?:service|catalog|registration|discovery|farm)|^docs\/\w+\/(?:services|farms|configuration|api|commands)\.md$/,
     text: /weight/i,
   },
   // The list itself.

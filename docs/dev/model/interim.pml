@@ -1,4 +1,4 @@
-/* Two nodes of which one votes (V); the other one (X) continues alone with what may overlap, as docs/two-nodes.md says.
+/* Two nodes of which one votes (V); the other one (X) continues alone with what may overlap, as docs/guides/two-nodes.md says.
  * E may run only once, O may overlap. The lease of X and the wait before a takeover are those of base.pml, so here they
  * are facts: V says "lost" only when the lease has ended, and starts E only when X has stopped it or has no power.
  * V may also be gray: it is heard, and writes nothing to the log. It then makes way (R21).

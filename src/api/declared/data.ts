@@ -15,7 +15,7 @@ export const dataRequests = {
       node === undefined
         ? `forget the data of ${resource}`
         : `use the data of ${resource} on ${node}`,
-    means: '`done`. Sets the node that has [its data](containers.md#data)',
+    means: '`done`. Sets the node that has [its data](../guides/containers.md#data)',
   },
   'restore-data': {
     route: 'PUT /v1/data',

@@ -4,7 +4,7 @@ import type { ApiResponse } from '../requests.ts';
 
 /**
  * One request of the control API. It is declared once: its route, the check of its role and arguments, its text in the
- * audit, the call of the client (`client.ask(NAME, ARGUMENTS)`) and its row in docs/api.md follow from the declaration.
+ * audit, the call of the client (`client.ask(NAME, ARGUMENTS)`) and its row in docs/reference/api.md follow from the declaration.
  */
 export interface Declaration {
   /** Method and path; `{node}` stands for the argument `node`. */
@@ -22,7 +22,7 @@ export interface Declaration {
   readonly watch?: Topic;
   /** The kind of the answer; without it: `done`. */
   readonly answer?: ApiResponse['kind'] | 'screen';
-  /** The answer in docs/api.md, in Markdown; without it: `done`. */
+  /** The answer in docs/reference/api.md, in Markdown; without it: `done`. */
   readonly means?: string;
   /** Largest body in bytes, if it may be larger than usual. */
   readonly bodyMaxBytes?: number;

@@ -25,7 +25,7 @@ export const nodeRequests = {
     },
     text: ({ what }: Values): string =>
       what === undefined ? 'free the guard' : `hold the guard for ${what}`,
-    means: '`done`: for 60 s no other [voluntary stop](placement.md#the-guard) begins',
+    means: '`done`: for 60 s no other [voluntary stop](../concepts/placement.md#the-guard) begins',
   },
   /** Moves everything away from the asked node, then ends its membership. */
   leave: {
@@ -147,7 +147,8 @@ export const nodeRequests = {
       ...args,
       by,
     }),
-    means: '`done`: the cluster has [that level](operations.md#going-back), and no past events',
+    means:
+      '`done`: the cluster has [that level](../guides/upgrade.md#going-back), and no past events',
   },
 } as const;
 

@@ -32,7 +32,7 @@ export const resourceRequests = {
     text: ({ resource, stopped, dryRun }: Values): string | undefined =>
       dryRun === true ? undefined : `${stopped ? 'stop' : 'start'} ${resource}`,
     means:
-      '`done`. Only for a node that [continues alone](two-nodes.md#while-one-node-is-away); otherwise change the configuration',
+      '`done`. Only for a node that [continues alone](../guides/two-nodes.md#while-one-node-is-away); otherwise change the configuration',
   },
   cleanup: {
     route: 'POST /v1/cleanup',
@@ -93,7 +93,10 @@ export const resourceRequests = {
     route: 'POST /v1/health-check',
     role: 'configure',
     args: {
-      check: { type: 'text', means: 'as in [`health`](health.md), like the optional arguments' },
+      check: {
+        type: 'text',
+        means: 'as in [`health`](../concepts/health.md), like the optional arguments',
+      },
       address: { type: 'text', means: 'the IP address to ask' },
       timeoutMs: { whole: [50, 20_000], default: 500 },
       status: { type: 'text', optional: true },

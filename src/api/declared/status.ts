@@ -69,7 +69,7 @@ export const statusRequests = {
     role: 'view',
     answer: 'state',
     means:
-      '`state`: the replicated state without keys and tokens, for [simulations](simulation.md)',
+      '`state`: the replicated state without keys and tokens, for [simulations](../guides/simulation.md)',
   },
   decisions: {
     route: 'GET /v1/decisions',

@@ -1,6 +1,6 @@
 import type { Concern, DetailedConcern } from './concerns.ts';
 
-/** A row of "What an upgrade changes" in docs/operations.md, in Markdown. */
+/** A row of "What an upgrade changes" in docs/reference/upgrade-notes.md, in Markdown. */
 export interface LevelChange {
   /** Its first sentence must be clear without the others. */
   readonly change: string;
@@ -27,18 +27,19 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '`status` and `check` warn of [a kernel setting, firewall or program](host-needs.md) that is not as a resource needs it. After `--finish`, failovers avoid a node on which clients would get nothing',
+          '`status` and `check` warn of [a kernel setting, firewall or program](../guides/host-needs.md) that is not as a resource needs it. After `--finish`, failovers avoid a node on which clients would get nothing',
         remedy: 'type the command that `status` names',
       },
       {
         change:
           'After `--finish`, a virtual MAC gets the zone of firewalld that its parent device has, unless the default zone has other open ports',
-        remedy: 'to keep the default zone, first [bind the device to it](host-needs.md#firewalld)',
+        remedy:
+          'to keep the default zone, first [bind the device to it](../guides/host-needs.md#firewalld)',
         concerns: 'addresses',
       },
       {
         change:
-          'After `--finish`, nodes [ping floating addresses](watched-ports.md#addresses-without-a-service) that have no watched service, and `check` warns if one is silent',
+          'After `--finish`, nodes [ping floating addresses](../concepts/watched-ports.md#addresses-without-a-service) that have no watched service, and `check` warns if one is silent',
         remedy: '`health: off` on the address',
         concerns: 'addresses',
       },
@@ -64,7 +65,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'Earlier imports of keepalived could turn a check script into a `health` with another meaning. Now only [known forms](coming-from-keepalived.md#known-forms) are converted',
+          'Earlier imports of keepalived could turn a check script into a `health` with another meaning. Now only [known forms](../start/coming-from-keepalived.md#known-forms) are converted',
         remedy: 'compare each imported `health` with its script, or import again',
       },
       {
@@ -77,7 +78,8 @@ export const levelChanges: readonly LevelChanges[] = [
         remedy: 'correct the lines that it names',
       },
       {
-        change: '`adopt finish` [refuses](adopt.md) to survive less than the former manager',
+        change:
+          '`adopt finish` [refuses](../start/adopt.md) to survive less than the former manager',
         remedy: '`--accept-outage`',
       },
       {
@@ -87,7 +89,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '`files` [compares and copies ACLs](files.md#which-files). During the upgrade, files with one differ from those of older nodes',
+          '`files` [compares and copies ACLs](../guides/files.md#which-files). During the upgrade, files with one differ from those of older nodes',
         remedy: 'install `acl` on all nodes, and push only after the upgrade',
       },
       {
@@ -121,7 +123,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, a standby, shutdown or update [waits for open connections](planned-moves.md): up to 30 s, or 2 s for a service that runs only once',
+          'After `--finish`, a standby, shutdown or update [waits for open connections](../guides/planned-moves.md): up to 30 s, or 2 s for a service that runs only once',
         remedy: '`drain: 0s`',
         concerns: 'addresses',
       },
@@ -133,7 +135,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '[A fault of a node counts before all scores](placement.md). A resource with a very high preference or stickiness leaves a faulty node, and waits for `return-after`',
+          '[A fault of a node counts before all scores](../concepts/placement.md). A resource with a very high preference or stickiness leaves a faulty node, and waits for `return-after`',
         remedy: 'use `only` if it must stay',
         concerns: 'preferences',
       },
@@ -156,7 +158,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A change or restart waits while no other copy works, and after `--finish` until the node has [prepared it](changes.md#prepare-then-stop)',
+          'A change or restart waits while no other copy works, and after `--finish` until the node has [prepared it](../guides/rolling-updates.md#prepare-then-stop)',
         remedy: '`resource restart --together`, or `update: all`',
         concerns: 'copies',
       },
@@ -172,7 +174,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'After `--finish`, a lost lease [pauses](hiccups.md#the-pause) resources, unless `on-lease-lost` is written. They keep their locks meanwhile, and get no SIGTERM before a takeover',
+          'After `--finish`, a lost lease [pauses](../concepts/hiccups.md#the-pause) resources, unless `on-lease-lost` is written. They keep their locks meanwhile, and get no SIGTERM before a takeover',
         remedy: '`holdfast set on-lease-lost=stop`',
         concerns: 'pausable',
       },
@@ -184,7 +186,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'PostgreSQL with the agent `pgsql`: [a crashed primary](../examples/postgresql/README.md#after-the-failure-of-a-primary) starts again if no other copy was promoted. A replica that has diverged from the primary is stopped and locked',
+          'PostgreSQL with the agent `pgsql`: [a crashed primary](../../examples/postgresql/README.md#after-the-failure-of-a-primary) starts again if no other copy was promoted. A replica that has diverged from the primary is stopped and locked',
         remedy: '`holdfast resource reinit`, or `reinit: auto` after `--finish`',
         concerns: 'pgsql',
       },
@@ -196,7 +198,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, `health` stops [a costly server](health.md#patience) after 10 to 30 s, unless the check has written times. A lost carrier moves it after 5 s',
+          'After `--finish`, `health` stops [a costly server](../concepts/health.md#patience) after 10 to 30 s, unless the check has written times. A lost carrier moves it after 5 s',
         remedy: '`patience: 0s` keeps the former times',
         concerns: 'health',
       },
@@ -248,12 +250,12 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, a new resource [waits for a node that is behind](maintenance.md#take-over-a-running-service). A service that was started by hand waits for its node if that is lost, also after a maintenance',
+          'After `--finish`, a new resource [waits for a node that is behind](../guides/maintenance.md#take-over-a-running-service). A service that was started by hand waits for its node if that is lost, also after a maintenance',
         remedy: 'repair the node; or switch it off, and confirm that',
       },
       {
         change:
-          'After `--finish`, [removed resources](concepts.md#removed-and-renamed-resources) stop one after the other, and a new name waits for the former one',
+          'After `--finish`, [removed resources](../concepts/placement.md#removed-and-renamed-resources) stop one after the other, and a new name waits for the former one',
         remedy: 'nothing',
       },
     ],
@@ -264,7 +266,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '**After `--finish`, the copies of a clone or warm standby [restart one after the other](changes.md)**, at least 6 s each. The time limit of `--wait` counts for each copy, and a stopped update ends it with exit code 113',
+          '**After `--finish`, the copies of a clone or warm standby [restart one after the other](../guides/rolling-updates.md)**, at least 6 s each. The time limit of `--wait` counts for each copy, and a stopped update ends it with exit code 113',
         remedy: '`update: all`, or `resource restart --together`',
         concerns: 'copies',
       },
@@ -282,7 +284,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A service or address that is found on one node is [taken over](maintenance.md#take-over-a-running-service), not restarted. Such an address ends with the lease from then on',
+          'A service or address that is found on one node is [taken over](../guides/maintenance.md#take-over-a-running-service), not restarted. Such an address ends with the lease from then on',
         remedy: '`holdfast resource restart` if you want a restart',
       },
       {
@@ -308,7 +310,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '**With a watchdog, other nodes [wait four times its timeout](fencing.md#how-long-others-wait)**: with `5s` a takeover takes 21 s in place of 7 s. Tickets wait longer too',
+          '**With a watchdog, other nodes [wait four times its timeout](../guides/fencing.md#how-long-others-wait)**: with `5s` a takeover takes 21 s in place of 7 s. Tickets wait longer too',
         remedy: '`holdfast fence test --measure NODE` shortens that',
         concerns: 'watchdogs',
       },
@@ -337,14 +339,14 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '[Existing containers](containers.md#containers-from-an-earlier-version) still move without their data, and `check` warns about that. New ones stay on the node of their data',
+          '[Existing containers](../guides/containers.md#containers-from-an-earlier-version) still move without their data, and `check` warns about that. New ones stay on the node of their data',
         remedy: 'set `data` for each',
         concerns: 'containers',
       },
       {
         change:
           'After `--finish`, containers start in `holdfast-containers.scope`, so limits of `holdfast.service` no longer cover them',
-        remedy: 'give them [their own limits](containers.md#memory-and-processors)',
+        remedy: 'give them [their own limits](../guides/containers.md#memory-and-processors)',
         concerns: 'containers',
       },
       {
@@ -369,7 +371,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'After `--finish`, a [node that is behind](concepts.md#a-node-that-is-behind) loses its vote and gets no resources. If a failure or an order waits for it for `agent-grace`, it loses its lease, and all its exclusive resources move',
+          'After `--finish`, a [node that is behind](../concepts/placement.md#a-node-that-is-behind) loses its vote and gets no resources. If a failure or an order waits for it for `agent-grace`, it loses its lease, and all its exclusive resources move',
         remedy: 'raise `agent-grace` if disks may hang for longer and you prefer to wait',
         concerns: 'nodes',
       },
@@ -385,13 +387,13 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'Nodes [watch the ports](watched-ports.md) behind floating addresses, and `check` warns if they fail. Port 80 gets an empty connection every 2 s',
+          'Nodes [watch the ports](../concepts/watched-ports.md) behind floating addresses, and `check` warns if they fail. Port 80 gets an empty connection every 2 s',
         remedy: 'add `health`; or `health: off`, or `watch-ports: false`',
         concerns: 'addresses',
       },
       {
         change:
-          'A takeover [resets the connections](waiting-clients.md) of the former holder, if `nftables` is installed',
+          'A takeover [resets the connections](../guides/waiting-clients.md) of the former holder, if `nftables` is installed',
         remedy: '`wake-clients: false` prevents that',
         concerns: 'addresses',
       },
@@ -418,12 +420,12 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'The roles `view` and `register` get `***` for each [parameter that is not public](roles.md), and a file with such a value is refused. `resource debug --trace` of a resource with a secret needs `admin`',
+          'The roles `view` and `register` get `***` for each [parameter that is not public](../guides/roles.md), and a file with such a value is refused. `resource debug --trace` of a resource with a secret needs `admin`',
         remedy: 'give programs that read parameters the role `operate`',
       },
       {
         change:
-          'A rule or a ban for the address of a [warm standby](two-nodes.md#warm-standby) no longer keeps its servers off that node',
+          'A rule or a ban for the address of a [warm standby](../guides/two-nodes.md#warm-standby) no longer keeps its servers off that node',
         remedy: 'name the group in the rule',
         concerns: 'standbys',
       },
@@ -434,7 +436,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'Until `--finish`, [`cluster patch`](patching.md) uses an ordinary standby, which cannot take resources back when another node fails',
+          'Until `--finish`, [`cluster patch`](../guides/patching.md) uses an ordinary standby, which cannot take resources back when another node fails',
         remedy: 'patch after the upgrade',
       },
       {
@@ -445,12 +447,12 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A node or witness with a damaged log no longer ends with exit code 78: it [repairs it](troubleshooting.md#a-damaged-log), and does not vote meanwhile',
+          'A node or witness with a damaged log no longer ends with exit code 78: it [repairs it](../guides/troubleshooting.md#a-damaged-log), and does not vote meanwhile',
         remedy: 'watch `holdfast check` instead of the unit; remove `log.damaged-*` afterwards',
       },
       {
         change:
-          'Nodes compare their logs. If an earlier fault has left one with [another history](troubleshooting.md#a-restored-disk-or-another-history), it stops its resources after the upgrade',
+          'Nodes compare their logs. If an earlier fault has left one with [another history](../guides/troubleshooting.md#a-restored-disk-or-another-history), it stops its resources after the upgrade',
         remedy: 'restart holdfast there',
       },
       {
@@ -460,14 +462,14 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '[Tickets](tickets.md): while another cluster is down, a site that has restarted waits for the time of a takeover, and for that cluster or `--is-off` if the arbiter was down too. An upgraded arbiter cannot be downgraded',
+          '[Tickets](../guides/tickets.md): while another cluster is down, a site that has restarted waits for the time of a takeover, and for that cluster or `--is-off` if the arbiter was down too. An upgraded arbiter cannot be downgraded',
         remedy:
           'upgrade all sites and arbiters: only then are returning sites and restored disks safe',
         concerns: 'tickets',
       },
       {
         change:
-          'After `--finish`, a leader whose clock is 5 minutes or more away from most voters no longer sets the [clock of the cluster](concepts.md#wrong-clocks). Bans and tokens from before keep their dates',
+          'After `--finish`, a leader whose clock is 5 minutes or more away from most voters no longer sets the [clock of the cluster](../concepts/lease.md#wrong-clocks). Bans and tokens from before keep their dates',
         remedy: 'set the clocks of all nodes',
       },
       {
@@ -513,7 +515,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '**[`on-fail: fence`](fencing.md#on-fail-fence) fences the node** after a failed monitor, start, promotion, demotion or migration, and when a process dies. Before, the resource restarted',
+          '**[`on-fail: fence`](../guides/fencing.md#on-fail-fence) fences the node** after a failed monitor, start, promotion, demotion or migration, and when a process dies. Before, the resource restarted',
         remedy: '`on-fail: restart` keeps that. `doctor` names each resource',
         concerns: 'on-fail-fence',
       },
@@ -532,7 +534,7 @@ export const levelChanges: readonly LevelChanges[] = [
         change:
           "In Consul's API, a `dc` that is no site is an error, and `agent/health/service` answers JSON",
         remedy:
-          'nothing at first: [`legacy-http`](services.md#clients-of-010) keeps both. Then leave out `dc`, and add `format=text`',
+          'nothing at first: [`legacy-http`](../applications/services.md#clients-of-010) keeps both. Then leave out `dc`, and add `format=text`',
         concerns: 'discovery',
       },
       {
@@ -552,13 +554,13 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change: 'There is no downgrade in place, also with `--keep-level`',
-        remedy: 'take a [backup](#backup) first',
+        remedy: 'take a [backup](../guides/backup.md#backup) first',
       },
       {
         change:
-          'The HTTP ports [refuse](services.md#web-pages) unknown host names and changes by GET',
+          'The HTTP ports [refuse](../applications/services.md#web-pages) unknown host names and changes by GET',
         remedy:
-          'nothing at first: [`legacy-http`](services.md#clients-of-010) keeps reads under every name, and GET from programs. `status --all` lists the names, with the command that closes it',
+          'nothing at first: [`legacy-http`](../applications/services.md#clients-of-010) keeps reads under every name, and GET from programs. `status --all` lists the names, with the command that closes it',
         concerns: 'discovery',
       },
       {
@@ -576,7 +578,7 @@ export const levelChanges: readonly LevelChanges[] = [
         change:
           'A task gets its `SHELL` and the `HOME` of its `user`, and the cluster waits for a line that ends in `&`',
         remedy:
-          '`doctor` names those with `SHELL` or `user`. [Import a crontab](tasks.md#coming-from-cron) again if it has `TZ`, `CRON_TZ`, relative paths or `run-parts`',
+          '`doctor` names those with `SHELL` or `user`. [Import a crontab](../applications/tasks.md#coming-from-cron) again if it has `TZ`, `CRON_TZ`, relative paths or `run-parts`',
         concerns: 'task-commands',
       },
       {
@@ -608,12 +610,12 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '[Votes follow the nodes that work](concepts.md#nodes-and-quorum): after a power cut, a majority of the last voters must start',
+          '[Votes follow the nodes that work](../concepts/lease.md#nodes-and-quorum): after a power cut, a majority of the last voters must start',
         remedy: '`status` names them',
       },
       {
         change:
-          'A [shared witness](two-nodes.md#one-witness-for-many-clusters) has had the configuration in plain text, and its disk may keep that',
+          'A [shared witness](../guides/two-nodes.md#one-witness-for-many-clusters) has had the configuration in plain text, and its disk may keep that',
         remedy:
           'after `--finish`, remove it and add it again. If you do not trust it, change the passwords; if it was stolen, make a new cluster',
         concerns: 'witnesses',
@@ -627,7 +629,8 @@ export const levelChanges: readonly LevelChanges[] = [
       {
         change:
           'Copies of examples have faults: `haproxy-pair` could repeat a POST; `run_on_leader.py` and `worker.py` could run beside their successor; PostgreSQL needs another order for its address',
-        remedy: 'compare with the present [examples](../examples). `apply` warns about the order',
+        remedy:
+          'compare with the present [examples](../../examples). `apply` warns about the order',
       },
       {
         change: 'Routes from `import keepalived` were lost when their device went down',
@@ -635,7 +638,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'Before feature level 10: mounts, virtual machines and Docker containers [wait for a fence device](concepts.md#what-the-end-of-the-lease-cannot-stop), if there is one. Units of the cluster start only where it runs them. `apply` refuses the file of another cluster',
+          'Before feature level 10: mounts, virtual machines and Docker containers [wait for a fence device](../concepts/protection.md#what-the-end-of-the-lease-cannot-stop), if there is one. Units of the cluster start only where it runs them. `apply` refuses the file of another cluster',
         remedy: '`status` names the resources; `apply --rename` accepts such a file',
       },
     ],

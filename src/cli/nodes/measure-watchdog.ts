@@ -66,7 +66,7 @@ function checkedMember(status: StatusReport, node: string): MemberStatus {
   checkPower(status, node, 'reboot');
   const member = status.facts.members.find((item) => item.node === node);
   if (member?.watchdogMs === undefined) {
-    const hint = `set ${watchdogVariable} there: docs/fencing.md`;
+    const hint = `set ${watchdogVariable} there: docs/guides/fencing.md`;
     throw new UserError('not-found', `${node} has no watchdog`, hint);
   }
   if ((status.facts.level ?? 1) < TRIAL_LEVEL) {

@@ -19,7 +19,7 @@ export function refuseFormerLevel(version: string, { facts }: StatusReport): voi
   const message = `version ${version} knows feature level ${known}, and cannot read the data of this cluster, which has level ${level}`;
   const hint =
     known < LOWEST_LEVEL
-      ? 'see "Going back" in /usr/share/doc/holdfast/operations.md'
+      ? 'see "Going back" in /usr/share/doc/holdfast/guides/upgrade.md'
       : `first: holdfast cluster upgrade --level ${known}`;
   throw new UserError('unsafe', message, hint);
 }

@@ -37,7 +37,7 @@ export async function readPackageFile(path: string): Promise<UpgradePackage> {
 export function refuseFormerLog({ version }: UpgradePackage): void {
   if (!version.startsWith('0.1.')) return;
   const message = `version ${version} cannot read the log of an upgraded node, which has format 2, and would not start`;
-  const hint = 'see "Going back" in /usr/share/doc/holdfast/operations.md';
+  const hint = 'see "Going back" in /usr/share/doc/holdfast/guides/upgrade.md';
   throw new UserError('bad-request', message, hint);
 }
 

@@ -22,7 +22,8 @@ export async function repositoryVersion(wanted: string): Promise<string> {
     runProgram(['/bin/sh', '-c', script], { timeoutMs: REFRESH_MS, env: { LC_ALL: 'C' } });
   const repository = parseRepository((await sh(manager.showRepository)).stdout);
   if (repository === undefined) {
-    const hint = 'use --package FILE, or add it to all nodes: /usr/share/doc/holdfast/install.md';
+    const hint =
+      'use --package FILE, or add it to all nodes: /usr/share/doc/holdfast/start/install.md';
     throw new UserError('no-input', 'this node has no repository of holdfast', hint);
   }
   const { exitCode, stderr } = await sh(manager.refreshRepository);

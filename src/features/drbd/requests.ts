@@ -21,6 +21,6 @@ export const requests = {
       change === 'override'
         ? `use the old data of ${drbd} on ${node}`
         : `${change} the peers of ${node} for ${drbd}`,
-    means: '`done`. For the [handlers of DRBD](../examples/drbd/README.md#the-handlers)',
+    means: '`done`. For the [handlers of DRBD](../../examples/drbd/README.md#the-handlers)',
   },
 } as const;

@@ -28,7 +28,7 @@ export const requests = {
     watch: 'catalog',
     answer: 'catalog',
     means:
-      '`catalog`: the instances of all [services](services.md) with their state; missing if its version is `after`. `ageMs`: for how long the node has known no leader, so that its state may be old. A node that has just started answers only when it knows the present state',
+      '`catalog`: the instances of all [services](../applications/services.md) with their state; missing if its version is `after`. `ageMs`: for how long the node has known no leader, so that its state may be old. A node that has just started answers only when it knows the present state',
   },
 } as const;
 

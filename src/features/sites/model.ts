@@ -60,7 +60,7 @@ export const ticketSettings = {
     minLength: 1,
     otherwise: 'the clones that need the ticket only for their promoted role',
     means:
-      'resources with the copy of the data: a site gets the ticket automatically only while they run there and are [fit](fit.md)',
+      'resources with the copy of the data: a site gets the ticket automatically only while they run there and are [fit](../concepts/fit.md)',
   },
 } as const;
 

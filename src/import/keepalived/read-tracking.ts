@@ -64,7 +64,7 @@ export class TrackingReader {
       this.#keepsConnections = true;
       const text =
         'in place of the script for conntrackd, the cluster runs conntrackd with a file of its own. ' +
-        'On each node: systemctl disable --now conntrackd (docs/gateways.md)';
+        'On each node: systemctl disable --now conntrackd (docs/guides/gateways.md)';
       this.#remarks.decide(this.path, statement.at, text);
     } else if (this.#scripts.has(key)) {
       this.#remarks.without(this.path, statement, 'keepalived ignores it, because it is repeated');

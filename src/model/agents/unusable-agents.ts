@@ -19,7 +19,7 @@ const locks: Unusable = {
 };
 const booth: Unusable = {
   why: 'booth grants its tickets through Pacemaker, so no ticket would move between the sites',
-  instead: 'write `sites:` and `tickets:` (docs/tickets.md)',
+  instead: 'write `sites:` and `tickets:` (docs/guides/tickets.md)',
   isBooth: true,
 };
 const stack: Unusable = {
@@ -41,7 +41,10 @@ const byName: ReadonlyMap<string, Unusable> = new Map([
   ['booth', booth],
   ['corosync', stack],
   ['pacemaker', stack],
-  ['ClusterMon', { why: "it runs Pacemaker's crm_mon", instead: 'use `alerts:` (docs/alerts.md)' }],
+  [
+    'ClusterMon',
+    { why: "it runs Pacemaker's crm_mon", instead: 'use `alerts:` (docs/guides/alerts.md)' },
+  ],
   ['azure-events', azure],
   ['azure-events-az', azure],
 ]);

@@ -20,7 +20,7 @@ export type Argument = ArgumentType & {
   /** The argument may be missing, and has no default. */
   readonly optional?: true;
   readonly default?: unknown;
-  /** A description for docs/api.md, in Markdown. */
+  /** A description for docs/reference/api.md, in Markdown. */
   readonly means?: string;
 };
 

@@ -6,14 +6,14 @@ export const clusterSettings = {
     wordsSince: 16,
     default: 'default',
     means:
-      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`; [`fastest`](two-nodes.md#the-fastest-pair), for a stateless pair, has `detect.min: 40ms`. Times that are written beside it take precedence',
+      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`; [`fastest`](../guides/two-nodes.md#the-fastest-pair), for a stateless pair, has `detect.min: 40ms`. Times that are written beside it take precedence',
   },
   detectMinMs: {
     key: 'detect.min',
     duration: ['40ms', '1min'],
     default: '500ms',
     means:
-      'a silent node is lost after this time at the earliest (40ms to 60s; below 100ms only for [the fastest pair](two-nodes.md#the-fastest-pair))',
+      'a silent node is lost after this time at the earliest (40ms to 60s; below 100ms only for [the fastest pair](../guides/two-nodes.md#the-fastest-pair))',
   },
   detectMaxMs: {
     key: 'detect.max',
@@ -41,7 +41,7 @@ export const clusterSettings = {
     default: 'lease',
     otherwise: '`fencing` with `two-node`, else `lease`',
     means:
-      'condition for a takeover: the end of the lease, or with `fencing` also the proof of a [fence device](fencing.md) that the node is off',
+      'condition for a takeover: the end of the lease, or with `fencing` also the proof of a [fence device](../guides/fencing.md) that the node is off',
   },
   onLeaseLost: {
     key: 'on-lease-lost',
@@ -51,7 +51,7 @@ export const clusterSettings = {
     default: 'stop',
     otherwise: '`keep` with `two-node`, else `pause`',
     means:
-      'effect of a lost lease on resources: [`pause`](hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease on resources: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](../guides/fencing.md#what-a-lost-lease-does))',
   },
   pauseMaxMs: {
     key: 'pause-max',
@@ -59,7 +59,7 @@ export const clusterSettings = {
     otherwise: '`2min`',
     since: 18,
     means:
-      'a node without a lease kills its [paused](hiccups.md#the-pause) resources after this time',
+      'a node without a lease kills its [paused](../concepts/hiccups.md#the-pause) resources after this time',
   },
   twoNode: {
     key: 'two-node',
@@ -67,7 +67,7 @@ export const clusterSettings = {
     default: false,
     otherwise: '`true` if each of two nodes has a fence device, else `false`',
     means:
-      'for a cluster of [two nodes](two-nodes.md#fence-devices): both vote, and one continues alone when a fence device confirms that the other is off. Clusters that had their devices before they were upgraded from 0.1.0 keep the former defaults (`false`, `lease`, `stop`) until the file has this key',
+      'for a cluster of [two nodes](../guides/two-nodes.md#fence-devices): both vote, and one continues alone when a fence device confirms that the other is off. Clusters that had their devices before they were upgraded from 0.1.0 keep the former defaults (`false`, `lease`, `stop`) until the file has this key',
   },
   twoNodeDelayMs: {
     key: 'two-node-delay',
@@ -82,7 +82,7 @@ export const clusterSettings = {
     omitted: true,
     since: 6,
     means:
-      '`true`: hide the warning that one failed node stops all services ([more](two-nodes.md#accept-the-risk))',
+      '`true`: hide the warning that one failed node stops all services ([more](../guides/two-nodes.md#accept-the-risk))',
   },
   lossLimit: {
     key: 'loss-limit',
@@ -95,7 +95,7 @@ export const clusterSettings = {
     type: 'text',
     since: 6,
     means:
-      'IP addresses that a node must reach, such as the gateway: `192.0.2.1` is pinged, `192.0.2.7:443` must accept TCP connections. If none of them answers a node, [floating addresses move](concepts.md#lost-connections) to one that reaches them',
+      'IP addresses that a node must reach, such as the gateway: `192.0.2.1` is pinged, `192.0.2.7:443` must accept TCP connections. If none of them answers a node, [floating addresses move](../concepts/placement.md#lost-connections) to one that reaches them',
   },
   wakeClients: {
     key: 'wake-clients',
@@ -104,7 +104,7 @@ export const clusterSettings = {
     omitted: true,
     since: 14,
     means:
-      '`false`: after a takeover, [clients that wait](waiting-clients.md) on a connection to the former holder of a floating address are not woken',
+      '`false`: after a takeover, [clients that wait](../guides/waiting-clients.md) on a connection to the former holder of a floating address are not woken',
   },
   watchPorts: {
     key: 'watch-ports',
@@ -113,7 +113,7 @@ export const clusterSettings = {
     omitted: true,
     since: 14,
     means:
-      '`false`: the cluster does not [watch the ports](watched-ports.md) of resources without `health`',
+      '`false`: the cluster does not [watch the ports](../concepts/watched-ports.md) of resources without `health`',
   },
   disks: {
     type: 'text',
@@ -128,7 +128,7 @@ export const clusterSettings = {
     otherwise: 'addresses and the names of the nodes',
     since: 11,
     means:
-      'further host names under which clients ask the HTTP ports of the nodes, with commas between them: `status.example.org, *.dc1.example.org` ([more](services.md#web-pages))',
+      'further host names under which clients ask the HTTP ports of the nodes, with commas between them: `status.example.org, *.dc1.example.org` ([more](../applications/services.md#web-pages))',
   },
   legacyHttp: {
     key: 'legacy-http',
@@ -136,7 +136,7 @@ export const clusterSettings = {
     otherwise: 'what the release before the upgrade accepted; `false` in a new cluster',
     since: 13,
     means:
-      '`true`: the HTTP ports answer reads under every host name, and other requests [as 0.1.0 did](services.md#clients-of-010)',
+      '`true`: the HTTP ports answer reads under every host name, and other requests [as 0.1.0 did](../applications/services.md#clients-of-010)',
   },
   leaderSite: {
     key: 'leader-site',
@@ -144,7 +144,8 @@ export const clusterSettings = {
     maxLength: 200,
     otherwise: 'where a majority of the voters is nearest',
     since: 12,
-    means: 'the site of the leader, while a voter there works ([more](sites.md#the-leader))',
+    means:
+      'the site of the leader, while a voter there works ([more](../guides/sites.md#the-leader))',
   },
   withoutQuorum: {
     key: 'without-quorum',
@@ -254,7 +255,7 @@ export const clusterSettings = {
     otherwise: '2',
     since: 12,
     means:
-      'number of [live migrations](../examples/virtual-machine/README.md) in which a node takes part simultaneously, as source or target. The others wait, and keep running',
+      'number of [live migrations](../../examples/virtual-machine/README.md) in which a node takes part simultaneously, as source or target. The others wait, and keep running',
   },
   stopAll: { key: 'stop-all', type: 'flag', default: false, means: 'no resource runs' },
   stopRemoved: {

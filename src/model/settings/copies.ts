@@ -167,6 +167,6 @@ export const groupSettings = {
     omitted: true,
     since: 12,
     means:
-      '`true`: all members except the floating addresses run on every node, so that a failover only moves the addresses ([more](two-nodes.md#warm-standby)). Only for services that write no shared data',
+      '`true`: all members except the floating addresses run on every node, so that a failover only moves the addresses ([more](../guides/two-nodes.md#warm-standby)). Only for services that write no shared data',
   },
 } as const;

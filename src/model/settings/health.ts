@@ -7,7 +7,7 @@ export const healthSettings = {
     type: 'word',
     required: true,
     means:
-      'the question: a port (`80`), a path (`/healthz`), a URL (`http://:8080/healthz`, `https://shop.example/`, `dns://example.org`), a line for `/bin/sh`, or `off`. `health: VALUE` is short for it ([more](checks.md))',
+      'the question: a port (`80`), a path (`/healthz`), a URL (`http://:8080/healthz`, `https://shop.example/`, `dns://example.org`), a line for `/bin/sh`, or `off`. `health: VALUE` is short for it ([more](../concepts/checks.md))',
   },
   everyMs: {
     key: 'every',
@@ -20,7 +20,7 @@ export const healthSettings = {
     duration: ['50ms', '5min'],
     otherwise: '500ms; a command 5s',
     means:
-      'a later answer is a failure. If this is not written, it is still [a sign of life](health.md#patience)',
+      'a later answer is a failure. If this is not written, it is still [a sign of life](../concepts/health.md#patience)',
   },
   fall: {
     integer: [1, 1000],
@@ -84,7 +84,7 @@ export const listCheckSettings = {
     type: 'word',
     since: CHECK_LINE_LEVEL as number,
     means:
-      'the question: a port, a path or a URL. `check: VALUE` is short for it ([more](checks.md))',
+      'the question: a port, a path or a URL. `check: VALUE` is short for it ([more](../concepts/checks.md))',
   },
   fall: {
     integer: [1, 100],

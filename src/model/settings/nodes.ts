@@ -17,7 +17,7 @@ export const nodeSettings = {
     omitted: true,
     since: 13,
     means:
-      'with `standby`: it still runs the resources that no other node can run. [`cluster patch`](patching.md) and `drill` set it',
+      'with `standby`: it still runs the resources that no other node can run. [`cluster patch`](../guides/patching.md) and `drill` set it',
   },
   maintenance: { type: 'flag', default: false, means: 'the cluster changes nothing on this node' },
   role: {
@@ -35,7 +35,7 @@ export const nodeSettings = {
     type: 'links',
     otherwise: 'as it joined',
     means:
-      'all its addresses, by link: `{ net0: 192.0.2.1, net1: 198.51.100.1 }`. Change them with `holdfast link set` ([more](operations.md#other-addresses))',
+      'all its addresses, by link: `{ net0: 192.0.2.1, net1: 198.51.100.1 }`. Change them with `holdfast link set` ([more](../guides/nodes.md#other-addresses))',
   },
   attributes: {
     type: 'texts',

@@ -39,7 +39,7 @@ export const resourceSettings = {
     otherwise: 'none; `10s` with `keep-connections`',
     since: 16,
     means:
-      'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](gateways.md#a-delay-before-a-failback))',
+      'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](../guides/gateways.md#a-delay-before-a-failback))',
   },
   drainMs: {
     key: 'drain',
@@ -47,7 +47,7 @@ export const resourceSettings = {
     otherwise: '`30s`; `2s` for a service that runs only once',
     since: 20,
     means:
-      'for a floating address, its group or its server: time that open connections get in a [planned move](planned-moves.md). `0s`: none',
+      'for a floating address, its group or its server: time that open connections get in a [planned move](../guides/planned-moves.md). `0s`: none',
   },
   keepConnections: {
     key: 'keep-connections',
@@ -56,7 +56,7 @@ export const resourceSettings = {
     omitted: true,
     since: 16,
     means:
-      '`true`, for a floating address or its group: connections through NAT and a stateful firewall survive a failover ([more](gateways.md#connections-through-nat))',
+      '`true`, for a floating address or its group: connections through NAT and a stateful firewall survive a failover ([more](../guides/gateways.md#connections-through-nat))',
   },
   restarts: {
     integer: [0, 1_000_000],
@@ -79,7 +79,7 @@ export const resourceSettings = {
     otherwise: 'follows the cost of a restart',
     since: 18,
     means:
-      'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait ([more](hiccups.md#patience))',
+      'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait ([more](../concepts/hiccups.md#patience))',
   },
   critical: {
     type: 'flag',
@@ -108,7 +108,7 @@ export const resourceSettings = {
     wordsSince: 18,
     otherwise: 'that of the cluster',
     means:
-      'effect of a lost lease: [`pause`](hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](../guides/fencing.md#what-a-lost-lease-does))',
   },
   acceptSplitBrain: {
     key: 'accept-split-brain',
@@ -117,21 +117,21 @@ export const resourceSettings = {
     omitted: true,
     since: 5,
     means:
-      '`true`: it may start on another node without [fencing](concepts.md#what-the-end-of-the-lease-cannot-stop), although a node that is cut off cannot stop it',
+      '`true`: it may start on another node without [fencing](../concepts/protection.md#what-the-end-of-the-lease-cannot-stop), although a node that is cut off cannot stop it',
   },
   overlap: {
     choice: ['allowed', 'never'],
     default: 'never',
     since: 5,
     means:
-      '`allowed`: two nodes may run it for a moment, so another node starts it as soon as its node is lost, without waiting until that one has stopped it ([more](two-nodes.md#stateless-services)). Only for services that write no shared data',
+      '`allowed`: two nodes may run it for a moment, so another node starts it as soon as its node is lost, without waiting until that one has stopped it ([more](../guides/two-nodes.md#stateless-services)). Only for services that write no shared data',
   },
   data: {
     choice: ['local', 'shared', 'disposable'],
     otherwise: '`local`, with a warning',
     since: 15,
     means:
-      'for a container that writes to volumes: `local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node) ([more](containers.md#data))',
+      'for a container that writes to volumes: `local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node) ([more](../guides/containers.md#data))',
   },
   multiplyActive: {
     key: 'multiply-active',
@@ -155,7 +155,7 @@ export const resourceSettings = {
     omitted: true,
     since: 12,
     means:
-      '`true`: a `VirtualDomain` uses the `memory` that its definition names, in MiB ([more](../examples/virtual-machine/README.md#memory))',
+      '`true`: a `VirtualDomain` uses the `memory` that its definition names, in MiB ([more](../../examples/virtual-machine/README.md#memory))',
   },
   unhealthyNodes: {
     key: 'unhealthy-nodes',
@@ -169,14 +169,14 @@ export const resourceSettings = {
     map: fileSettings as typeof fileSettings,
     since: 16,
     means:
-      'the files and the test with which each node proves that it could take over; only for a primitive ([more](files.md))',
+      'the files and the test with which each node proves that it could take over; only for a primitive ([more](../guides/files.md))',
   },
   fit: {
     map: {
       lag: {
         amount: ['size', 'time'],
         means:
-          'a replica of PostgreSQL may be behind its primary by this much: `16MB` of its log, or `10s` ([more](fit.md))',
+          'a replica of PostgreSQL may be behind its primary by this much: `16MB` of its log, or `10s` ([more](../concepts/fit.md))',
       },
       diskFree: {
         key: 'disk-free',
@@ -222,28 +222,28 @@ export const resourceSettings = {
     },
     since: 8,
     means:
-      'conditions for each copy: one that does not meet them gets no clients, and is not promoted ([more](fit.md))',
+      'conditions for each copy: one that does not meet them gets no clients, and is not promoted ([more](../concepts/fit.md))',
   },
   health: {
     map: healthSettings as typeof healthSettings,
     short: 'check',
     since: 14,
     means:
-      'how the cluster asks whether the service answers: a port, a path, a URL or a command ([more](health.md))',
+      'how the cluster asks whether the service answers: a port, a path, a URL or a command ([more](../concepts/health.md))',
   },
   update: {
     map: updateSettings as typeof updateSettings,
     short: 'copiesMax',
     since: 16,
     means:
-      'how its copies take a change or a restart: a number that restart at the same time, or `all` ([more](changes.md))',
+      'how its copies take a change or a restart: a number that restart at the same time, or `all` ([more](../guides/rolling-updates.md))',
   },
   reinit: {
     choice: ['manual', 'auto'],
     otherwise: '`manual`',
     since: 18,
     means:
-      'for `ocf:heartbeat:pgsql`. `auto`: a copy that cannot follow the primary gets its data without `holdfast resource reinit` ([more](../examples/postgresql/README.md#after-the-failure-of-a-primary))',
+      'for `ocf:heartbeat:pgsql`. `auto`: a copy that cannot follow the primary gets its data without `holdfast resource reinit` ([more](../../examples/postgresql/README.md#after-the-failure-of-a-primary))',
   },
   more: { key: 'meta', type: 'texts', means: 'further settings, passed on to the agent' },
 } as const;

@@ -4,7 +4,7 @@ import { parseDuration } from '../text/duration.ts';
 
 /**
  * One setting of the configuration file. It is declared once: the JSON schema, the checks and messages of the reader, the
- * writer, the types of the configuration, completion and the tables of docs/configuration.md follow from the declaration.
+ * writer, the types of the configuration, completion and the tables of docs/reference/configuration.md follow from the declaration.
  */
 export type Setting = SettingType & {
   /** The setting's key in the file, where that differs from its name in the code. `detect.min` is `min` in the map `detect`. */

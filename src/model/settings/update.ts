@@ -6,7 +6,7 @@ export const updateSettings = {
     words: ['all'],
     default: 1,
     means:
-      'copies that restart at the same time. `all`: all together, without any of the other settings. `update: VALUE` is short for it ([more](changes.md))',
+      'copies that restart at the same time. `all`: all together, without any of the other settings. `update: VALUE` is short for it ([more](../guides/rolling-updates.md))',
   },
   drainMs: {
     key: 'drain',
@@ -17,7 +17,7 @@ export const updateSettings = {
   timeoutMs: {
     key: 'timeout',
     duration: ['1s', '1d'],
-    otherwise: '[20s to 5min](changes.md#when-a-copy-is-healthy)',
+    otherwise: '[20s to 5min](../guides/rolling-updates.md#when-a-copy-is-healthy)',
     means: 'time after its start in which a copy must pass `health` and `fit`',
   },
   settleMs: {

@@ -231,7 +231,8 @@ function diskFaults(host: SurveyedHost): readonly Fault[] {
 function watchdogFaults(host: SurveyedHost): readonly Fault[] {
   if (host.facts.watchdogs.length > 0) return [];
   const text = 'has no watchdog: if it freezes and wakes up again, it may still write';
-  const fix = 'configure a watchdog or a fence device: docs/fencing.md, holdfast help protection';
+  const fix =
+    'configure a watchdog or a fence device: docs/guides/fencing.md, holdfast help protection';
   return [warning(host, 'watchdog', text, fix)];
 }
 

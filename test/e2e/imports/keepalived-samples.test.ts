@@ -8,7 +8,7 @@ import { projectRoot } from '../../lab/project.ts';
 const directory = '/usr/share/doc/keepalived/samples';
 const samples = readdirSync(directory).filter((name) => name.startsWith('keepalived.conf'));
 
-const manual = readFileSync(join(projectRoot, 'docs/coming-from-keepalived.md'), 'utf8');
+const manual = readFileSync(join(projectRoot, 'docs/start/coming-from-keepalived.md'), 'utf8');
 const reasons = /^## Left out\n([\s\S]*?)^## /m.exec(manual)?.[1] ?? '';
 
 test("Debian's package has the samples of keepalived", () => {

@@ -1,4 +1,4 @@
-// The IPv6 routers of docs/gateways.md in the lab.
+// The IPv6 routers of docs/guides/gateways.md in the lab.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,12 +7,12 @@ import type { Lab } from '../../lab/lab.ts';
 import { projectRoot } from '../../lab/project.ts';
 import type { Unit } from '../../lab/unit.ts';
 
-const page = readFileSync(join(projectRoot, 'docs/gateways.md'), 'utf8');
+const page = readFileSync(join(projectRoot, 'docs/guides/gateways.md'), 'utf8');
 
 function blockWith(word: string): string {
   const blocks = [...page.matchAll(/^```\w+\n([^`]*)^```/gm)].map(([, text = '']) => text);
   const found = blocks.find((text) => text.includes(word));
-  if (found === undefined) throw new Error(`docs/gateways.md has no block with ${word}`);
+  if (found === undefined) throw new Error(`docs/guides/gateways.md has no block with ${word}`);
   return found;
 }
 

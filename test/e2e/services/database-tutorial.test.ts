@@ -22,7 +22,7 @@ afterAll(async () => {
 
 /** The commands of a tutorial, with the addresses of the lab. */
 function commandsOf(title: string): readonly string[] {
-  const pages = readFileSync(join(projectRoot, 'docs/tutorials.md'), 'utf8').split(/^## /m);
+  const pages = readFileSync(join(projectRoot, 'docs/start/tutorials.md'), 'utf8').split(/^## /m);
   const text = pages.find((page) => page.startsWith(`${title}\n`)) ?? '';
   return [...text.matchAll(/^ {4}(holdfast .*)$/gm)].map(([, command = '']) =>
     command.replaceAll('192.0.2.', '10.77.0.'),

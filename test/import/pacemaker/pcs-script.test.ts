@@ -106,7 +106,7 @@ describe('a script of pcs commands', () => {
       '3: pcs resource create: the id a is in use',
       '4: pcs constraint order: the script has made no resource b',
       '5: pcs stonith create: NAME=VALUE is expected after password=…',
-      expect.stringMatching(/^6: pcs booth ticket: .*docs\/tickets.md/),
+      expect.stringMatching(/^6: pcs booth ticket: .*docs\/guides\/tickets.md/),
       '7: ssh may change the configuration: only direct calls of pcs are read',
       expect.stringMatching(/^8: pcs resource unmanage in line 8 depends on a condition/),
       '9: pcs resource bundle: this command is not read',

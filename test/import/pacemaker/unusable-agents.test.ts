@@ -44,7 +44,7 @@ describe('agents that need Pacemaker or corosync', () => {
     );
     expect(problems).toEqual([]);
     expect(text).not.toContain('booth-site');
-    expect(text).toContain('docs/tickets.md');
+    expect(text).toContain('docs/guides/tickets.md');
     expect(text).toMatch(/ticket:\s+name: main/);
   });
 

@@ -92,7 +92,7 @@ class Episode {
     };
   }
 
-  /** What docs/fencing.md promises while enough disks work, and for a node that keeps its lease. */
+  /** What docs/guides/fencing.md promises while enough disks work, and for a node that keeps its lease. */
   #needless(): string | undefined {
     const [fault, isCalm] = [this.#fault, this.#trouble !== 'any'];
     if (fault === 'nothing' || (fault === 'no-quorum' && isCalm)) {

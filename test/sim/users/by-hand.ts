@@ -61,7 +61,7 @@ export function moveByHand(client: Client): void {
   }
 }
 
-/** The limits of docs/maintenance.md: the node is away before it has found the service, or its resource is gone. */
+/** The limits of docs/guides/maintenance.md: the node is away before it has found the service, or its resource is gone. */
 export function excuseByHand(simulation: Simulation, state: ClusterState): void {
   for (const { host, instance, marks } of allRunning(simulation)) {
     if (marks.byHand === undefined) continue;

@@ -217,7 +217,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     for (const text of changesBetween(level, next)) this.log(`- ${text}`);
     for (const { text } of await upgradeFindings(config, { facts, wallMs }))
       this.log(`note: ${text}`);
-    this.log('the remedies for these changes: /usr/share/doc/holdfast/operations.md');
+    this.log('the remedies for these changes: /usr/share/doc/holdfast/reference/upgrade-notes.md');
     if (dryRun) return { ...result, changed: true };
     await confirm(what, status.cluster, false);
     return this.#finish([], version);

@@ -78,7 +78,7 @@ function isInService(state: State, config: ClusterConfig, member: MemberStatus):
   return isOrdinaryNode(config, node) && switches.every((name) => attributes[name] === undefined);
 }
 
-/** Whether another node may be better for a resource that is stopped (docs/placement.md). */
+/** Whether another node may be better for a resource that is stopped (docs/concepts/placement.md). */
 function hasFault(
   { health = [], failures }: State,
   config: ClusterConfig,

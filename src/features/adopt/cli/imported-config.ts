@@ -40,7 +40,11 @@ async function ofKeepalived(nodes: readonly KeepalivedSource[]): Promise<Importe
     );
     if (result.farms > 0) {
       const message = 'keepalived has virtual servers, whose connections cannot be taken over';
-      throw new UserError('unsafe', message, 'change with a stop: docs/coming-from-keepalived.md');
+      throw new UserError(
+        'unsafe',
+        message,
+        'change with a stop: docs/start/coming-from-keepalived.md',
+      );
     }
     return { text: result.text, lines: await linesOf(result.notes), secrets: new Map() };
   } catch (cause) {

@@ -31,7 +31,7 @@ const dependents: Readonly<Record<string, string>> = {
   boothd: 'whose tickets end with Pacemaker',
 };
 const corosyncFiles = '/etc/corosync/corosync.conf /etc/corosync/authkey';
-const byHand = 'change with a stop of the services: docs/coming-from-pacemaker.md';
+const byHand = 'change with a stop of the services: docs/start/coming-from-pacemaker.md';
 
 /** crmadmin prints its short answers on standard error. */
 const isIdle = `[ "$(crmadmin --quiet --timeout=2s --status="$(crmadmin --quiet --timeout=2s --dc_lookup 2>&1)" 2>&1)" = S_IDLE ]`;

@@ -24,7 +24,7 @@ export const farmSettings = {
     omitted: true,
     since: 16,
     means:
-      '`false`: the farm only listens, and [other resources set its addresses](farms.md#several-farms-on-one-address)',
+      '`false`: the farm only listens, and [other resources set its addresses](../applications/farms.md#several-farms-on-one-address)',
   },
   to: {
     type: 'list',
@@ -164,7 +164,7 @@ export const farmSettings = {
     duration: ['0ms', '1d'],
     default: '30s',
     means:
-      'time that open connections have when a back end leaves the farm, and in a [planned move](planned-moves.md) of its addresses',
+      'time that open connections have when a back end leaves the farm, and in a [planned move](../guides/planned-moves.md) of its addresses',
   },
   fallback: {
     type: 'list',
@@ -234,7 +234,7 @@ export const farmSettings = {
     omitted: true,
     since: 16,
     means:
-      '`allowed`: two nodes may have its addresses for a moment, so [one node of a pair](two-nodes.md#stateless-services) continues alone',
+      '`allowed`: two nodes may have its addresses for a moment, so [one node of a pair](../guides/two-nodes.md#stateless-services) continues alone',
   },
   stopped: { type: 'flag', default: false, omitted: true, means: '`true`: it does not run' },
   managed: {

@@ -42,7 +42,7 @@ export const discoverySettings = {
     type: 'text',
     otherwise: 'other machines can only read',
     means:
-      'path of a file on each node with a line `TOKEN ROLE` for each token. A client that sends the token as `X-Consul-Token` has that [role](roles.md)',
+      'path of a file on each node with a line `TOKEN ROLE` for each token. A client that sends the token as `X-Consul-Token` has that [role](../guides/roles.md)',
   },
   page: {
     type: 'flag',
@@ -94,6 +94,6 @@ export const discoverySettings = {
           'URLs of the nodes for the list of members, such as `https://alpha.example.org:2379`. Without it the list has their addresses in the cluster',
       },
     },
-    means: 'a port with the [JSON interface of etcd 3](etcd.md), for Patroni',
+    means: 'a port with the [JSON interface of etcd 3](../applications/etcd.md), for Patroni',
   },
 } as const;

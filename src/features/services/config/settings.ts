@@ -51,7 +51,7 @@ export const serviceSettings = {
     since: 12,
     otherwise: 'clients get no instance',
     means:
-      '`nearest`: while no instance is left here, clients get those of the nearest [other site](across-sites.md) that has one',
+      '`nearest`: while no instance is left here, clients get those of the nearest [other site](../applications/across-sites.md) that has one',
   },
   leaveFirstMs: {
     key: 'leave-first',

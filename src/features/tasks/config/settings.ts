@@ -6,7 +6,7 @@ export const taskSettings = {
     minLength: 1,
     maxLength: 10_000,
     means:
-      'line for `/bin/sh`, run as root; or `systemd:backup.service`, a unit of the nodes ([more](tasks.md#systemd-units))',
+      'line for `/bin/sh`, run as root; or `systemd:backup.service`, a unit of the nodes ([more](../applications/tasks.md#systemd-units))',
   },
   schedule: {
     type: 'text',
@@ -43,7 +43,7 @@ export const taskSettings = {
     omitted: true,
     since: 16,
     means:
-      '`run`: it is harmless to repeat, and also runs on a node without a quorum ([more](tasks.md#without-a-quorum))',
+      '`run`: it is harmless to repeat, and also runs on a node without a quorum ([more](../applications/tasks.md#without-a-quorum))',
   },
   retries: {
     integer: [0, 100],
@@ -61,7 +61,7 @@ export const taskSettings = {
     otherwise: 'one run on one node',
     since: 9,
     means:
-      'the command runs that many times, as the parts 1, 2, 3 … of one run, on all nodes ([more](tasks.md#many-parts))',
+      'the command runs that many times, as the parts 1, 2, 3 … of one run, on all nodes ([more](../applications/tasks.md#many-parts))',
   },
   perNode: {
     key: 'per-node',

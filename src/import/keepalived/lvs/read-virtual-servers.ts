@@ -171,6 +171,6 @@ function noteProxy({ at }: Statement, servers: readonly RealServer[], around: Ar
   const direct = servers.every(({ isNat }) => isNat)
     ? ''
     : '. Without direct routing they must listen at their own address, and their answers pass the balancer';
-  const text = `the back ends of a farm see the address of the balancer, not that of the client${direct} (docs/coming-from-keepalived.md#virtual-servers)`;
+  const text = `the back ends of a farm see the address of the balancer, not that of the client${direct} (docs/start/coming-from-keepalived.md#virtual-servers)`;
   remarks.decide(path, at, text);
 }

@@ -36,9 +36,9 @@ const withoutEffect = [
 
 /** Commands without a counterpart in the configuration, and what replaces them. */
 const replaced: readonly (readonly [RegExp, string])[] = [
-  [/^booth/, 'write `sites:` and `tickets:` (docs/tickets.md)'],
-  [/^(?:quorum|qdevice)/, 'a witness replaces a quorum device (docs/two-nodes.md)'],
-  [/^stonith sbd/, 'see "Shared disk" and "Watchdog" in docs/fencing.md'],
+  [/^booth/, 'write `sites:` and `tickets:` (docs/guides/tickets.md)'],
+  [/^(?:quorum|qdevice)/, 'a witness replaces a quorum device (docs/guides/two-nodes.md)'],
+  [/^stonith sbd/, 'see "Shared disk" and "Watchdog" in docs/guides/fencing.md'],
   [/^acl/, 'access is by group of the local user here'],
   [/^resource move /, 'a move leaves no rule behind, here and since pcs 0.11'],
   [/^cluster node add-/, 'install holdfast there, and let it join'],

@@ -21,7 +21,7 @@ groups:
   # left out: virtual_router_id: only for VRRP; the nodes of holdfast find each other over encrypted links of
   #  their own (lines 13, 24)
   # in place of the script for conntrackd, the cluster runs conntrackd with a file of its own. On each node:
-  #  systemctl disable --now conntrackd (docs/gateways.md) (lines 6, 7, 8)
+  #  systemctl disable --now conntrackd (docs/guides/gateways.md) (lines 6, 7, 8)
   firewall:
     members: [wan-ip, lan-ip, lan-ip-inside-dns]
     return-after: 1min
