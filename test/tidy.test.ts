@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { storedTexts } from '../src/model/stored-texts.ts';
 import { VERSION } from '../src/model/version.ts';
-import { fileCalls, ownFileCalls } from './tidy/file-calls.ts';
+import { fileCalls, ownFileCalls, renaming } from './tidy/file-calls.ts';
 import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
 import { kindBranches } from './tidy/kind-branches.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
@@ -140,6 +140,11 @@ describe('floors', () => {
       imports.some(({ target, isType }) => target === 'node:child_process' && !isType),
     );
     expect(found.map(({ path }) => path).toSorted()).toEqual(startsProcesses);
+  });
+
+  test('files are replaced by one module', () => {
+    const found = product.filter(({ code }) => /(?<![.#\w])rename(?:Sync)?\(/.test(code));
+    expect(found.map(({ path }) => path).toSorted()).toEqual(renaming.toSorted());
   });
 
   test('heart and agent touch the paths of users only through UserPaths', () => {

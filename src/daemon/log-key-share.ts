@@ -5,7 +5,7 @@ import { journal } from '../runtime/journal.ts';
 import { fingerprint, generationOf } from '../runtime/pki/authority.ts';
 import { LogCipher } from '../runtime/pki/log-cipher.ts';
 import { issuerCertificate, loadAuthority } from '../runtime/pki/node-credentials.ts';
-import { CredentialError, readSecurely, writeAtomically } from '../runtime/pki/secure-files.ts';
+import { CredentialError, readSecurely, writeSecurely } from '../runtime/pki/secure-files.ts';
 
 /** Messages between agents about the log key. Since feature level 11. */
 export type LogKeyMessage =
@@ -110,7 +110,7 @@ export class LogKeyShare {
   #keep(key: Buffer): void {
     this.#known = { key, cipher: new LogCipher(key) };
     try {
-      writeAtomically(this.#path, `${this.#authority} ${key.toString('base64')}\n`, 0o600);
+      writeSecurely(this.#path, `${this.#authority} ${key.toString('base64')}\n`, 0o600);
     } catch (error) {
       journal('warning', `agent: ${this.#path} cannot be written: ${error}`);
     }

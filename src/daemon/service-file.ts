@@ -1,14 +1,7 @@
-import {
-  chownSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { journal } from '../runtime/journal.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 
 /** A user of the system. */
 export interface Owner {
@@ -90,11 +83,7 @@ export class ServiceFile {
   #replace(text: string, owner: Owner | undefined): void {
     const { path } = this.#options;
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-    const temporary = `${path}.new`;
-    rmSync(temporary, { force: true });
-    writeFileSync(temporary, text, { mode: 0o600, flag: 'wx' });
-    if (owner !== undefined) chownSync(temporary, owner.uid, owner.gid);
-    renameSync(temporary, path);
+    replaceFile(path, text, { owner });
   }
 }
 

@@ -1,14 +1,6 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../runtime/replace-file.ts';
 import { unitCommands } from './unit-commands.ts';
 
 /** The commands of Pacemaker that resource agents call (`src/stand-in`). */
@@ -108,10 +100,7 @@ exit $code;
 /** Another process may just be running the former one: it keeps its file. */
 function writeProgram(path: string, text: string): void {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
-  const fresh = `${path}.new`;
-  writeFileSync(fresh, text, { mode: 0o700 });
-  chmodSync(fresh, 0o700);
-  renameSync(fresh, path);
+  replaceFile(path, text, { mode: 0o700 });
 }
 
 function quoted(word: string): string {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { addMs, type Instant, latest } from '../base/instant.ts';
 import {
   DiskGuard,
@@ -15,6 +15,7 @@ import type { NodeId } from '../model/ids.ts';
 import { FenceDisks } from '../runtime/fence/fence-disks.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { bootId } from '../runtime/time/boot-id.ts';
 import type { DiskMessage } from './channel-messages.ts';
@@ -158,8 +159,7 @@ export class DiskWatch {
     this.#hasNote &&= existsSync(path);
     if (this.#hasNote) return writeFileSync(path, text, { flag: 'r+' });
     try {
-      writeFileSync(`${path}.new`, text, { mode: 0o600 });
-      renameSync(`${path}.new`, path);
+      replaceFile(path, text);
       this.#hasNote = true;
       this.#unsaved = undefined;
     } catch (error) {

@@ -1,10 +1,11 @@
-import { openSync, readFileSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { openSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Instant, instant } from '../base/instant.ts';
 import type { HeartMemory } from '../core/membership/heart-machine.ts';
 import { withLease } from '../core/membership/memory-lease.ts';
 import type { Incarnation } from '../core/membership/packet.ts';
 import type { VoterNote } from '../core/membership/voter.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 import { bootId } from '../runtime/time/boot-id.ts';
 import { isShortage } from './start-problem.ts';
 
@@ -50,8 +51,7 @@ export class HeartMemoryFile {
 
   store(memory: HeartMemory): void {
     const text = `${memorySignature}\n${JSON.stringify({ boot: this.#boot, memory }).slice(1)}`;
-    writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
-    renameSync(`${this.#path}.new`, this.#path);
+    replaceFile(this.#path, text);
   }
 
   loadNote(): VoterNote | undefined {

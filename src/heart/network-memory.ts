@@ -1,6 +1,7 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HeartNetwork } from '../runtime/net/heart-network.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 
 /**
  * The network that the agent reported last, for the next heart of this boot: it needs answers long before its agent
@@ -33,7 +34,6 @@ export class NetworkMemory {
     const text = JSON.stringify({ clusterId: this.#clusterId, network });
     if (text === this.#stored) return;
     this.#stored = text;
-    writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
-    renameSync(`${this.#path}.new`, this.#path);
+    replaceFile(this.#path, text);
   }
 }

@@ -1,7 +1,8 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
-import { writeAtomically } from '../runtime/pki/secure-files.ts';
+import { writeSecurely } from '../runtime/pki/secure-files.ts';
+import { replaceFile } from '../runtime/replace-file.ts';
 import { bootId } from '../runtime/time/boot-id.ts';
 import { isShortage } from './start-problem.ts';
 
@@ -40,7 +41,7 @@ export function nextRun({ state, run: runDirectory }: NodeDirectories): NextRun 
   let run = (last?.run ?? bound) + 1;
   if (run > bound) {
     run = Math.max(run, bound + 1, runByClock());
-    writeAtomically(path, `${run + reserved}\n`, 0o600);
+    writeSecurely(path, `${run + reserved}\n`, 0o600);
   }
   try {
     writeLast(runDirectory, { boot: bootId(), run, beganAtMs: now });
@@ -89,9 +90,7 @@ function readLast(runDirectory: string): LastRun | undefined {
 }
 
 function writeLast(runDirectory: string, last: LastRun): void {
-  const path = lastPath(runDirectory);
-  writeFileSync(`${path}.new`, JSON.stringify(last), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFile(lastPath(runDirectory), JSON.stringify(last));
 }
 
 const lastPath = (runDirectory: string): string => join(runDirectory, 'heart-run.json');

@@ -173,7 +173,7 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
       proposes: 'on alpha: birdc -s /run/holdfast/bgp/bird.ctl show protocols all',
       shows: /Established/,
     });
-    await alpha.execOrThrow(['mkdir', '/run/holdfast/bgp/bird.conf.new']);
+    await alpha.execOrThrow(['mkdir', '/run/holdfast/bgp/.bird.conf.new']);
     const { four, six } = routed.peers;
     await routed.configureRouter('multihop 2;');
     await cluster.configure(
@@ -187,7 +187,7 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
       shows: /./,
     });
     expect(alpha.unitLog('holdfast')).toContain('BIRD does not accept its file');
-    await alpha.execOrThrow(['rmdir', '/run/holdfast/bgp/bird.conf.new']);
+    await alpha.execOrThrow(['rmdir', '/run/holdfast/bgp/.bird.conf.new']);
     const bfd = async (): Promise<number> =>
       (await routed.ask('show', 'bfd', 'sessions')).match(/--- +Up/g)?.length ?? 0;
     await expect.poll(bfd, patience).toBe(6);

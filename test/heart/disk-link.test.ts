@@ -77,7 +77,7 @@ test('a heart watches its slot for the incarnation that has resumed a paused gat
 });
 
 describe('where no file can be created in the run directory, a heart', () => {
-  const obstacle = (): string => join(directory, 'heart-disk.json.new');
+  const obstacle = (): string => join(directory, '.heart-disk.json.new');
 
   test('still leaves to the next one that the node has resources', async () => {
     const link = await nextHeart();

@@ -220,7 +220,7 @@ export const floors: readonly Floor[] = [
       'explain',
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
       ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
-      'runtime/service/recent-uses.ts',
+      ...['runtime/service/recent-uses.ts', 'runtime/replace-file.ts'],
     ],
     loads: [
       ...[

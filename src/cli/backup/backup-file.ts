@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
+import { replaceFile } from '../../runtime/replace-file.ts';
 import { notWritten, unreadable } from '../input/unreadable.ts';
 import { UserError } from '../user-error.ts';
 
@@ -53,10 +54,8 @@ export function writeBackup(path: string, content: BackupContent): void {
     sha256: checksum(content),
     content,
   };
-  const temporary = `${path}.new`;
   try {
-    writeFileSync(temporary, `${JSON.stringify(file, undefined, 2)}\n`, { mode: 0o600 });
-    renameSync(temporary, path);
+    replaceFile(path, `${JSON.stringify(file, undefined, 2)}\n`, { isFlushed: true });
   } catch (cause) {
     throw new UserError('disk', notWritten(path, cause), undefined, cause);
   }

@@ -1,13 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import {
-  constants,
-  existsSync,
-  openSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { constants, existsSync, openSync, rmSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -24,6 +16,7 @@ import { localWaits, sharedWaits } from '../../runtime/gate/harmless.ts';
 import { readText } from '../../runtime/gate/proc.ts';
 import { saferKilled } from '../../runtime/gate/put-down-process.ts';
 import { journal } from '../../runtime/journal.ts';
+import { replaceFile } from '../../runtime/replace-file.ts';
 import { bootName, resetNoteDirectory } from '../../runtime/reset-notes.ts';
 import { programPath } from '../../runtime/run-program.ts';
 import type { DeferredWrites } from '../deferred-writes.ts';
@@ -95,10 +88,7 @@ export class Guard {
     const plan = guardPlan(memory, gates, now());
     if (plan === this.#plan) return;
     this.#plan = plan;
-    writes.write('plan for the guard', () => {
-      writeFileSync(this.#path('plan.new'), plan, { mode: 0o600 });
-      renameSync(this.#path('plan.new'), this.#path('plan'));
-    });
+    writes.write('plan for the guard', () => replaceFile(this.#path('plan'), plan));
   }
 
   /** Before the same lease is saved for the next heart, so that the guard never has an earlier end. */

@@ -1,6 +1,7 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { replaceFileAsync } from '../replace-file.ts';
 import { diskError, explained, newerFormat, refuseForeign } from './disk-error.ts';
 import {
   type FormerLog,
@@ -45,8 +46,7 @@ export async function writeWitnessMarker(
 ): Promise<void> {
   const path = pathIn(directory);
   const text = JSON.stringify({ format: LOG_FORMAT, clusterUuid, node } satisfies FileHead);
-  await writeFile(`${path}.new`, `${checksum(text)} ${text}\n`, { mode: 0o600, flush: true });
-  await rename(`${path}.new`, path);
+  await replaceFileAsync(path, `${checksum(text)} ${text}\n`);
   await syncDirectory(directory);
 }
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { firstVersionOf } from '../../model/former-levels.ts';
 import { FEATURE_LEVEL, VERSION } from '../../model/version.ts';
 import { readText } from '../gate/proc.ts';
-import { writeAtomically } from '../pki/secure-files.ts';
+import { writeSecurely } from '../pki/secure-files.ts';
 import { DiskError } from './disk-error.ts';
 
 /**
@@ -38,7 +38,7 @@ export class LevelFile {
   set(level: number): void {
     if (level === this.#level) return;
     try {
-      writeAtomically(this.#path, `${level} ${firstVersionOf(level)}\n`, 0o644);
+      writeSecurely(this.#path, `${level} ${firstVersionOf(level)}\n`, 0o644);
       this.#level = level;
     } catch {}
   }

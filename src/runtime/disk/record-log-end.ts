@@ -1,7 +1,8 @@
-import { type FileHandle, open, readFile, rename, writeFile } from 'node:fs/promises';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ByteReader, ByteWriter } from '../bytes.ts';
+import { replaceFileAsync } from '../replace-file.ts';
 import { diskError } from './disk-error.ts';
 import { syncDirectory } from './sync-directory.ts';
 
@@ -35,9 +36,7 @@ export async function readEnd(directory: string): Promise<KnownEnd | undefined> 
 
 /** Replaces the file atomically and durably. */
 export async function createEnd(directory: string, end: KnownEnd): Promise<void> {
-  const path = endPath(directory);
-  await writeFile(`${path}.new`, encoded(end), { mode: 0o600, flush: true });
-  await rename(`${path}.new`, path);
+  await replaceFileAsync(endPath(directory), encoded(end));
   await syncDirectory(directory);
 }
 

@@ -8,7 +8,7 @@ import {
   CredentialError,
   readSecurely,
   secureDirectory,
-  writeAtomically,
+  writeSecurely,
 } from '../pki/secure-files.ts';
 
 /** Format of the file; another number is another version of the program. */
@@ -71,7 +71,7 @@ export function hasNodeFile(directories: NodeDirectories): boolean {
 /** Written last when a node is set up, so that all other files exist if this one does. */
 export function storeNodeFile(directories: NodeDirectories, file: NodeFile): void {
   secureDirectory(directories.etc);
-  writeAtomically(nodeFilePath(directories), `${JSON.stringify(file, undefined, 2)}\n`, 0o600);
+  writeSecurely(nodeFilePath(directories), `${JSON.stringify(file, undefined, 2)}\n`, 0o600);
 }
 
 /** Throws a `CredentialError` that names the problem of the file and its fix. */

@@ -1,7 +1,7 @@
 import { createPublicKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { open, rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceFileAsync } from '../replace-file.ts';
 import { fingerprintOf } from './peer-certificate.ts';
 
 const format = 1;
@@ -86,7 +86,7 @@ export class KnownPeersFile {
   async #writeAll(): Promise<void> {
     try {
       for (let text = this.#waiting; text !== undefined; text = this.#waiting) {
-        await this.#write(text);
+        await replaceFileAsync(this.#path, text);
         if (this.#waiting === text) this.#waiting = undefined;
       }
       this.#isFailing = false;
@@ -97,17 +97,6 @@ export class KnownPeersFile {
       this.#retry = setTimeout(() => this.#begin(), retryMs).unref();
     }
     this.#writing = undefined;
-  }
-
-  async #write(text: string): Promise<void> {
-    const file = await open(`${this.#path}.new`, 'w', 0o600);
-    try {
-      await file.writeFile(text);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(`${this.#path}.new`, this.#path);
   }
 }
 

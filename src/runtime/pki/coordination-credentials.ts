@@ -2,7 +2,7 @@ import { createPrivateKey, type KeyObject, sign, verify, X509Certificate } from 
 import { join } from 'node:path';
 import type { CertificateAndKey } from './authority.ts';
 import { authorityMark, loadCredentials, type NodeCredentials } from './node-credentials.ts';
-import { fileMark, readSecurely, writeAtomically } from './secure-files.ts';
+import { fileMark, readSecurely, writeSecurely } from './secure-files.ts';
 
 /** The feature level from which on the coordination process has a certificate of its own, which older ones refuse. */
 export const COORDINATION_CERTIFICATE_LEVEL = 11;
@@ -50,7 +50,7 @@ function signedPart(publicKey: KeyObject): Buffer {
 
 export function storeCoordinationCredentials(directory: string, own: CertificateAndKey): void {
   const text = `${own.certificatePem.trimEnd()}\n${own.keyPem}`;
-  writeAtomically(join(directory, file), text, 0o600);
+  writeSecurely(join(directory, file), text, 0o600);
 }
 
 /** Undefined if there are none, or none that belong to the present certificate of this node: then it gets new ones. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { journal } from '../journal.ts';
 import { fingerprint } from './authority.ts';
-import { CredentialError, readSecurely, writeAtomically } from './secure-files.ts';
+import { CredentialError, readSecurely, writeSecurely } from './secure-files.ts';
 
 /** A key that replaces the first log key after the removal of a node. */
 export interface LogKey {
@@ -51,7 +51,7 @@ export class LogKeyFile implements LogKeyStore {
   save(keys: readonly LogKey[]): boolean {
     try {
       const text = JSON.stringify({ format: FORMAT, node: this.#node, keys });
-      writeAtomically(this.#path, `${text}\n`, 0o600);
+      writeSecurely(this.#path, `${text}\n`, 0o600);
       this.#isFailing = false;
     } catch (error) {
       if (!this.#isFailing) journal('warning', `agent: ${this.#path} cannot be written: ${error}`);

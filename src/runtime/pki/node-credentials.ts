@@ -8,7 +8,7 @@ import {
   fileMark,
   readSecurely,
   secureDirectory,
-  writeAtomically,
+  writeSecurely,
 } from './secure-files.ts';
 
 /** The certificate and key that prove the identity of a node. */
@@ -35,16 +35,16 @@ const keyFile = 'node.key';
 export function storeCredentials(directory: string, credentials: NodeCredentials): void {
   secureDirectory(directory);
   rmSync(join(directory, issuerFile), { force: true });
-  writeAtomically(join(directory, keyFile), credentials.keyPem, 0o600);
-  writeAtomically(join(directory, authorityFile), credentials.authorityPem, 0o644);
-  writeAtomically(join(directory, certificateFile), credentials.certificatePem, 0o644);
+  writeSecurely(join(directory, keyFile), credentials.keyPem, 0o600);
+  writeSecurely(join(directory, authorityFile), credentials.authorityPem, 0o644);
+  writeSecurely(join(directory, certificateFile), credentials.certificatePem, 0o644);
 }
 
 /** Stores the CA key beside its certificate: a node with this key can admit others. */
 export function storeAuthority(directory: string, authority: CertificateAndKey): void {
   secureDirectory(directory);
-  writeAtomically(join(directory, authorityKeyFile), authority.keyPem, 0o600);
-  writeAtomically(join(directory, authorityFile), authority.certificatePem, 0o644);
+  writeSecurely(join(directory, authorityKeyFile), authority.keyPem, 0o600);
+  writeSecurely(join(directory, authorityFile), authority.certificatePem, 0o644);
 }
 
 /** The authority's certificate and key. Throws a `CredentialError` as `loadCredentials` does. */
@@ -68,7 +68,7 @@ export function storeAuthorityKey(directory: string, keyPem: string): void {
   const keyPath = join(directory, authorityKeyFile);
   const certificate = parseCertificate(certificatePath, readSecurely(certificatePath, 'public'));
   checkKey(certificate, parseKey(keyPath, keyPem), keyPath);
-  writeAtomically(keyPath, keyPem, 0o600);
+  writeSecurely(keyPath, keyPem, 0o600);
 }
 
 /** This node can no longer sign certificates. */
@@ -77,7 +77,7 @@ export function removeAuthorityKey(directory: string): void {
 }
 
 export function storeNextAuthorityKey(directory: string, keyPem: string): void {
-  writeAtomically(join(directory, nextKeyFile), keyPem, 0o600);
+  writeSecurely(join(directory, nextKeyFile), keyPem, 0o600);
 }
 
 /**
@@ -89,8 +89,8 @@ export function adoptAuthority(directory: string, certificatePem: string): boole
   const isNew = !certificate.raw.equals(new X509Certificate(authorityCertificate(directory)).raw);
   if (isNew) {
     removeAuthorityKey(directory);
-    writeAtomically(join(directory, issuerFile), issuerCertificate(directory), 0o644);
-    writeAtomically(join(directory, authorityFile), certificatePem, 0o644);
+    writeSecurely(join(directory, issuerFile), issuerCertificate(directory), 0o644);
+    writeSecurely(join(directory, authorityFile), certificatePem, 0o644);
   }
   const nextPath = join(directory, nextKeyFile);
   const nextPem = existsSync(nextPath) ? readSecurely(nextPath, 'secret') : undefined;

@@ -1,18 +1,15 @@
 import {
   closeSync,
   constants,
-  fchmodSync,
   fstatSync,
   fsyncSync,
   lstatSync,
   mkdirSync,
   openSync,
   readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname } from 'node:path';
+import { replaceFile } from '../replace-file.ts';
 
 export type CredentialProblem =
   | 'missing'
@@ -43,22 +40,11 @@ export function secureDirectory(directory: string): void {
   checkDirectory(directory);
 }
 
-/** Writes a file so that after a crash there is the old one or the new one, whole. */
-export function writeAtomically(path: string, content: string | Buffer, mode: 0o600 | 0o644): void {
+/** Replaces a file durably, in a directory that only its owner can write. */
+export function writeSecurely(path: string, content: string | Buffer, mode: 0o600 | 0o644): void {
   const directory = dirname(path);
   checkDirectory(directory);
-  const temporary = join(directory, `.${basename(path)}.new`);
-  rmSync(temporary, { force: true }); // Left by a crash.
-  const { O_CREAT, O_EXCL, O_NOFOLLOW, O_WRONLY } = constants;
-  const file = openSync(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600);
-  try {
-    writeFileSync(file, content); // On a full disk, `writeSync` may write only a part and succeed.
-    fchmodSync(file, mode);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(temporary, path);
+  replaceFile(path, content, { mode, isFlushed: true });
   const folder = openSync(directory, constants.O_RDONLY);
   fsyncSync(folder);
   closeSync(folder);

@@ -30,7 +30,7 @@ import {
   storeAuthority,
   storeCredentials,
 } from '../../../src/runtime/pki/node-credentials.ts';
-import { writeAtomically } from '../../../src/runtime/pki/secure-files.ts';
+import { writeSecurely } from '../../../src/runtime/pki/secure-files.ts';
 
 const clusterUuid = 'c1b8b6a2-0000-4000-8000-000000000001';
 const alpha = nodeId('alpha');
@@ -203,7 +203,7 @@ describe('node credentials', () => {
 
   it('do not follow a link that waits where the new file is to be made', () => {
     symlinkSync('/etc/shadow-of-nothing', file('.node.key.new'));
-    writeAtomically(file('node.key'), alphaCredentials.keyPem, 0o600);
+    writeSecurely(file('node.key'), alphaCredentials.keyPem, 0o600);
     expect(existsSync('/etc/shadow-of-nothing')).toBe(false);
     expect(load().identity.node).toBe('alpha');
   });

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isRecord } from '../../../model/config-file/fields.ts';
 import { quoted } from '../../../model/text/shell-words.ts';
 import type { RemoteHost } from '../../../provision/remote/remote-host.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import type { ManagerName } from './former-manager.ts';
 
 /** What `adopt` has begun. Each node has it, and the machine on which the command was typed. */
@@ -64,8 +65,7 @@ function fileOf(record: AdoptionRecord): string {
 export function remember(record: AdoptionRecord, former: AdoptionRecord = record): void {
   const file = fileOf(record);
   mkdirSync(ownDirectory(), { recursive: true, mode: 0o700 });
-  writeFileSync(`${file}.new`, `${JSON.stringify(record)}\n`);
-  renameSync(`${file}.new`, file);
+  replaceFile(file, `${JSON.stringify(record)}\n`);
   if (fileOf(former) !== file) rmSync(fileOf(former), { force: true });
 }
 

@@ -1,20 +1,12 @@
-import {
-  chmodSync,
-  chownSync,
-  mkdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, chownSync, mkdirSync, readFileSync } from 'node:fs';
 import { endText } from '../../../base/program-end.ts';
 import { localManager } from '../../../model/package-manager/managers.ts';
+import { stageFile } from '../../../runtime/replace-file.ts';
 import { lookUpUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { birdDirectory, birdFile, birdUser } from '../model.ts';
 
 const CHECK_MS = 20_000;
-const fresh = `${birdFile}.new`;
 
 /** The group of BIRD's user, once it is known. */
 let group: number | undefined;
@@ -30,18 +22,12 @@ export async function installFile(text: string): Promise<string | undefined> {
   try {
     // BIRD reads the file as its user, and cannot change it.
     mkdirSync(birdDirectory, { recursive: true });
-    rmSync(fresh, { force: true });
-    writeFileSync(fresh, text, { mode: 0o600, flag: 'wx' });
-    for (const [path, mode] of [
-      [birdDirectory, 0o750],
-      [fresh, 0o640],
-    ] as const) {
-      chownSync(path, 0, group);
-      chmodSync(path, mode);
-    }
-    const end = await runProgram(['bird', '-p', '-c', fresh], { timeoutMs: CHECK_MS });
-    if (end.exitCode === 0) renameSync(fresh, birdFile);
-    else rmSync(fresh, { force: true });
+    chownSync(birdDirectory, 0, group);
+    chmodSync(birdDirectory, 0o750);
+    const fresh = stageFile(birdFile, text, { mode: 0o640, owner: { uid: 0, gid: group } });
+    const end = await runProgram(['bird', '-p', '-c', fresh.path], { timeoutMs: CHECK_MS });
+    if (end.exitCode === 0) fresh.commit();
+    else fresh.discard();
     return end.exitCode === 0 ? undefined : endText(end);
   } catch (error) {
     return (error as Error).message;

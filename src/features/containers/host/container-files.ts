@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { InstanceId } from '../../../model/ids.ts';
 import { processStat, readText } from '../../../runtime/gate/proc.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 
 export interface KnownProcess {
   readonly pid: number;
@@ -76,8 +77,7 @@ export class ContainerFiles {
     if (bundle === undefined || exitDirectory === undefined || path === undefined) return undefined;
     const group = join('/sys/fs/cgroup', path);
     const record = { id, main, conmon, group, bundle, exitDirectory, stopSignal: signalIn(bundle) };
-    writeFileSync(`${this.#recordPath}.new`, JSON.stringify(record));
-    renameSync(`${this.#recordPath}.new`, this.#recordPath);
+    replaceFile(this.#recordPath, JSON.stringify(record));
     return record;
   }
 }

@@ -1,8 +1,9 @@
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import { conmonEnded, type ExitPlace, exitCodeOf } from './end-cause.ts';
 import { containerName, podman } from './podman.ts';
 
@@ -72,9 +73,7 @@ export class Finishes {
 
   #write(instance: InstanceId, stage: Stage, incarnation: number): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    const path = this.#path(instance);
-    writeFileSync(`${path}.new`, JSON.stringify({ stage, incarnation }));
-    renameSync(`${path}.new`, path);
+    replaceFile(this.#path(instance), JSON.stringify({ stage, incarnation }));
   }
 
   #path(instance: InstanceId): string {

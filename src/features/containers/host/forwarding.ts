@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import { ocf, result } from '../../../runtime/resources/result.ts';
 import { programPath, runProgram } from '../../../runtime/run-program.ts';
 import type { ContainerSpec } from '../model/container.ts';
@@ -250,6 +250,5 @@ function stillLostText(lost: string | undefined, why: string | undefined): strin
 
 function remember(followed: Followed, expected: readonly Passage[]): void {
   followed.expected = expected;
-  writeFileSync(`${followed.path}.new`, JSON.stringify(expected));
-  renameSync(`${followed.path}.new`, followed.path);
+  replaceFile(followed.path, JSON.stringify(expected));
 }

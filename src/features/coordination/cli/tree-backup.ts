@@ -1,11 +1,4 @@
-import {
-  chownSync,
-  createReadStream,
-  createWriteStream,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { chownSync, createReadStream, createWriteStream, statSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import type { StatusReport } from '../../../api/requests.ts';
@@ -16,6 +9,7 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { nodeDirectories } from '../../../model/nodes/node-directories.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { replaceFileAsync } from '../../../runtime/replace-file.ts';
 import { coordinationPlace, restoredSnapshot } from '../model/coordination-place.ts';
 import { servingNodes } from '../problems.ts';
 
@@ -33,13 +27,11 @@ function obstacle({ coordination, self }: StatusReport): string | undefined {
 export async function saveTree(file: string, status: StatusReport): Promise<string | undefined> {
   const hint = obstacle(status);
   if (hint !== undefined) return hint;
-  const temporary = `${file}.new`;
   const response = await snapshot(coordinationPlace(nodeDirectories(process.env)).adminSocket);
   try {
-    await pipeline(response, createWriteStream(temporary, { mode: 0o600 }));
-    renameSync(temporary, file);
+    await replaceFileAsync(file, response);
   } catch (cause) {
-    rmSync(temporary, { force: true });
+    response.destroy();
     throw new UserError('disk', notWritten(file, cause), undefined, cause);
   }
   return undefined;

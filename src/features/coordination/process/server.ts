@@ -9,7 +9,7 @@ import { Driver } from '../../../driver/driver.ts';
 import type { RecordLog } from '../../../runtime/disk/record-log.ts';
 import { Damage, type StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
 import { journal } from '../../../runtime/journal.ts';
-import { writeAtomically } from '../../../runtime/pki/secure-files.ts';
+import { writeSecurely } from '../../../runtime/pki/secure-files.ts';
 import type { Around } from '../../../runtime/service/file-program.ts';
 import { Listeners, type Service } from '../../../runtime/service/listeners.ts';
 import { limitMonitoringPort } from '../../../runtime/service/monitoring-port.ts';
@@ -82,7 +82,7 @@ function nextRun(dataDirectory: string): number {
 
 /** The next start takes a greater number than this one. */
 export function noteRun(dataDirectory: string, run: number): void {
-  writeAtomically(runPath(dataDirectory), `${run}\n`, 0o600);
+  writeSecurely(runPath(dataDirectory), `${run}\n`, 0o600);
 }
 
 const runPath = (dataDirectory: string): string => join(dataDirectory, 'run');

@@ -1,5 +1,6 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import type { FarmEffect, FarmInput } from '../core/farm-controller.ts';
 import type { FarmPlace } from '../model.ts';
 import { askBalancer } from './balancer-socket.ts';
@@ -33,8 +34,7 @@ export function performEffect(
 export function saveStates({ socketDirectory, serverStates }: FarmPlace, text: string): void {
   try {
     mkdirSync(socketDirectory, { recursive: true, mode: 0o700 });
-    writeFileSync(`${serverStates}.new`, text, { mode: 0o600 });
-    renameSync(`${serverStates}.new`, serverStates);
+    replaceFile(serverStates, text);
   } catch (error) {
     journal('error', `agent: cannot write ${serverStates}: ${(error as Error).message}`);
   }

@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { cleanText } from '../../../base/clean-text.ts';
 import { endText, type ProgramEnd } from '../../../base/program-end.ts';
+import { stageFile } from '../../../runtime/replace-file.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { FarmConfig, FarmPlace } from '../model.ts';
 import { copyFiles, removeOtherCopies, withOriginals } from './file-copies.ts';
@@ -33,23 +34,21 @@ export async function writeBalancerFile(
   settings: NewSettings | undefined,
 ): Promise<string | undefined> {
   const { directory, socketDirectory, file, copies } = place;
-  const fresh = `${file}.new`;
   try {
     // Only root may write or read here: HAProxy reads the file as root, and it contains the key of its cookies.
     for (const path of [directory, socketDirectory]) {
       mkdirSync(path, { recursive: true, mode: 0o700 });
     }
-    rmSync(fresh, { force: true });
-    writeFileSync(fresh, text, { mode: 0o600, flag: 'wx' });
+    const fresh = stageFile(file, text);
     if (settings === undefined) {
-      renameSync(fresh, file);
+      fresh.commit();
       return undefined;
     }
     const { farm, filesDigest } = settings;
     await copyFiles(copies, filesDigest, farm);
-    const end = await runProgram(['haproxy', '-c', '-f', fresh], { timeoutMs: CHECK_MS });
-    if (end.exitCode === 0) renameSync(fresh, file);
-    else rmSync(fresh, { force: true });
+    const end = await runProgram(['haproxy', '-c', '-f', fresh.path], { timeoutMs: CHECK_MS });
+    if (end.exitCode === 0) fresh.commit();
+    else fresh.discard();
     removeOtherCopies(copies, end.exitCode === 0 ? text : (readBalancerFile(place) ?? ''));
     if (end.exitCode === 0) return undefined;
     return reasonOf({ ...end, stderr: withOriginals(end.stderr, copies, filesDigest, farm) });

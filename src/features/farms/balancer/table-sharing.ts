@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { listText } from '../../../model/reason-text.ts';
 import { createSelfSigned } from '../../../runtime/pki/authority.ts';
-import { readSecurely, writeAtomically } from '../../../runtime/pki/secure-files.ts';
+import { readSecurely, writeSecurely } from '../../../runtime/pki/secure-files.ts';
 import {
   PEERS_COMMAND,
   type TablePeers,
@@ -48,7 +48,7 @@ export class TableSharing {
     try {
       this.#certificate ??= await this.#ownCertificate(`${name} on ${peers.own.node}`);
       const trusted = this.#certificate + trustedCertificates(peers);
-      if (trusted !== this.#trusted) writeAtomically(this.#place.tableTrust, trusted, 0o600);
+      if (trusted !== this.#trusted) writeSecurely(this.#place.tableTrust, trusted, 0o600);
       this.#trusted = trusted;
       this.#failure = undefined;
     } catch (error) {
@@ -82,7 +82,7 @@ export class TableSharing {
     const { certificatePem, keyPem } = await createSelfSigned(name);
     const certificate = `${certificatePem.trimEnd()}\n`;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
-    writeAtomically(tableKey, certificate + keyPem, 0o600);
+    writeSecurely(tableKey, certificate + keyPem, 0o600);
     return certificate;
   }
 }

@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { readAddressPort } from '../../../model/network/address-port.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import { type UdpPlan, type UdpServer, udpPlan } from '../core/udp-plan.ts';
 import { wantedServers } from '../core/wanted-servers.ts';
 import type { BackEnd } from '../model/farm-status.ts';
@@ -52,8 +53,8 @@ export class UdpRunner implements Runner {
       for (const path of [directory, socketDirectory]) {
         mkdirSync(path, { recursive: true, mode: 0o700 });
       }
-      replaceFile(script, scriptText(plan.farm));
-      replaceFile(this.#place.plan, `${JSON.stringify(plan, undefined, 2)}\n`);
+      writeIfChanged(script, scriptText(plan.farm));
+      writeIfChanged(this.#place.plan, `${JSON.stringify(plan, undefined, 2)}\n`);
       return [];
     } catch (error) {
       const text = `the file of the balancer cannot be written: ${(error as Error).message}`;
@@ -87,10 +88,9 @@ function scriptText(farm: string): string {
   return `exec ${words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ')}\n`;
 }
 
-function replaceFile(path: string, text: string): void {
+function writeIfChanged(path: string, text: string): void {
   if (existsSync(path) && readFileSync(path, 'utf8') === text) return;
-  writeFileSync(`${path}.new`, text, { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFile(path, text);
 }
 
 function formerServers(path: string): readonly UdpServer[] {

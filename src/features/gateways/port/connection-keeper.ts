@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { setTimeout as after } from 'node:timers/promises';
 import { endText, type ProgramEnd } from '../../../base/program-end.ts';
 import type { PortAround } from '../../../daemon/port.ts';
@@ -13,6 +13,7 @@ import { nodesThatMayRun } from '../../../model/rules/may-run.ts';
 import { type MemberAddress, works } from '../../../model/status.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import { lookAtDevices } from '../../../runtime/resources/host-devices.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { receivedIn, syncFileText } from '../host/sync-file.ts';
@@ -181,8 +182,7 @@ export class ConnectionKeeper {
     });
     if (readText(syncFile) === text) return false;
     mkdirSync(syncDirectory, { recursive: true, mode: 0o700 });
-    writeFileSync(`${syncFile}.new`, text);
-    renameSync(`${syncFile}.new`, syncFile);
+    replaceFile(syncFile, text);
     return true;
   }
 

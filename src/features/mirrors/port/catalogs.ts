@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Topic } from '../../../api/declared/declaration.ts';
 import type { Port, PortAround } from '../../../daemon/port.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import type { Catalog } from '../../services/model/catalog.ts';
 import {
   type SiteContact,
@@ -101,12 +102,12 @@ export class CatalogExchange implements Port {
         if (sent !== undefined || copy === undefined) {
           const catalog = sharedCatalog(sent, site);
           if (catalog === undefined) throw new Error('its answer is no catalog');
-          replaceFile(files.catalog, catalog);
+          publish(files.catalog, catalog);
           copy = { version: catalog.version, atMs };
         }
         const roundTripMs = Math.min(...roundTrips);
         const contact: SiteContact = { changedAtMs: copy.atMs, confirmedAtMs: atMs, roundTripMs };
-        replaceFile(files.contact, contact);
+        publish(files.contact, contact);
         if (hasFailed) journal('info', `agent: the services of ${site} are current`);
         hasFailed = false;
       } catch (error) {
@@ -119,8 +120,7 @@ export class CatalogExchange implements Port {
 }
 
 /** Every user of the host may read it, as every user may ask the discovery service. */
-function replaceFile(path: string, content: object): void {
+function publish(path: string, content: object): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-  writeFileSync(`${path}.new`, JSON.stringify(content), { mode: 0o644 });
-  renameSync(`${path}.new`, path);
+  replaceFile(path, JSON.stringify(content), { mode: 0o644 });
 }

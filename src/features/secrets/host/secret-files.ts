@@ -1,6 +1,6 @@
 import { linkSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBytesSecurely, writeAtomically } from '../../../runtime/pki/secure-files.ts';
+import { readBytesSecurely, writeSecurely } from '../../../runtime/pki/secure-files.ts';
 import type { Secret } from '../model.ts';
 
 type Version = Pick<Secret, 'name' | 'id'>;
@@ -41,7 +41,7 @@ export class SecretFiles {
   keep(version: Version, value: Buffer): void {
     const fresh = join(this.#directory, '.new');
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    writeAtomically(this.#hidden(version), value, 0o600);
+    writeSecurely(this.#hidden(version), value, 0o600);
     rmSync(fresh, { force: true });
     linkSync(this.#hidden(version), fresh);
     renameSync(fresh, join(this.#directory, version.name));

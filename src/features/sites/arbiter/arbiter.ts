@@ -3,11 +3,7 @@ import { join } from 'node:path';
 import type { Instant } from '../../../base/instant.ts';
 import { isName } from '../../../model/ids.ts';
 import { journal } from '../../../runtime/journal.ts';
-import {
-  CredentialError,
-  readSecurely,
-  writeAtomically,
-} from '../../../runtime/pki/secure-files.ts';
+import { CredentialError, readSecurely, writeSecurely } from '../../../runtime/pki/secure-files.ts';
 import { createIdentity } from '../host/site-identity.ts';
 import { reasonOf, SiteRefusal } from '../host/site-wire.ts';
 import type { Ballot, BallotAnswer } from '../model/messages.ts';
@@ -172,6 +168,6 @@ function diskIn(directory: string): ArbiterDisk {
         throw error;
       }
     },
-    write: (name, text) => writeAtomically(join(directory, name), text, 0o600),
+    write: (name, text) => writeSecurely(join(directory, name), text, 0o600),
   };
 }

@@ -1,5 +1,6 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '../../../runtime/replace-file.ts';
 import type { StopDeadline } from '../model/protocol.ts';
 
 /** The deadlines are instants of this boot, and the directory ends with it. */
@@ -16,7 +17,5 @@ export function readDeadlines(runDirectory: string): readonly StopDeadline[] {
 }
 
 export function writeDeadlines(runDirectory: string, deadlines: readonly StopDeadline[]): void {
-  const path = pathIn(runDirectory);
-  writeFileSync(`${path}.new`, JSON.stringify(deadlines), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFile(pathIn(runDirectory), JSON.stringify(deadlines));
 }

@@ -1,8 +1,9 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdirSync } from 'node:fs';
+import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ResourceId } from '../../../model/ids.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { replaceFile, replaceFileAsync } from '../../../runtime/replace-file.ts';
 import type { LocalRun } from '../model/local-run.ts';
 import type { LocalCall, TaskAnswer } from '../model/protocol.ts';
 import { LOCAL_FOLDER } from './task-places.ts';
@@ -65,8 +66,7 @@ export class LocalRunner {
     const text = JSON.stringify(runs);
     try {
       mkdirSync(dirname(this.#inMemory), { recursive: true, mode: 0o700 });
-      writeFileSync(`${this.#inMemory}.new`, text, { mode: 0o600 });
-      renameSync(`${this.#inMemory}.new`, this.#inMemory);
+      replaceFile(this.#inMemory, text);
       this.#runner.keepOnly(runs.map(({ number }) => number));
     } catch (error) {
       unsaved(error);
@@ -76,8 +76,7 @@ export class LocalRunner {
 
   async #write(text: string): Promise<void> {
     await mkdir(dirname(this.#onDisk), { recursive: true, mode: 0o700 });
-    await writeFile(`${this.#onDisk}.new`, text, { mode: 0o600, flush: true });
-    await rename(`${this.#onDisk}.new`, this.#onDisk);
+    await replaceFileAsync(this.#onDisk, text);
   }
 }
 

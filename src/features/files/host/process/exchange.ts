@@ -33,7 +33,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { writeAtomically } from '../../../../runtime/pki/secure-files.ts';
+import { writeSecurely } from '../../../../runtime/pki/secure-files.ts';
 import type { Change, Entry } from '../../model/tree.ts';
 import { journalPath, type Phase, phases } from '../journal-place.ts';
 import { copyAttributes, setAcl } from './attributes.ts';
@@ -94,7 +94,7 @@ export class Exchange {
   begin(journal: Journal, contents: ReadonlyMap<string, Buffer>): void {
     if (this.pending() !== undefined) throw new FileTrouble('an earlier push is not cleared up');
     const { steps, saved } = journal;
-    writeAtomically(journalPath(this.#directory, 'staging'), JSON.stringify(journal), 0o600);
+    writeSecurely(journalPath(this.#directory, 'staging'), JSON.stringify(journal), 0o600);
     const works = new Set(steps.map(({ work }) => work));
     for (const work of works) {
       this.#beforeWrite();

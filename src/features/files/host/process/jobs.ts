@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isWithin } from '../../../../model/readiness/file-paths.ts';
-import { writeAtomically } from '../../../../runtime/pki/secure-files.ts';
+import { writeSecurely } from '../../../../runtime/pki/secure-files.ts';
 import { bootId } from '../../../../runtime/time/boot-id.ts';
 import {
   type Base,
@@ -112,7 +112,7 @@ export class Jobs {
     if (digest !== subject.base.digest) return false;
     const path = basePath(this.#directory, subject.resource);
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    writeAtomically(path, JSON.stringify({ ...subject.base, entries }), 0o600);
+    writeSecurely(path, JSON.stringify({ ...subject.base, entries }), 0o600);
     return true;
   }
 

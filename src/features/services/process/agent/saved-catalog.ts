@@ -1,4 +1,5 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { replaceFile } from '../../../../runtime/replace-file.ts';
 import type { Registration } from '../../model/registration.ts';
 import type { SavedCatalog } from './catalog-copy.ts';
 
@@ -17,9 +18,7 @@ function pathIn(directory: string): string {
 }
 
 export function saveCatalog(directory: string, saved: SavedDiscovery): void {
-  const path = pathIn(directory);
-  writeFileSync(`${path}.new`, JSON.stringify({ format: FORMAT, ...saved }), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  replaceFile(pathIn(directory), JSON.stringify({ format: FORMAT, ...saved }));
 }
 
 /** Undefined: there is none that this version can read. */
