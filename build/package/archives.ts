@@ -4,6 +4,8 @@ import {
   copyFileSync,
   mkdirSync,
   readFileSync,
+  renameSync,
+  rmdirSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -31,6 +33,18 @@ export interface DebOptions {
 
 /** Makes a Debian package of a tree with dpkg-deb(1). The same tree gives the same bytes. */
 export async function makeDeb(options: DebOptions): Promise<void> {
+  // dpkg must not see the real place of the profiles of firewalld: see packaging/debian/preinst.
+  const firewalld = join(options.tree, 'usr/lib/firewalld');
+  const profiles = join(firewalld, 'services');
+  const link = join(options.tree, 'usr/share/holdfast/firewalld');
+  renameSync(profiles, link);
+  rmdirSync(firewalld);
+  await packDeb(options);
+  mkdirSync(firewalld, { mode: 0o755 });
+  renameSync(link, profiles);
+}
+
+async function packDeb(options: DebOptions): Promise<void> {
   const { tree, file, epoch } = options;
   const control = join(tree, 'DEBIAN');
   const files = filesBelow(tree);
@@ -43,7 +57,7 @@ export async function makeDeb(options: DebOptions): Promise<void> {
   writeFileSync(join(control, 'control'), controlFile(options, await installedKb(tree, files)));
   writeFileSync(join(control, 'md5sums'), `${sums.join('\n')}\n`);
   writeFileSync(join(control, 'conffiles'), configuration.map((path) => `/${path}\n`).join(''));
-  for (const script of ['postinst', 'prerm', 'postrm']) {
+  for (const script of ['preinst', 'postinst', 'prerm', 'postrm']) {
     copyFileSync(join(scripts, script), join(control, script));
     chmodSync(join(control, script), 0o755);
   }

@@ -11,7 +11,9 @@ umask 022
 if dpkg --verify holdfast | grep -q ' /usr/lib/holdfast/'; then exit 1; fi
 mkdir -p "$1/tree/DEBIAN"
 cd "$1/tree"
-dpkg-query -L holdfast | sed -n 's,^/,,p' | tar -C / -c --no-recursion --ignore-failed-read -T - | tar -xp
+# That directory of the package is a link on the host.
+dpkg-query -L holdfast | sed -n '\\,^/usr/share/holdfast/firewalld$,d; s,^/,,p' |
+  tar -C / -c --no-recursion --ignore-failed-read -T - | tar -xp
 for name in $(dpkg-query --control-list holdfast); do
   dpkg-query --control-show holdfast "$name" >"DEBIAN/$name"
   case $name in pre* | post*) chmod 755 "DEBIAN/$name" ;; esac
