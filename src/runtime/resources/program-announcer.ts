@@ -1,7 +1,8 @@
-import { closeSync, existsSync, openSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import type { InstanceId } from '../../model/ids.ts';
 import { addressIdentity } from '../../model/network/address-identity.ts';
+import { localManager } from '../../model/package-manager/managers.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { arpFunctions } from './arping.ts';
 import type { Launcher } from './launcher.ts';
@@ -177,6 +178,9 @@ function failureOf(
     return { cause, isLasting: true };
   }
   return code === notFound
-    ? { cause: `the command ${program} is missing: install ${source}`, isLasting: true }
+    ? {
+        cause: `the command ${program} is missing: install ${localManager(readFileSync).nameOf(source)}`,
+        isLasting: true,
+      }
     : { cause: `${program} fails on ${device}`, isLasting: false };
 }
