@@ -17,7 +17,9 @@ function deadLinks({ links, peers }: StatusReport): readonly StatusProblem[] {
   const dead = links.filter(({ up, peer }) => !up && heard.has(peer));
   const problem = (link: string, to: string, about: string, forMs: number): StatusProblem => {
     const them = about === link ? 'them' : 'it';
-    const text = `link ${link} to ${to} has been down for ${spanText(forMs)}; other links to ${them} work`;
+    const hasOther = links.some(({ up, peer }) => up && (about === link || peer === to));
+    const others = hasOther ? `other links to ${them} work` : `no other link to ${them} works`;
+    const text = `link ${link} to ${to} has been down for ${spanText(forMs)}; ${others}`;
     return { severity: 'warning', code: 'link-down', about, text, next: 'holdfast link status' };
   };
   const byLink = Map.groupBy(dead, ({ link }) => link);

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { linkProblems } from '../../src/api/link-problems.ts';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { nodesInReach } from '../../src/api/seen-status.ts';
@@ -52,6 +53,12 @@ describe('screens of a large cluster', () => {
     const lines = linkLines(statusOn('alpha'), screen);
     expect(lines).toHaveLength(2 + 4 + 1);
     expect(lines.at(-1)).toContain('up without loss: 40');
+  });
+
+  test('claim no working link to a node that is only heard', () => {
+    const status = { ...statusOn('w10', () => false), peers: [peer('alpha', { heard: true })] };
+    const [first] = linkProblems(status);
+    expect(first?.text).toMatch(/^link net0 to alpha .*; no other link to it works$/);
   });
 
   test('report a switch that is off as one problem', () => {
