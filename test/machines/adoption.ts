@@ -29,7 +29,7 @@ export class Adoption {
     this.cluster = cluster;
     this.manager = manager;
     this.#deb = deb;
-    const page = readFileSync(join(projectRoot, `docs/coming-from-${manager}.md`), 'utf8');
+    const page = readFileSync(join(projectRoot, `docs/start/coming-from-${manager}.md`), 'utf8');
     const steps = page.split('\n## Steps\n')[1]?.split(/\n##+ /)[0] ?? '';
     this.left = [...steps.matchAll(/^ {4,}holdfast (.*)$/gm)].map(([, line = '']) => line);
   }
