@@ -8,7 +8,7 @@ import type { Gap, ObserverReport } from '../lab/observation.ts';
 import { DemoCluster, environment, floatingIp } from './demo-cluster.ts';
 import { History } from './history.ts';
 import { gapText, type Play, type SceneResult } from './play.ts';
-import { cutPath, killWeb, move, powerOff } from './scenes.ts';
+import { cutPath, hiccup, killWeb, move, powerOff } from './scenes.ts';
 import { setUp } from './set-up.ts';
 import { Stage } from './stage.ts';
 
@@ -16,6 +16,7 @@ const labName = 'demo';
 const scenes: readonly ((play: Play) => Promise<SceneResult>)[] = [
   powerOff,
   cutPath,
+  hiccup,
   killWeb,
   move,
 ];
@@ -101,9 +102,11 @@ function conclude(
   keep: boolean,
 ): number {
   stage.scene('How long nobody answered');
-  for (const { what, gapMs, good } of results) {
+  for (const { what, gapMs, good, remark = '' } of results) {
     const line = `${what.padEnd(28)}${gapText(gapMs).padStart(22)}`;
-    stage.line(good ? line : stage.paint('bad', `${line}  not as it should be`));
+    stage.line(
+      good ? `${line}  ${remark}`.trimEnd() : stage.paint('bad', `${line}  not as it should be`),
+    );
   }
   const { overlaps, polls } = report;
   const owners =

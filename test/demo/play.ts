@@ -27,6 +27,8 @@ export interface SceneResult {
   readonly gapMs: number | undefined;
   /** Whether it went as it should. */
   readonly good: boolean;
+  /** What else a scene has shown, if it went as it should. */
+  readonly remark?: string;
 }
 
 /** A moment that the lines of a scene count from. */

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Host } from '../lab/host.ts';
+import { downloadFile } from '../lab/web.ts';
 import { floatingIp } from './demo-cluster.ts';
 import { type Beginning, begin, gapSince, gapText, type Play, type SceneResult } from './play.ts';
 
@@ -8,6 +9,7 @@ const patienceMs = 120_000;
 const noGapMs = 100;
 const longGapMs = 900;
 const watchMs = 2000;
+const downloadMiB = 6;
 
 /** The power of the host that runs the site goes. */
 export async function powerOff(play: Play): Promise<SceneResult> {
@@ -75,6 +77,31 @@ export async function cutPath(play: Play): Promise<SceneResult> {
   return { what: `one path of ${active.name} cut`, gapMs, good };
 }
 
+/** No host reaches another one for a moment: the web server is paused, and continues. */
+export async function hiccup(play: Play): Promise<SceneResult> {
+  const { stage, cluster, history, observer, witness } = play;
+  const active = await cluster.activeHost(witness);
+  const showProcesses = async (): Promise<string> => {
+    const pids = (await cluster.run(active, ['pgrep', '-d,', 'nginx'])).trim();
+    stage.line(pids);
+    return pids;
+  };
+  stage.scene(`A hiccup: the switches drop everything for ${watchMs / 1000} s`);
+  const before = await showProcesses();
+  const beginning = await begin(play);
+  await cluster.lab.partition([...cluster.lab.hosts.map(({ name }) => [name]), ['client']]);
+  stage.moment(0, 'no host reaches another one, so none has a majority', 'bad');
+  await stage.counting(beginning.clockMs, 'no answer', pause(watchMs));
+  await cluster.lab.heal();
+  stage.moment(performance.now() - beginning.clockMs, 'the switches are back', 'good');
+  await observer.waitForAnswer({ timeoutMs: patienceMs });
+  await cluster.untilCalm(witness);
+  history.listen(undefined);
+  const good = (await showProcesses()) === before;
+  const result = judged(play, beginning, `no network for ${watchMs / 1000} s`);
+  return { ...result, good, remark: 'no process ended' };
+}
+
 /** The web server is killed. */
 export async function killWeb(play: Play): Promise<SceneResult> {
   const { stage, cluster, history, observer, witness } = play;
@@ -89,19 +116,48 @@ export async function killWeb(play: Play): Promise<SceneResult> {
   return judged(play, beginning, 'web server killed');
 }
 
-/** A person moves the site. */
+/** A person moves the site, and its former node finishes a download. */
 export async function move(play: Play): Promise<SceneResult> {
-  const { stage, cluster, observer, witness } = play;
+  const { stage, cluster, history, observer, witness } = play;
   const active = await cluster.activeHost(witness);
   const to = cluster.lab.hosts.find((host) => host !== active) ?? witness;
-  stage.scene(`The site is moved by hand`);
+  stage.scene('The site is moved by hand, during a download');
+  stage.say(
+    'With a warm standby the web server runs on each host, and only the address moves.',
+    'dim',
+  );
+  await cluster.run(witness, [
+    'holdfast',
+    'resource',
+    'set',
+    'site',
+    'warm-standby=true',
+    '--wait',
+  ]);
+  await observer.waitForAnswer({ from: active.name, timeoutMs: patienceMs });
+  await active.execOrThrow(['truncate', `--size=${downloadMiB}M`, downloadFile]);
   const beginning = await begin(play);
+  const curl = ['curl', '-sSf', '--noproxy', '*', '-m', '60', '-o', '/dev/null'];
+  const download = cluster.lab.execOutside([...curl, `http://${floatingIp}/download`], {
+    timeoutMs: patienceMs,
+  });
+  const isOpen = `until ls -l /proc/$(pgrep -n nginx)/fd | grep -q ${downloadFile}; do sleep 0.02; done`;
+  await active.execOrThrow(['sh', '-c', isOpen]);
+  stage.moment(0, `a client downloads ${downloadMiB} MiB from ${active.name}, at 1 MiB a second`);
   const words = ['holdfast', 'resource', 'move', 'site', to.name, '--wait'];
-  const said = await cluster.run(witness, words);
+  stage.line((await cluster.run(witness, words)).trim());
   await observer.waitForAnswer({ from: to.name, timeoutMs: patienceMs });
-  await started(play, beginning);
-  stage.line(said.trim());
-  return judged(play, beginning, `moved by hand to ${to.name}`);
+  const { exitCode, stderr } = await stage.counting(
+    beginning.clockMs,
+    `${to.name} answers new clients`,
+    download,
+  );
+  const good = exitCode === 0;
+  const end = good ? `${active.name} has finished the download` : stderr.trim();
+  stage.moment(performance.now() - beginning.clockMs, end, good ? 'good' : 'bad');
+  history.listen(undefined);
+  const result = judged(play, beginning, `moved by hand to ${to.name}`);
+  return { ...result, good, remark: 'the download is whole' };
 }
 
 /** Waits until the web server counts as started again, and until no line is on its way. */

@@ -3,6 +3,8 @@ import type { Unit } from './unit.ts';
 
 /** Where `installWeb` puts the configuration, and the command line that serves it. */
 export const webConfiguration = '/etc/holdfast/web.conf';
+/** If a host has this file, it serves it as `/download`, at 1 MiB a second. */
+export const downloadFile = '/run/web-download';
 export const webCommand: readonly string[] = ['nginx', '-g', 'daemon off;', '-c', webConfiguration];
 
 /** Puts a configuration of nginx on a host that answers every request with the host's name, on port 80. */
@@ -27,6 +29,10 @@ http {
   server {
     listen 80;
     listen [::]:80;
+    location = /download {
+      alias ${downloadFile};
+      limit_rate 1m;
+    }
     location / {
       default_type text/plain;
       return 200 "$hostname\\n";
