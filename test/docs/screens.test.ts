@@ -35,14 +35,16 @@ const pages = manualPages(root).filter((name) =>
 );
 
 const names = ['alpha', 'bravo', 'charlie'];
+/** Its rules put the resources where the status of `calm` has them. */
+const calmText = `${siteText.replace('node: alpha', 'node: bravo')}  - prefer: { resource: backup, node: charlie, score: 200 }\n`;
 
 let agent: FakeAgent;
 let isAway = false;
 
 beforeEach(async () => {
   agent = await FakeAgent.start();
-  agent.text = siteText;
-  agent.config = configOf(siteText);
+  agent.text = calmText;
+  agent.config = configOf(calmText);
   agent.refuse = answer;
   vi.stubEnv('NO_COLOR', '1');
 });
@@ -53,7 +55,7 @@ afterEach(async () => {
 
 /** What needs the cluster's whole state is answered from one, as an agent does. */
 function answer(request: ApiRequest): ApiResponse | undefined {
-  const state = runningState(siteText, names);
+  const state = runningState(calmText, names);
   switch (request.kind) {
     case 'state':
       return { kind: 'state', state: savedFrom(state) };
@@ -122,14 +124,6 @@ async function screenOf(
   isAway = situation === 'away';
   if (command.endsWith('--dry-run'))
     agent.status = { ...agent.status, facts: { ...agent.status.facts, level: FEATURE_LEVEL } };
-  if (command.startsWith('timeline')) {
-    // The history ends with the site on charlie, and the status has to agree.
-    const { facts } = agent.status;
-    const instances = facts.instances.map((item) =>
-      ['ip', 'web'].includes(item.instance) ? { ...item, node: nodeId('charlie') } : item,
-    );
-    agent.status = { ...agent.status, facts: { ...facts, instances } };
-  }
   if (command === 'top') {
     const state = withEvents({ ...firstState, status: agent.status }, agent.events);
     return topFrame(state, { columns, rows }, plainPaint).join('\n');

@@ -20,6 +20,8 @@ export const situations: Readonly<Record<string, () => StatusReport>> = {
   /** A failed start, and a failed stop. */
   trouble: failedResource,
   lost: oneNodeLost,
+  /** Alpha was lost a minute ago, and the site has moved to charlie. */
+  'after-failover': afterFailover,
   'no-quorum': () => paused(noQuorum()),
   /** Somebody has started the web server by hand, on a second node. */
   'two-owners': () => withInstance('web', 'charlie', { exitCode: 0 }),
@@ -68,6 +70,14 @@ function twoNodes(): StatusReport {
         .filter(({ instance }) => instance !== 'haproxy:2'),
     },
   };
+}
+
+function afterFailover(): StatusReport {
+  const base = calm();
+  const instances = base.facts.instances.map((item) =>
+    ['ip', 'web'].includes(item.instance) ? { ...item, node: nodeId('charlie') } : item,
+  );
+  return { ...base, facts: { ...base.facts, instances } };
 }
 
 function withMember(name: string, over: Partial<MemberStatus>, base = calm()): StatusReport {
