@@ -26,10 +26,12 @@ import { situations } from './situations.ts';
 const root = join(import.meta.dirname, '../..');
 /**
  * A screen of a page: its size, the situation, the command, and what it shows. `| problems`: only its first lines, to the
- * first empty one.
+ * first empty one. `| notes`: only those after the last empty one.
+ *
+ * The fake agent carries nothing out, so a command that waits for its effect takes a minute and fails: use `--dry-run`.
  */
 const screenPattern =
-  /<!-- screen (\d+)x(\d+) ([a-z-]+): (.+?)( \| problems)? -->\n([\s\S]*?)<!-- end -->/g;
+  /<!-- screen (\d+)x(\d+) ([a-z-]+): (.+?)( \| problems| \| notes)? -->\n([\s\S]*?)<!-- end -->/g;
 const pages = manualPages(root).filter((name) =>
   readFileSync(join(root, name), 'utf8').includes('<!-- screen'),
 );
@@ -53,9 +55,19 @@ afterEach(async () => {
   await agent.stop();
 });
 
+/** At the newest feature level, so that previews show what a new cluster does. */
+function calmState(): ClusterState {
+  const state = runningState(calmText, names);
+  const dryRun = new DryRun(state, wallMs - 3_400_000);
+  for (const { node, version } of state.members())
+    dryRun.apply({ kind: 'program', node, version, level: FEATURE_LEVEL });
+  dryRun.apply({ kind: 'raise-level', level: FEATURE_LEVEL, by: 'root@alpha' });
+  return state;
+}
+
 /** What needs the cluster's whole state is answered from one, as an agent does. */
 function answer(request: ApiRequest): ApiResponse | undefined {
-  const state = runningState(calmText, names);
+  const state = calmState();
   switch (request.kind) {
     case 'state':
       return { kind: 'state', state: savedFrom(state) };
@@ -138,6 +150,12 @@ async function screenOf(
   }
 }
 
+function partOf(lines: readonly string[], part: string): readonly string[] {
+  if (part === '') return lines;
+  if (part === ' | notes') return ['…', ...lines.slice(lines.lastIndexOf('') + 1)];
+  return lines.slice(0, lines.indexOf(''));
+}
+
 test('there are pages with screens', () => {
   expect(pages).toContain('docs/reference/screens.md');
   expect(pages).toContain('docs/guides/troubleshooting.md');
@@ -152,8 +170,7 @@ test.each(pages)('%s shows what the commands print', async (name) => {
     const [whole, columns = '', rows = '', situation = '', command = '', part = ''] = found;
     expect([...Object.keys(situations), 'away']).toContain(situation);
     const screen = await screenOf(command, situation, Number(columns), Number(rows));
-    const all = screen.split('\n');
-    const shown = part === '' ? all : all.slice(0, all.indexOf(''));
+    const shown = partOf(screen.split('\n'), part);
     const lines = shown.map((line) => `    ${line}`.trimEnd());
     const long = lines.filter((line) => line.length - 4 > Number(columns));
     tooLarge.push(...long.map((line) => `${command}: ${line}`));
