@@ -20,7 +20,7 @@ describe('the package beside firewalld of Debian 13', { timeout: 300_000 }, () =
 
   beforeAll(async () => {
     const system = { habits: 'rhel', release: 'trixie', packages: gatewayPackages } as const;
-    lab = await Lab.up({ name: 'test-profiles', owned: true, hosts: 1, machines: true, ...system });
+    lab = await Lab.up({ name: 'test-profile', owned: true, hosts: 1, machines: true, ...system });
     host = lab.host('alpha');
     await host.copyIn((await packages.current()).deb, '/srv/present.deb');
     await host.copyIn(await packageOf(formerRelease, directory), '/srv/former.deb');
