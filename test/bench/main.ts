@@ -23,6 +23,7 @@ import {
 import { tableOf } from './table.ts';
 
 const benches: Readonly<Record<string, () => Promise<Bench>>> = {
+  overview: async () => (await import('./overview.ts')).overview,
   failover: async () => (await import('./failover.ts')).failover,
   phases: async () => (await import('./phases.ts')).phasesOfFailover,
   saturation: async () => (await import('./saturation.ts')).saturation,
@@ -69,6 +70,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
 
 /** What a bench needs of Debian, where that is not what the tests on hosts need. */
 const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
+  overview: machinePackages,
   create: machinePackages,
   repository: machinePackages,
   adopt: machinePackages,

@@ -26,11 +26,11 @@ function row([first = '', ...numbers]: readonly string[], last: string): string 
   return `${first}${cells}  ${last}`.trimEnd();
 }
 
-function figure(value: number): string {
+export function figure(value: number): string {
   return value >= 100 ? value.toFixed(0) : String(Math.round(value * 100) / 100);
 }
 
-function targetText({ medianMost, maxMost, least }: Target): string {
+export function targetText({ medianMost, maxMost, least }: Target): string {
   const parts = [
     medianMost === undefined ? [] : [`median ≤ ${medianMost}`],
     maxMost === undefined ? [] : [`max ≤ ${maxMost}`],
