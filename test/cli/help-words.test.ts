@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { linkLines } from '../../src/cli/commands/link-commands.ts';
 import { helpText } from '../../src/cli/help/help.ts';
+import { helpTopics } from '../../src/cli/help/help-topics.ts';
+import { helpWords } from '../../src/cli/help/help-words.ts';
 import { fenceLines } from '../../src/cli/render/fence-lines.ts';
 import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
 import { nodeLines, statusScreen } from '../../src/screen/status-screen.ts';
@@ -49,7 +52,65 @@ describe('words for states', () => {
     }
   });
 
-  test('a word that is nearly one is told', async () => {
-    await expect(helpText('blokced', 80)).rejects.toMatchObject({ hint: 'holdfast help blocked' });
+  test.each([
+    ['features/farms/model/farm-status.ts', /type BackEndState =[^;]+/],
+    ['features/coordination/model/coordination-status.ts', /type CoordinationState =[^;]+/],
+    ['features/services/model/catalog.ts', /type ServiceStatus =[^;]+/],
+    ['screen/resource-view.ts', /function stateText\(.*?\n\}/s],
+  ])('holdfast help explains each state in %s', async (file, declaration) => {
+    const source = readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8');
+    const states = [...(declaration.exec(source)?.[0] ?? '').matchAll(/'([^']+)'/g)];
+    expect(states).not.toEqual([]);
+    for (const [, state = ''] of states) expect(await help(state)).toContain(`${state}: `);
+  });
+});
+
+async function help(about: string): Promise<string> {
+  return (await helpText(about, 80)).join('\n');
+}
+
+describe('holdfast help WORD', () => {
+  test.each([
+    ...['behind', 'fit', 'farm', 'warm standby', 'copy', 'score', 'exclusive', 'lost', 'arbiter'],
+    ...['feature level', 'health', 'overlap', 'hiccup', 'paused', 'patience', 'drain', 'handover'],
+    ...['disarmed', 'brake'],
+  ])('explains %s', async (word) => {
+    expect(await help(word)).toMatch(new RegExp(`^${word}: \\w`, 'm'));
+  });
+
+  test('answers for each word that it may propose, and for each topic', async () => {
+    for (const word of [...helpWords, ...helpTopics.keys()]) expect(await help(word)).not.toBe('');
+  });
+
+  test.each([
+    ['warm-standby', 'warm standby'],
+    ['no quorum', 'no-quorum'],
+    ['exit codes', 'exit-codes'],
+    ['active passive', 'active/passive'],
+    ['vip', 'floating IP address'],
+  ])('takes %s for %s', async (typed, word) => {
+    expect(await help(typed)).toBe(await help(word));
+  });
+
+  test('adds the meaning to the help of a command or noun', async () => {
+    expect(await help('agent')).toMatch(/^Run the agent.*usage: holdfast agent.*\n\nagent: /s);
+    expect(await help('farm')).toMatch(/^farm: .*\n\nusage: holdfast farm VERB/s);
+    expect(await help('node maintenance')).not.toContain('node-maintenance');
+  });
+
+  test('gives all meanings of a word, and their pages', async () => {
+    expect(await help('fence-device')).toMatch(
+      /^fence device: .*\nfence-device \(problem code\): .*\nsee docs\/guides\/fencing.md/s,
+    );
+  });
+
+  test.each([
+    ['blokced', 'holdfast help blocked'],
+    ['warm stanby', 'holdfast help warm-standby'],
+    ['helth', 'holdfast help health'],
+    ['constructor', 'holdfast help'],
+    ['()', 'holdfast help'],
+  ])('answers the unknown word %s with the hint %s', async (word, hint) => {
+    await expect(help(word)).rejects.toMatchObject({ hint });
   });
 });

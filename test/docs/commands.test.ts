@@ -1,13 +1,10 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { exitCodeTable } from '../../src/api/exit-codes.ts';
 import { commandTable } from '../../src/cli/command-table.ts';
 import { loadCommand } from '../../src/cli/dispatch.ts';
 import { describeCommand } from '../../src/cli/help/help.ts';
 import { commandGroups } from '../../src/cli/help/help-groups.ts';
-
-const page = join(import.meta.dirname, '../../docs/reference/commands.md');
+import { expectTables } from './expect-tables.ts';
 
 /** Flags that the page explains once for all commands. */
 const common = /^--(?:json|wait|dry-run)\b|--yes$/;
@@ -42,14 +39,5 @@ async function tables(): Promise<ReadonlyMap<string, readonly string[]>> {
 }
 
 test('docs/reference/commands.md has the tables that the program makes', async () => {
-  const text = readFileSync(page, 'utf8');
-  let made = text;
-  for (const [subject, lines] of await tables()) {
-    const place = new RegExp(`<!-- table: ${subject} -->\\n[\\s\\S]*?<!-- end -->`);
-    expect(text).toMatch(place);
-    const block = `<!-- table: ${subject} -->\n\n${lines.join('\n')}\n\n<!-- end -->`;
-    made = made.replace(place, () => block);
-  }
-  if (process.env.HOLDFAST_REWRITE === '1') writeFileSync(page, made);
-  expect(made).toBe(readFileSync(page, 'utf8'));
+  expectTables('reference/commands.md', await tables());
 });

@@ -8,9 +8,16 @@ import { screenWidth } from '../invoker.ts';
 import { UserError } from '../user-error.ts';
 import { commandGroups, usualCommands } from './help-groups.ts';
 import { helpTopics } from './help-topics.ts';
-import { helpWords, wordSections, wordsTopic } from './help-words.ts';
+import {
+  helpWords,
+  meaningLines,
+  plainMeaning,
+  wordKey,
+  wordSections,
+  wordsTopic,
+} from './help-words.ts';
 
-/** Prints help on everything, a noun, a command or a topic. */
+/** Prints help on everything, a noun, a command, a topic or a word. */
 export async function showHelp(about: string): Promise<void> {
   process.stdout.write(`${(await helpText(about, screenWidth())).join('\n')}\n`);
 }
@@ -19,27 +26,29 @@ export async function helpText(about: string, width: number): Promise<readonly s
   if (about === '') return overview(width);
   if (about === ALL_COMMANDS) return everything(width);
   if (about === 'words') return wordLines(width);
+  const meaning = meaningLines(about).flatMap((line) => wrap(line, width));
   if (commandTable.has(about)) {
-    const lines = commandHelp(about, await loadCommand(about), width);
     const others = verbsOf(about).map((verb) => `${about} ${verb}`);
-    return others.length === 0
-      ? lines
-      : [...lines, '', 'also:', ...(await summaries(others, width))];
+    return paragraphs(
+      commandHelp(about, await loadCommand(about), width),
+      others.length === 0 ? [] : ['also:', ...(await summaries(others, width))],
+      // The command `node maintenance` is not the problem `node-maintenance`.
+      about.includes(' ') ? [] : meaning,
+    );
   }
-  const word = helpWords.get(about);
-  const meaning = word === undefined ? [] : wrap(`${about}: ${word}`, width);
-  if (verbsOf(about).length > 0) {
-    const verbs = await nounHelp(about, width);
-    return word === undefined ? verbs : [...meaning, '', ...verbs];
-  }
-  if (about === 'exit-codes') return exitCodeLines();
-  const topic = helpTopics.get(about);
-  if (topic !== undefined) return topic.flatMap((line) => wrap(line, width));
-  if (word !== undefined) return meaning;
-  const known = [...commandTable.keys(), ...helpTopics.keys(), ...helpWords.keys(), 'exit-codes'];
-  const near = nearestWord(about, known);
+  if (verbsOf(about).length > 0) return paragraphs(meaning, await nounHelp(about, width));
+  const key = wordKey(about);
+  if (key === 'exit-codes') return exitCodeLines();
+  const topic = (helpTopics.get(key) ?? []).flatMap((line) => wrap(line, width));
+  if (meaning.length + topic.length > 0) return paragraphs(meaning, topic);
+  const commands = [...commandTable.keys()].flatMap((name) => [name, firstWord(name)]);
+  const near = nearestWord(about, [...commands, ...helpTopics.keys(), ...helpWords, 'exit-codes']);
   const hint = near === undefined ? 'holdfast help' : `holdfast help ${near}`;
   throw new UserError('bad-request', `there is no help on '${about}'`, hint);
+}
+
+function paragraphs(...parts: readonly (readonly string[])[]): readonly string[] {
+  return parts.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).slice(1);
 }
 
 /** Fits a screen of 80 × 24: who types the bare command wants to know where to begin. */
@@ -84,7 +93,10 @@ function wordLines(width: number): readonly string[] {
   return [
     ...wordSections.flatMap(([subject, words]) => [
       `${subject}:`,
-      ...entries(Object.entries(words), width),
+      ...entries(
+        words.map((it) => [it.word, plainMeaning(it)]),
+        width,
+      ),
       '',
     ]),
     ...wrap(wordsTopic.at(-1) ?? '', width),
