@@ -123,7 +123,7 @@ export async function move(play: Play): Promise<SceneResult> {
   const to = cluster.lab.hosts.find((host) => host !== active) ?? witness;
   stage.scene('The site is moved by hand, during a download');
   stage.say(
-    'With a warm standby the web server runs on each host, and only the address moves.',
+    'A warm standby restarts the web server once, on each host. Then only the address moves.',
     'dim',
   );
   await cluster.run(witness, [

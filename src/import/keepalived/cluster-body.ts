@@ -240,6 +240,6 @@ function alertsBody(
 
 function noteMajority(nodes: readonly NodeSettings[], remarks: Remarks): void {
   if (nodes.length <= 2) return;
-  const text = `with keepalived, the last node has the addresses. Here a majority of the ${nodes.length} nodes must work (docs/concepts/placement.md)`;
+  const text = `with keepalived, the last node has the addresses. Here a majority of the ${nodes.length} nodes must work (docs/concepts/lease.md)`;
   remarks.adapted([], undefined, text);
 }
