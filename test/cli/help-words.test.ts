@@ -100,7 +100,7 @@ describe('holdfast help WORD', () => {
 
   test('gives all meanings of a word, and their pages', async () => {
     expect(await help('fence-device')).toMatch(
-      /^fence device: .*\nfence-device \(problem code\): .*\nsee docs\/guides\/fencing.md/s,
+      /^fence device: .*\nfence-device \(problem code\): .*\nsee \/usr\/share\/doc\/holdfast\/guides\/fencing.md/s,
     );
   });
 

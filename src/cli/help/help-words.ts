@@ -49,7 +49,7 @@ export function meaningLines(asked: string): readonly string[] {
     ...words.map((it) => `${it.word}: ${plainMeaning(it)}`),
     ...problems.map((it) => `${it.word}${mark}: ${plainMeaning(it)}`),
     ...[...words, ...problems].flatMap(({ page }) =>
-      page === undefined ? [] : `see docs/${page}`,
+      page === undefined ? [] : `see /usr/share/doc/holdfast/${page}`,
     ),
   ];
 }

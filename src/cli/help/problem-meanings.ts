@@ -36,7 +36,7 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'update-waits': 'a change cannot reach the next copy now, for example the last one that works.',
   'update-stopped': 'a copy has failed after a change or a restart, so the others do not get it.',
   'agent-down': 'the agent of a node does not answer, or restarts; its resources keep running.',
-  'link-down': 'a network path to a node is down; other paths work.',
+  'link-down': 'a network path to a node is down.',
   'not-connected':
     'a node lacks a connection that floating addresses need; they run on other nodes if these have it.',
   'node-not-ready':
