@@ -24,7 +24,7 @@ export default class ImportCrontab extends ClusterCommand {
     'Comments mark every difference, with its line in the original. Remove the jobs from the crontab when the tasks run.';
   static override examples: string[] = [
     'import crontab /etc/cron.d/backup >> cluster.yaml',
-    'crontab -l -u postgres | holdfast import crontab - --owner=postgres',
+    'import crontab /var/spool/cron/crontabs/postgres --owner=postgres',
   ];
   static override args: ArgInput<{ file: string }> = {
     file: string({
