@@ -39,7 +39,7 @@ export const resourceSettings = {
     otherwise: 'none; `10s` with `keep-connections`',
     since: 16,
     means:
-      'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](../guides/gateways.md#a-delay-before-a-failback))',
+      'delay before a failback: it returns to a node that it prefers only after that node has been back for this time ([more](../concepts/placement.md#a-delay-before-a-failback))',
   },
   drainMs: {
     key: 'drain',
