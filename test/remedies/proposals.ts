@@ -26,7 +26,7 @@ const withoutRemedies: readonly RegExp[] = [
   /^src\/api\/declared\//,
   /^src\/features\/(?:commands|sections)\.ts/,
   /^src\/cli\/(?:cluster-command|known-names|shared-witness)\.ts/,
-  /^src\/model\/(?:package-manager\/|address-list\.ts|http-guard\.ts)/,
+  /^src\/model\/(?:package-manager\/|network\/address-list\.ts|security\/http-guard\.ts)/,
 ];
 
 /** The entries with all that they import, however indirectly: a new file is searched without being named here. */
