@@ -9,6 +9,7 @@ import { nodeViews } from '../../../src/screen/node-view.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';
+import { grayFaults, mildFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
 import { realMachines } from '../real-machines.ts';
@@ -439,6 +440,42 @@ describe('a start that fails on a node that is alone', () => {
       cluster.status(other.index)?.interim?.resources.some((id) => id === 'web') === true;
     expect(cluster.simulation.waitFor(2000, namesWeb, 2)).toBe(false);
     expect(cluster.status(other.index)?.interim).toBeDefined();
+  });
+});
+
+describe.each(['returns', 'has joined'])('a voter that gets a fault when it %s', (moment) => {
+  const faults = { ...grayFaults, ...mildFaults };
+
+  function returnWith(fault: keyof typeof faults) {
+    const { cluster, voter, other } = pair(1);
+    const { simulation } = cluster;
+    moveTo(cluster, voter);
+    const known = () =>
+      statusOf(cluster, other).facts.members.find(({ node }) => node === voter.id)?.incarnation;
+    const before = known();
+    voter.powerOff();
+    cluster.run(5000);
+    voter.powerOn();
+    if (moment === 'has joined')
+      expect(simulation.waitFor(20_000, () => known() !== before, 1)).toBe(true);
+    return { cluster, repair: faults[fault](simulation, voter) };
+  }
+
+  it.each(['disk takes seconds', 'disk hangs', 'write errors', 'agent restarts'] as const)(
+    'does not end the service on the other node: %s',
+    (fault) => {
+      const { cluster, repair } = returnWith(fault);
+      runServing(cluster, 40_000);
+      repair();
+      cluster.untilWhole(60_000);
+      expect(cluster.ownersOf('web')).toHaveLength(1);
+    },
+  );
+
+  it('leaves one owner behind a blocked port', () => {
+    const { cluster } = returnWith('port blocked');
+    cluster.run(40_000);
+    expect(cluster.ownersOf('web')).toHaveLength(1);
   });
 });
 

@@ -1,4 +1,4 @@
-import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
+import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { needsFirstPlace } from '../../../model/local-data/data-ties.ts';
 import type { ResourceSwitch } from '../../../model/resources/resource-switch.ts';
@@ -7,9 +7,16 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
 import type { NodeContext } from '../context.ts';
-import { assume, assumeSwitch, ownerAfter, standsStill, stateWithout } from './interim-state.ts';
+import {
+  assume,
+  assumeSwitch,
+  isDeciding,
+  ownerAfter,
+  standsStill,
+  stateWithout,
+} from './interim-state.ts';
 
-/** How long after its return the cluster may take to decide about the resources that run here. */
+/** How long a cluster that works may leave a resource that runs here without an owner. */
 export const RETURN_MS = 10_000;
 
 /** Whether a node may ever start an instance without a quorum. */
@@ -35,6 +42,8 @@ export class InterimPlan {
   /** The other node is heard again since then. */
   returnedAt: Instant | undefined;
   readonly #mayOverlap: MayOverlap;
+  /** Since then the cluster could have decided about all that runs here. */
+  #idleSince: Instant | undefined;
   #plannedAt = -1;
   #planAgain: Instant | undefined;
 
@@ -78,7 +87,8 @@ export class InterimPlan {
 
   deadline({ now }: NodeContext): Instant | undefined {
     if (this.returnedAt === undefined) return this.#planAgain;
-    const lateAt = addMs(this.returnedAt, RETURN_MS);
+    if (this.#idleSince === undefined) return undefined;
+    const lateAt = addMs(this.#idleSince, RETURN_MS);
     return lateAt > now ? lateAt : undefined; // After that it waits only for results.
   }
 
@@ -122,7 +132,10 @@ export class InterimPlan {
   handBack(returnedAt: Instant, context: NodeContext): boolean {
     const { state, firstOrder } = this;
     const { self } = context;
-    const isLate = msBetween(returnedAt, context.now) >= RETURN_MS;
+    this.#idleSince = isDeciding(context)
+      ? undefined
+      : latest(returnedAt, this.#idleSince ?? context.now);
+    const isLate = msBetween(this.#idleSince ?? context.now, context.now) >= RETURN_MS;
     // In a recovery, even the newest orders for the other node are about a machine that is off.
     const isAnyHeard = context.view?.peers.some(({ heard }) => heard) === true;
     const since = isAnyHeard ? firstOrder : Number.POSITIVE_INFINITY;

@@ -1,5 +1,6 @@
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive, type NodeId, type ResourceId } from '../../../model/ids.ts';
+import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type Outcome, unchanged } from '../../../model/outcome.ts';
 import {
   type ResourceSwitch,
@@ -8,7 +9,7 @@ import {
 } from '../../../model/resources/resource-switch.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
-import type { NodeContext, Unstamped } from '../context.ts';
+import { type NodeContext, peerView, type Unstamped } from '../context.ts';
 
 /**
  * A node that is no member gets an incarnation above this in its assumed state. No index of the log is as high, so nothing
@@ -139,6 +140,23 @@ export function ownerAfter(
       of === instance && action === 'start' && counts(node, id),
   );
   return owner?.node ?? starting?.node;
+}
+
+/**
+ * Whether the cluster has yet to learn what runs on this node: a join or a probe is under way, or the voter cannot work. It starts none
+ * of that elsewhere before, unless it ends the lease of this node. So a stop would leave clients with nothing.
+ */
+export function isDeciding(context: NodeContext): boolean {
+  const { self, state, incarnation } = context;
+  const voter = onlyVoterOf(context);
+  const seen = voter === undefined ? undefined : peerView(context, voter);
+  if (seen === undefined) return false;
+  return (
+    incarnation === 0 ||
+    seen.incarnation !== state.member(seen.node)?.incarnation ||
+    isOwnFault(seen.progress?.behind) ||
+    [...state.orders()].some(({ node, action }) => node === self && action === 'probe')
+  );
 }
 
 /** Whether the log gives an exclusive instance to another node, whatever has become of that since. */
