@@ -48,7 +48,7 @@ test.each(['alpha', 'beta'])('nginx on %s logs only clients after the remedy', a
   const host = cluster.host(name);
   await follow(host, {
     doctor: /web writes a line to \/var\/log\/nginx\/access.log for each health check/,
-    proposes: `on ${name}: echo 'map $http_user_agent $holdfast_logs {holdfast-health 0;default 1;}' >/etc/nginx/conf.d/holdfast.conf && sed -Ei '\\#access_log\\s+${log}[[:space:];]#{s#(${log})\\s*;#\\1 combined;#;s#(${log}[^;]*);#\\1 if=$holdfast_logs;#}' /etc/nginx/nginx.conf && nginx -s reload`,
+    proposes: `on ${name}: echo 'map $http_user_agent $holdfast_logs {holdfast-health 0;default 1;}' >/etc/nginx/conf.d/holdfast.conf && sed -Ei '\\#access_log\\s+${log}[[:space:];]#{/if=/b;s#(${log})\\s*;#\\1 combined;#;s#(${log}[^;]*);#\\1 if=$holdfast_logs;#}' /etc/nginx/nginx.conf && nginx -s reload`,
   });
   await sh(host, `: >${log}; curl -fs http://127.0.0.1/`);
   expect((await attempt(host, 'doctor', name)).stdout).not.toContain('writes a line');

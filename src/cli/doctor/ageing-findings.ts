@@ -53,7 +53,7 @@ function logFindings({ node, checkUp }: ExaminedHost): readonly Finding[] {
 /** No space follows a semicolon, because the screen would break the line there. A condition needs the name of a format. */
 function nginxFilter({ file, nginxFiles }: LoggedChecks): string {
   const map = 'map $http_user_agent $holdfast_logs {holdfast-health 0;default 1;}';
-  const edit = `\\#access_log\\s+${file}[[:space:];]#{s#(${file})\\s*;#\\1 combined;#;s#(${file}[^;]*);#\\1 if=$holdfast_logs;#}`;
+  const edit = `\\#access_log\\s+${file}[[:space:];]#{/if=/b;s#(${file})\\s*;#\\1 combined;#;s#(${file}[^;]*);#\\1 if=$holdfast_logs;#}`;
   return `echo '${map}' >/etc/nginx/conf.d/holdfast.conf && sed -Ei '${edit}' ${nginxFiles.join(' ')} && nginx -s reload`;
 }
 

@@ -230,7 +230,7 @@ function wayFindings({ checkUp, node }: ExaminedHost, way: HostWay, say: Say): r
 
 /** A rule at the end of the chain would come after the one that drops the packets. */
 export function openPort(protocol: 'udp' | 'tcp', port: number, where: string): string {
-  return `open it in the firewall of ${where}; with nftables, until the next boot: nft insert rule inet filter input ${protocol} dport ${port} accept`;
+  return `open it in the firewall of ${where}; with ufw: ufw allow ${port}/${protocol}; with nftables, until the next boot: nft insert rule inet filter input ${protocol} dport ${port} accept`;
 }
 
 function nameFindings({ checkUp, node }: ExaminedHost, say: Say): readonly Finding[] {

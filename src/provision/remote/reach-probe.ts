@@ -102,7 +102,7 @@ export function firewallFix(port: number, host: string): string {
   const rules = ['udp', 'tcp'].map(
     (kind) => `nft insert rule inet filter input ${kind} dport ${port} accept`,
   );
-  return `open UDP and TCP in the firewall, and save that (docs/start/install.md#firewall); with nftables: ${rules.join(' && ')}, on ${host}, and the same rules in its /etc/nftables.conf`;
+  return `open UDP and TCP in the firewall, and save that (docs/start/install.md#firewall, also for firewalld); with ufw: ufw allow ${port}; with nftables: ${rules.join(' && ')}, on ${host}, and the same rules in its /etc/nftables.conf`;
 }
 
 function lateFault(host: string): Fault {

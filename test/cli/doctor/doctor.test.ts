@@ -96,7 +96,7 @@ describe('holdfast doctor', () => {
     const end = await run('doctor');
     expect(end.exitCode).toBe(2);
     expect(end.out.replace(/\s+/g, ' ')).toContain(
-      'firewall of bravo; with nftables, until the next boot: nft insert rule inet filter input udp dport 7400 accept',
+      'firewall of bravo; with ufw: ufw allow 7400/udp; with nftables, until the next boot: nft insert rule inet filter input udp dport 7400 accept',
     );
   });
 

@@ -257,7 +257,7 @@ function refuseOverwriting(source: Side, others: readonly NodeFiles[], resource:
     if (paths.length === 0) continue;
     const isFirst = tree?.base === undefined || source.tree.base === undefined;
     const cause = isFirst
-      ? `${node} has never had the same files as ${source.node}, and a push would replace`
+      ? `${node} has never had the same files as ${source.node}, and a push would change`
       : `${node} has changes that ${source.node} lacks, in`;
     const hint = `see them: holdfast files diff ${resource}; to replace them, add --overwrite`;
     throw new UserError('unsafe', `${cause} ${namesText(paths)}`, hint);
