@@ -43,6 +43,16 @@ ${opened.replace('--permanent', '--permanent --zone=internal --add-port=3780/udp
     await expect.poll(() => gateway.warnings(), soon).toEqual([]);
   });
 
+  test('status names a closed port', async () => {
+    await sh(bravo, 'firewall-cmd --zone=internal --remove-port=3780/udp');
+    await follow(alpha, {
+      code: 'need-unmet',
+      proposes:
+        'on bravo: firewall-cmd --zone=internal --add-port=3780/udp && firewall-cmd --permanent --zone=internal --add-port=3780/udp',
+      on: [bravo],
+    });
+  });
+
   test('udev makes the filter of other new devices strict, and never that of the virtual MAC', async () => {
     await sh(
       alpha,

@@ -32,6 +32,22 @@ sysctl -w net.ipv4.ip_forward=1 > /etc/sysctl.d/60-gateway.conf`;
     await gateway.moveTo(gateway.alpha);
   });
 
+  test('status names a closed port, and a route rule that has gone', async () => {
+    const { alpha, bravo } = gateway;
+    await sh(bravo, 'ufw delete allow 3780/udp');
+    await follow(alpha, {
+      code: 'need-unmet',
+      proposes: 'on bravo: ufw allow 3780/udp',
+      on: [bravo],
+    });
+    await sh(bravo, 'ufw route delete allow in on gw-lan out on net1');
+    await follow(alpha, {
+      code: 'need-unmet',
+      proposes: `on bravo: ufw show added | sed -nE 's/ in on net0( |$)/ in on gw-lan /p' | sh`,
+      on: [bravo],
+    });
+  });
+
   test.each(['ufw reload', 'netplan apply'])('it answers after: %s', async (line) => {
     await sh(gateway.alpha, line);
     await gateway.untilAnswering();

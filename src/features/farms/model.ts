@@ -175,11 +175,19 @@ export const featureModel: FeatureModel = {
         .map(({ host: address, port }) => addressText({ address, port })),
     ]),
   hostNeeds({ config: { farms = [] }, primitive }) {
-    if (!farms.some(({ name, mode }) => balancerName(name) === primitive.id && mode !== 'udp'))
-      return [];
+    const farm = farms.find(({ name }) => balancerName(name) === primitive.id);
+    if (farm === undefined || farm.mode === 'udp') return [];
+    const ports = new Set(farm.listen.flatMap((text) => readListener(text)?.port ?? []));
+    const open = {
+      kind: 'open-port',
+      protocol: 'tcp',
+      grade: 'risk',
+      effect: 'clients do not reach the farm there',
+    } as const;
     const effect = 'the farm may not follow its back ends';
     return [
       { kind: 'version', program: 'haproxy', flag: '-v', lowest: '2.6', grade: 'risk', effect },
+      ...[...ports].map((port) => ({ ...open, port })),
     ];
   },
   programs: ({ farms = [] }, resource) => {

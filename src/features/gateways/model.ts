@@ -60,7 +60,12 @@ export const featureModel: FeatureModel = {
       : undefined,
   programs: (config, resource) =>
     resource === syncResource && runsConntrackd(config) ? ['conntrackd'] : [],
-  hostNeeds: gatewayNeeds,
+  hostNeeds(use) {
+    if (use.primitive.id !== syncResource) return gatewayNeeds(use);
+    const port = use.config.conntrackd?.port ?? syncSettings.port.default;
+    const effect = 'the node does not get the connections of the gateway';
+    return [{ kind: 'open-port', protocol: 'udp', port, grade: 'risk', effect }];
+  },
   isRepeatedAttribute: (name) => name === troubleAttribute,
   standbys: (_, { keepConnections }) => (keepConnections === true ? [syncResource] : []),
 };

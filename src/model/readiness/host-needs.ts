@@ -25,6 +25,8 @@ export type NeedSubject =
   | { readonly kind: 'own-setting'; readonly setting: KernelSetting; readonly device: string }
   /** firewalld or ufw treats a device of holdfast like the one below it. */
   | { readonly kind: 'zone'; readonly device: string; readonly parent: string }
+  /** firewalld or ufw opens this port to at least one host. */
+  | ({ readonly kind: 'open-port' } & NeededPort)
   /** firewalld accepts IPv6 packets whose answers leave by another device. */
   | { readonly kind: 'loose-ipv6' }
   | { readonly kind: 'program'; readonly program: string }
@@ -35,6 +37,11 @@ export type NeedSubject =
       readonly flag: string;
       readonly lowest: string;
     };
+
+export interface NeededPort {
+  readonly protocol: 'tcp' | 'udp';
+  readonly port: number;
+}
 
 /** Where the floating addresses of one family are on a host, or would be. */
 export interface AddressPlace {

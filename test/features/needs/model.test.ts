@@ -28,10 +28,10 @@ test('a plain address with its server needs nothing', () => {
   expect(needsOf(text)).toEqual([]);
 });
 
-test('a node on which a gateway may not run needs nothing for it', () => {
+test('a node on which a gateway may not run needs only the port of conntrackd', () => {
   expect(
     needsOf(`${gateway('192.0.2.1/24')}rules: [never: { resource: lan, node: alpha }]`),
-  ).toEqual([]);
+  ).toMatchObject([{ kind: 'open-port', protocol: 'udp', port: 3780 }]);
 });
 
 test.each([
@@ -52,12 +52,15 @@ test.each([
   ['192.0.2.1/24,fe80::1/64', 1],
   ['192.0.2.1/24,2001:db8::1/64', 0],
 ])('a gateway with %s has %i needs for IPv6', (ip, count) => {
-  expect(needsOf(gateway(ip), true)).toHaveLength(count);
+  expect(needsOf(gateway(ip), true).filter(({ kind }) => kind === 'setting')).toHaveLength(count);
 });
 
-test('containers and farms name the oldest version of their program', () => {
+test('containers and farms name the oldest version of their program, and a farm its port', () => {
   const text = `resources: { app: { agent: container, with: { image: docker.io/library/nginx } } }
 farms: { shop: { on: [alpha, bravo], listen: ["192.0.2.10/24:80"], to: ["192.0.2.21:80"] } }`;
-  const versions = needsOf(text).map((it) => it.kind === 'version' && `${it.program} ${it.lowest}`);
+  const versions = needsOf(text).flatMap((it) =>
+    it.kind === 'version' ? `${it.program} ${it.lowest}` : [],
+  );
+  expect(needsOf(text)).toContainEqual(expect.objectContaining({ protocol: 'tcp', port: 80 }));
   expect(versions.toSorted()).toEqual(['haproxy 2.6', 'podman 4.3']);
 });

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import type { NeededPort } from '../../../model/readiness/host-needs.ts';
 import { BusClient, BusError, busDriver } from '../../../runtime/dbus/bus-client.ts';
 import { readSetting } from '../../../runtime/kernel-settings.ts';
 import type { Trouble } from '../../../runtime/readiness/find-lacks.ts';
@@ -7,11 +8,21 @@ import {
   signalsOf,
   systemBus,
 } from '../../../runtime/resources/systemd-connection.ts';
+import { isInRange } from './port-range.ts';
 
 const name = 'org.fedoraproject.FirewallD1';
 const path = '/org/fedoraproject/FirewallD1';
 /** firewalld answers nothing during a reload. */
 const ANSWER_MS = 10_000;
+/** The open ports take a call for each zone and service, so they are kept for this long. */
+const PORTS_MS = 15_000;
+
+/** What the zones in use open together. */
+interface OpenPorts {
+  /** The zone of the clients, if only one can be that. */
+  readonly zone: string | undefined;
+  readonly ports: readonly (readonly [range: string, protocol: string])[];
+}
 
 /** After each of these, a device may be in another zone. */
 const changes: readonly string[] = [
@@ -32,6 +43,7 @@ export class Firewalld {
   #bus: BusClient | undefined;
   /** After a call without an answer the next ones are left out, so that they do not hold up the other needs. */
   #silentUntilMs = 0;
+  #ports: { readonly untilMs: number; readonly open: OpenPorts | undefined } | undefined;
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -85,6 +97,58 @@ export class Firewalld {
     };
   }
 
+  async closedPort({ protocol, port }: NeededPort): Promise<Trouble | undefined> {
+    if (this.#ports === undefined || performance.now() > this.#ports.untilMs)
+      this.#ports = { open: await this.#openPorts(), untilMs: performance.now() + PORTS_MS };
+    const { open } = this.#ports;
+    if (
+      open === undefined ||
+      open.ports.some(([range, it]) => it === protocol && isInRange(port, range))
+    )
+      return undefined;
+    const flags = `--zone=${open.zone ?? 'ZONE'} --add-port=${port}/${protocol}`;
+    return {
+      text: `firewalld does not open ${port}/${protocol}`,
+      fix: `firewall-cmd ${flags} && firewall-cmd --permanent ${flags}`,
+    };
+  }
+
+  /** Undefined: something that is not read here may open more, such as a policy or a rich rule. */
+  async #openPorts(): Promise<OpenPorts | undefined> {
+    const fallback = await this.defaultZone();
+    if (fallback === undefined) return undefined;
+    const policies = await this.#value(path, `${name}.policy`, 'getActivePolicies');
+    const active = await this.#value(path, `${name}.zone`, 'getActiveZones');
+    if (
+      active === undefined ||
+      Object.keys(Object(policies)).some((it) => it !== 'allow-host-ipv6')
+    )
+      return undefined;
+    const zones = Object.keys(Object(active));
+    const services = new Set<string>();
+    const ports: OpenPorts['ports'][number][] = [];
+    const take = (found: unknown): boolean => {
+      const settings = Object(found);
+      for (const it of settings.services ?? settings.includes ?? []) services.add(it);
+      ports.push(...(settings.ports ?? []));
+      const hasOthers = ['rules_str', 'forward_ports', 'source_ports'].some(
+        (key) => settings[key]?.length > 0,
+      );
+      return (
+        found !== undefined &&
+        settings.target !== 'ACCEPT' &&
+        !hasOthers &&
+        !/tcp|udp/.test(String(settings.protocols))
+      );
+    };
+    for (const zone of new Set([...zones, fallback]))
+      if (!take(await this.#value(path, `${name}.zone`, 'getZoneSettings2', zone)))
+        return undefined;
+    for (const service of services)
+      if (!take(await this.#value(path, name, 'getServiceSettings2', service))) return undefined;
+    return { zone: zones.length > 1 ? undefined : (zones[0] ?? fallback), ports };
+  }
+
   close(): void {
     this.#bus?.close();
   }
@@ -125,6 +189,7 @@ export class Firewalld {
     };
     const onSignal = (): void => {
       this.#silentUntilMs = 0;
+      this.#ports = undefined;
       this.#onChange();
     };
     const bus = new BusClient(systemBus, { onSignal, onClose });

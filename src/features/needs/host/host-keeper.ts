@@ -9,7 +9,7 @@ import { onParent, readAddressParameters } from '../../../runtime/resources/addr
 import type { Declared } from '../model/declared-needs.ts';
 import { Firewalld } from './firewalld.ts';
 import { OwnSettings, settingTrouble } from './settings.ts';
-import { ufwTrouble } from './ufw.ts';
+import { ufwClosedPort, ufwTrouble } from './ufw.ts';
 import { Zones } from './zones.ts';
 
 export interface KeeperOptions {
@@ -89,6 +89,8 @@ export class HostKeeper {
       }
       case 'zone':
         return (await this.#zones.follow(need, isArmed && bindsZones)) ?? ufwTrouble(need);
+      case 'open-port':
+        return ufwClosedPort(need) ?? (await this.#firewalld.closedPort(need));
       case 'loose-ipv6':
         return await this.#firewalld.strictFilter();
       case 'program':
