@@ -146,7 +146,11 @@ export class Firewalld {
         return undefined;
     for (const service of services)
       if (!take(await this.#value(path, name, 'getServiceSettings2', service))) return undefined;
-    return { zone: zones.length > 1 ? undefined : (zones[0] ?? fallback), ports };
+    // firewalld 2 calls its default zone active also without a device.
+    const [zone = fallback, other] = zones.filter((it) =>
+      Object(active)[it].interfaces?.some((device: string) => device !== 'lo'),
+    );
+    return { zone: other === undefined ? zone : undefined, ports };
   }
 
   close(): void {
