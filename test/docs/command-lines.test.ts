@@ -19,7 +19,7 @@ const pages = ['README.md', ...folders.filter((name) => name.endsWith('.md'))];
 /** What a page tells to type: lines of code, and code within a line. */
 function commandsIn(page: string): readonly string[] {
   const text = readFileSync(join(root, page), 'utf8').replaceAll(/ \\\n +/g, ' ');
-  const blocks = [...text.matchAll(/^ {4,}(?:\$ )?(holdfast .*)$/gm)];
+  const blocks = [...text.matchAll(/^ {4,}(?:[a-z,]*[$#] )?(holdfast .*)$/gm)];
   const inline = [...text.matchAll(/`(holdfast [^`]*)`/g)];
   return [...blocks, ...inline].map(([, command = '']) => command.replace(/ {2,}#.*$/, ''));
 }
