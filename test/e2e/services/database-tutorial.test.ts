@@ -31,7 +31,7 @@ function commandsOf(title: string): readonly string[] {
 
 it('the commands for PostgreSQL work as they are written, without a warning', async () => {
   const alpha = cluster.host('alpha');
-  const commands = commandsOf('A database with one primary');
+  const commands = commandsOf('A promotable clone: PostgreSQL');
   expect(commands.length).toBeGreaterThan(10);
   for (const command of commands) {
     const { exitCode, stdout, stderr } = await alpha.exec(['sh', '-c', command], {
