@@ -150,7 +150,7 @@ test('an empty server replaces bravo, gets the pushed file, and can serve', asyn
     renameSync(disk, `${disk}.old`);
     await lab.host('bravo').powerOn();
     await page.until('alpha', 'ssh-keyscan -t ed25519 bravo', 'ssh-ed25519');
-    await page.next('ssh-keygen', { shown: /updated/ });
+    await page.next('ssh-keygen', { shown: /Host bravo found/ });
     await page.next('node replace', {
       shown: /installed holdfast|joined|no watchdog|is a (?:member|node)/,
     });
