@@ -26,6 +26,15 @@ function withFile(words: string, resources: string): Promise<CommandEnd> {
 
 const twice = '  job: { agent: "systemd:job" }\n  twin: { agent: "systemd:job.service" }\n';
 
+test('the move of a database names the way to a switchover', async () => {
+  const text =
+    '  db: { agent: "ocf:pacemaker:Stateful" }\nclones:\n  database: { of: db, promotable: true }\n';
+  expect((await withFile('apply', text)).exitCode).toBe(0);
+  served.cluster.run(5000);
+  for (const line of ['resource move database', 'resource move database bravo'])
+    expect((await run(line)).error).toContain('holdfast node standby NODE');
+});
+
 test('a second resource for a unit is refused', async () => {
   const message = 'job.service is also the unit of the resource job';
   await run('resource create job systemd:job');

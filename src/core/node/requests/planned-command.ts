@@ -242,7 +242,13 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
   const tied = whyNotMoved(state.config, state.facts(), request.resource, request.to);
   if (tied !== undefined) return refuse('unsafe', tied.text, tied.hint);
   const to = request.to ?? otherNode(request.resource, context);
-  if (to === undefined) return refuse('unsafe', `no other node can run ${request.resource} now`);
+  const clone = resourceById(state.config, request.resource);
+  const switchover =
+    clone?.kind === 'clone' && clone.promotable
+      ? 'to promote another copy, empty the node of the promoted one: holdfast node standby NODE'
+      : undefined;
+  if (to === undefined)
+    return refuse('unsafe', `no other node can run ${request.resource} now`, switchover);
   if (state.member(to) === undefined) return refuse('not-found', `there is no node ${to}`);
   if (state.member(to)?.presence !== 'joined') {
     return refuse('unsafe', `node ${to} is no working member now`, 'see "holdfast node list"');
@@ -250,7 +256,11 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
   const input = snapshotNow(context);
   const refusal = input && moveRefusal(input, request.resource, to);
   if (refusal !== undefined) {
-    return refuse('unsafe', refusal, `see "holdfast why ${request.resource} --all-nodes"`);
+    return refuse(
+      'unsafe',
+      refusal,
+      switchover ?? `see "holdfast why ${request.resource} --all-nodes"`,
+    );
   }
   return append({
     kind: 'wish',
