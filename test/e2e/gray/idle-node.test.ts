@@ -11,6 +11,8 @@ it.each(grayFaults)('$name on an idle node does not keep a failover from ending'
   // With a fault between two nodes, another one leads soon, and beta works again.
   if (fault.effect !== 'disables' || fault.name.endsWith('to one peer')) return;
   expect(heir).not.toBe('beta');
-  expect(named?.status).toMatch(/^- beta is behind: /m);
-  expect(named?.check).toMatch(/(WARNING|CRITICAL).*beta is behind/);
+  // A node whose agent keeps ending is lost some seconds later, which may be before the screens are read.
+  const lost = 'beta was lost .*its agent is restarted again';
+  expect(named?.status).toMatch(new RegExp(`^- beta is behind: |^! ${lost}`, 'm'));
+  expect(named?.check).toMatch(new RegExp(`(WARNING|CRITICAL).*(beta is behind|${lost})`));
 });
