@@ -97,7 +97,7 @@ function advertIntervals(profile: PairProfile): readonly string[] {
 }
 
 function keepalivedUp(advertSeconds: string): Promise<KeepalivedPair> {
-  const name = `vrrp${Number(advertSeconds) * 100}x${process.pid % 1_000_000}`;
+  const name = `v${Number(advertSeconds) * 100}x${process.pid % 1_000_000}`;
   return KeepalivedPair.up(name, advertSeconds);
 }
 

@@ -54,8 +54,8 @@ export const steps: readonly Step[] = [
   },
   {
     title: 'The fastest pair',
-    argv: words('pair --profile fastest --runs 5', 'only voter,keepalived'),
-    rows: [{ what: 'power-off', metric: `${voterOff} (fastest)`, beside: advert('0.01') }],
+    argv: words('pair --profile fastest --runs 5', 'only voter'),
+    rows: [{ what: 'power-off', metric: `${voterOff} (fastest)` }],
   },
   {
     title: 'Three nodes, nginx runs once',
