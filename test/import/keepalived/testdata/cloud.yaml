@@ -1,5 +1,6 @@
 # Imported from keepalived.conf. Check it with `holdfast config check`.
-# with keepalived, the last node has the addresses. Here a majority of the 3 nodes must work (docs/concepts/lease.md)
+# with keepalived, the last node has the addresses. Here a majority of the 3 nodes must work
+#  (docs/concepts/lease.md)
 
 cluster: keepalived
 
