@@ -13,7 +13,14 @@ test('the index links to each page of the manual', () => {
 
 test('a guide ends with its limits', () => {
   const guides = pages.filter((page) => /guides\/(?!troubleshooting)/.test(page));
-  expect(guides.filter((page) => read(page).match(/^## .*/gm)?.at(-1) !== '## Limits')).toEqual([]);
+  expect(
+    guides.filter(
+      (page) =>
+        read(page)
+          .match(/^## .*/gm)
+          ?.at(-1) !== '## Limits',
+    ),
+  ).toEqual([]);
 });
 
 test('the page of the benchmarks stays short', () => {
