@@ -26,6 +26,8 @@ const DECISION_LIMIT_MS = 515;
 const BOOT_LIMIT_MS = 5000;
 /** From the end of the cut to one owner. */
 const HEALED_LIMIT_MS = 300;
+/** Once the cluster decides again, a restart waits for a slow log, or until the voter has made way. */
+const FAULTY_VOTER_LIMIT_MS = 12_000;
 
 /** Two nodes of which one votes, with a group that may overlap and a resource that may not. */
 function pair(seed: number): { cluster: Cluster; voter: Host; other: Host } {
@@ -446,10 +448,10 @@ describe('a start that fails on a node that is alone', () => {
 describe.each(['returns', 'has joined'])('a voter that gets a fault when it %s', (moment) => {
   const faults = { ...grayFaults, ...mildFaults };
 
-  function returnWith(fault: keyof typeof faults) {
+  function returnWith(fault: keyof typeof faults, ranOn = 'voter') {
     const { cluster, voter, other } = pair(1);
     const { simulation } = cluster;
-    moveTo(cluster, voter);
+    moveTo(cluster, ranOn === 'voter' ? voter : other);
     const known = () =>
       statusOf(cluster, other).facts.members.find(({ node }) => node === voter.id)?.incarnation;
     const before = known();
@@ -458,19 +460,33 @@ describe.each(['returns', 'has joined'])('a voter that gets a fault when it %s',
     voter.powerOn();
     if (moment === 'has joined')
       expect(simulation.waitFor(20_000, () => known() !== before, 1)).toBe(true);
-    return { cluster, repair: faults[fault](simulation, voter) };
+    return { cluster, other, repair: faults[fault](simulation, voter) };
   }
 
-  it.each(['disk takes seconds', 'disk hangs', 'write errors', 'agent restarts'] as const)(
-    'does not end the service on the other node: %s',
-    (fault) => {
-      const { cluster, repair } = returnWith(fault);
-      runServing(cluster, 40_000);
+  const lasting = ['disk takes seconds', 'disk hangs', 'write errors', 'agent restarts'] as const;
+
+  it.each(lasting.flatMap((fault) => ['voter', 'other node'].map((ranOn) => ({ fault, ranOn }))))(
+    'does not prevent the restart of a dead service that ran on the $ranOn: $fault',
+    ({ fault, ranOn }) => {
+      const { cluster, other, repair } = returnWith(fault, ranOn);
+      for (const afterMs of [4000, 20_000]) {
+        cluster.run(afterMs);
+        expect(cluster.simulation.world.kill(other.index, instanceId('web'), true)).toBe(true);
+        cluster.untilActive(['vip', 'web'], FAULTY_VOTER_LIMIT_MS);
+      }
       repair();
       cluster.untilWhole(60_000);
       expect(cluster.ownersOf('web')).toHaveLength(1);
     },
   );
+
+  it.each(lasting)('does not end the service on the other node: %s', (fault) => {
+    const { cluster, repair } = returnWith(fault);
+    runServing(cluster, 40_000);
+    repair();
+    cluster.untilWhole(60_000);
+    expect(cluster.ownersOf('web')).toHaveLength(1);
+  });
 
   it('leaves one owner behind a blocked port', () => {
     const { cluster } = returnWith('port blocked');

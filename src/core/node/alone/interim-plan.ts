@@ -44,6 +44,8 @@ export class InterimPlan {
   readonly #mayOverlap: MayOverlap;
   /** Since then the cluster could have decided about all that runs here. */
   #idleSince: Instant | undefined;
+  /** What ran here when an instance failed after the return, and has not been handed back. Undefined: none has failed. */
+  #repaired: Set<InstanceId> | undefined;
   #plannedAt = -1;
   #planAgain: Instant | undefined;
 
@@ -86,7 +88,7 @@ export class InterimPlan {
   }
 
   deadline({ now }: NodeContext): Instant | undefined {
-    if (this.returnedAt === undefined) return this.#planAgain;
+    if (this.returnedAt === undefined || this.#repaired !== undefined) return this.#planAgain;
     if (this.#idleSince === undefined) return undefined;
     const lateAt = addMs(this.#idleSince, RETURN_MS);
     return lateAt > now ? lateAt : undefined; // After that it waits only for results.
@@ -94,6 +96,34 @@ export class InterimPlan {
 
   /** Orders on the assumed state what may overlap, and nothing else. */
   schedule(context: NodeContext): void {
+    this.#endRepair();
+    this.#order(context);
+  }
+
+  /** A cluster that cannot decide restarts nothing, so this node still does that for what it has been running. */
+  #repair(context: NodeContext): void {
+    const own = [...this.state.instancesOn(context.self)].filter(
+      ({ instance, assignment }) =>
+        assignment !== undefined && this.#mayOverlap(instance, this.state),
+    );
+    if (own.some(({ failed }) => failed !== undefined))
+      this.#repaired ??= new Set(own.map(({ instance }) => instance));
+    if (this.#repaired === undefined) return;
+    for (const instance of this.#repaired) {
+      const owner = this.#ownerInLog(instance, context) ?? context.self;
+      if (owner !== context.self || this.isOutdated(instance, context))
+        this.#repaired.delete(instance);
+    }
+    this.#order(context);
+  }
+
+  /** The last plan may have had orders that a repair leaves out. */
+  #endRepair(): void {
+    if (this.#repaired !== undefined) this.#plannedAt = -1;
+    this.#repaired = undefined;
+  }
+
+  #order(context: NodeContext): void {
     const { state } = this;
     const isDue = this.#planAgain !== undefined && context.now >= this.#planAgain;
     if (state.changed === this.#plannedAt && !isDue) return;
@@ -105,6 +135,7 @@ export class InterimPlan {
     const orders = nextOrders(plan, state.facts()).filter(
       ({ node, instance, action }) =>
         node === context.self &&
+        this.#repaired?.has(instance) !== false &&
         this.#mayOverlap(instance, state) &&
         (action !== 'start' || this.#mayOverlap(instance, context.state)) &&
         // The log could not note where it writes, and would give it to the other node later.
@@ -130,15 +161,14 @@ export class InterimPlan {
    * cannot be stopped is left to the cluster.
    */
   handBack(returnedAt: Instant, context: NodeContext): boolean {
-    const { state, firstOrder } = this;
+    const { state } = this;
     const { self } = context;
     this.#idleSince = isDeciding(context)
       ? undefined
       : latest(returnedAt, this.#idleSince ?? context.now);
+    if (this.#idleSince === undefined) this.#repair(context);
+    else this.#endRepair();
     const isLate = msBetween(this.#idleSince ?? context.now, context.now) >= RETURN_MS;
-    // In a recovery, even the newest orders for the other node are about a machine that is off.
-    const isAnyHeard = context.view?.peers.some(({ heard }) => heard) === true;
-    const since = isAnyHeard ? firstOrder : Number.POSITIVE_INFINITY;
     const { instances, orders } = state.facts();
     const isOpen = (instance: InstanceId): boolean =>
       orders.some((order) => order.node === self && order.instance === instance);
@@ -149,7 +179,7 @@ export class InterimPlan {
     for (const { instance, node, assignment, role, blocked } of instances) {
       if (node !== self || !this.#mayOverlap(instance, state)) continue;
       if (blocked !== undefined || (assignment === undefined && role === 'stopped')) continue;
-      const owner = ownerAfter(instance, since, context);
+      const owner = this.#ownerInLog(instance, context);
       const isOutdated = this.isOutdated(instance, context);
       if (owner === self && !isOutdated) continue;
       isDecided = false;
@@ -157,6 +187,12 @@ export class InterimPlan {
       if (!isOpen(instance)) this.#orderStop(instance, context);
     }
     return isDecided;
+  }
+
+  #ownerInLog(instance: InstanceId, context: NodeContext): NodeId | undefined {
+    // In a recovery, even the newest orders for the other node are about a machine that is off.
+    const isAnyHeard = context.view?.peers.some(({ heard }) => heard) === true;
+    return ownerAfter(instance, isAnyHeard ? this.firstOrder : Number.POSITIVE_INFINITY, context);
   }
 
   #orderStop(instance: InstanceId, context: NodeContext): void {

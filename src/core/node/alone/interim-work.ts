@@ -84,7 +84,8 @@ export interface InterimHost {
  *   A node that has booted alone does the same in an incarnation that exists only in the assumed state, and in a gate of
  *   that number. Its next join continues that gate (ADR 144).
  *   So does a node that has learned from a voter that it is lost, if that voter fails before the log has arrived.
- * - **returning**: nothing new starts. What the log now gives to this node continues under its order; what it has given
+ * - **returning**: nothing new starts, but what fails is restarted until the cluster can decide.
+ *   What the log now gives to this node continues under its order; what it has given
  *   to the other node is stopped here, and so is everything about which nothing is decided in time.
  *
  * Invariant: instances that may not overlap are never touched here (`mayOverlap`).
