@@ -123,8 +123,12 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
     openStarts(status.facts).some(
       (item) => item.node === node && primitiveOf(item.instance) === id,
     );
-  const mayHaveBooted = (node: NodeId): boolean =>
-    halt === undefined && status.peers.some((peer) => peer.node === node && mayStillBeAlone(peer));
+  // A node may have missed the stop of the cluster, and the asked one its end.
+  const isHalted = ({ presence, sinceMs }: MemberStatus): boolean =>
+    halt !== undefined && presence === 'left' && sinceMs >= halt.sinceMs && !isOutdated(status);
+  const mayHaveBooted = (member: MemberStatus): boolean =>
+    !isHalted(member) &&
+    status.peers.some((peer) => peer.node === member.node && mayStillBeAlone(peer));
   return members
     .filter((member) => {
       const { node, outlasting, keeps } = member;
@@ -134,7 +138,7 @@ export function unseenPlaces(status: StatusReport, id: ResourceId): readonly Nod
       return (
         mayBeAlone &&
         keeps?.includes(id) === true &&
-        (sight === 'unknown' || mayStillRun(member, id, false) || mayHaveBooted(node))
+        (sight === 'unknown' || mayStillRun(member, id, false) || mayHaveBooted(member))
       );
     })
     .map(({ node }) => node);

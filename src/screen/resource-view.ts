@@ -129,7 +129,7 @@ function primitiveView(
   const orders = all.filter(isKnown);
   const mayRunElsewhere =
     status.unreported.has(id) ||
-    (status.isOld && members.size > 1 && !held.stoppedByWish && status.facts.halt === undefined) ||
+    (status.isOld && members.size > 1 && !held.stoppedByWish) ||
     facts.some(({ role, node }) => role !== 'stopped' && isUnknown(node)) ||
     (status.facts.members.length === 2 && unseenPlaces(status, id).length > 0) ||
     all.some(({ action, node }) => action === 'start' && isUnknown(node));

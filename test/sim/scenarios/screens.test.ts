@@ -50,6 +50,45 @@ describe('the status', () => {
     expect(why).toMatchObject({ explanation: { state: 'unknown' } });
   });
 
+  describe('of a stopped pair', () => {
+    function pair() {
+      const resources = [frontGroup({ overlap: 'allowed' }), unit];
+      const cluster = new Cluster({ nodes: 2, resources }).start();
+      const voter = cluster.leader();
+      const halt = { kind: 'halt', on: true, until: 'boot', by: 'test' } as const;
+      return { cluster, voter, other: cluster.otherThan(voter), halt };
+    }
+    const stateOf = (id: string, cluster: Cluster, host: Host) =>
+      resourceViews(statusOf(cluster, host)).find(({ name }) => name === id)?.state;
+
+    it('does not call stopped what the voter may have started since', () => {
+      const { cluster, voter, other, halt } = pair();
+      cluster.askAndWait(voter.index, halt, 2000);
+      expect(cluster.simulation.waitFor(30_000, () => !voter.powered && !other.powered)).toBe(true);
+      cluster.faults.isolate(other.index);
+      cluster.simulation.powerOnAll();
+      cluster.untilActive(['web', 'backup'], 60_000);
+      cluster.run(3000);
+      for (const id of ['web', 'backup']) expect(stateOf(id, cluster, other), id).toBe('unknown');
+    });
+
+    it('does not call stopped what a node may run that has missed the stop', () => {
+      const { cluster, voter, other, halt } = pair();
+      cluster.ask(other.index, { kind: 'leave', by: 'test' });
+      cluster.run(2000);
+      other.powerOff();
+      cluster.faults.isolate(other.index);
+      other.powerOn();
+      cluster.run(8000);
+      cluster.askAndWait(voter.index, halt, 2000);
+      const hasStopped = () =>
+        !['running', 'stopping'].includes(`${stateOf('web', cluster, voter)}`);
+      expect(cluster.simulation.waitFor(3000, hasStopped, 1)).toBe(true);
+      expect(cluster.ownerOf('web')?.id).toBe(other.id);
+      expect(stateOf('web', cluster, voter)).toBe('unknown');
+    });
+  });
+
   it('does not call stopped what a node may run alone that has left and booted since', () => {
     const resources = [frontGroup({ overlap: 'allowed' })];
     const cluster = new Cluster({ nodes: 2, resources }).start();
