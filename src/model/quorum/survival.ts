@@ -163,6 +163,12 @@ export function isStateless(
   );
 }
 
+/** A cluster without resources may get any, so it does not count. */
+export function isAllStateless(config: Pick<ClusterConfig, 'resources' | 'defaults'>): boolean {
+  const { resources } = config;
+  return resources.length > 0 && resources.every((resource) => isStateless(resource, config));
+}
+
 /** One of two nodes continues with it, or starts it, also without a quorum. */
 function isOverlapping(resource: ResourceConfig, { config, level }: SurvivalFacts): boolean {
   return primitivesOf(resource).every(({ id }) => mayOverlap(settingsOf(config, id), level));

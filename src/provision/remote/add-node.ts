@@ -4,6 +4,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import { nodeId } from '../../model/ids.ts';
 import { networkOf } from '../../model/network/networks.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
+import { isAllStateless } from '../../model/quorum/survival.ts';
 import { needsOn } from '../../model/readiness/node-needs.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import type { MemberStatus } from '../../model/status.ts';
@@ -176,7 +177,13 @@ async function look(
   }
   const plan = planInstallation(facts, await sourceOn(facts, status, options), options.installs);
   const others = { hasOthers: true, watched: status.facts.disarmed?.manager };
-  const known = preflight([surveyed], { cluster, port, planFor: () => plan, ...others });
+  const known = preflight([surveyed], {
+    cluster,
+    port,
+    planFor: () => plan,
+    isStateless: isAllStateless(status),
+    ...others,
+  });
   const more = memberFaults(surveyed, status, replaces);
   const reached = facts.member === undefined ? await unreachable(host, members) : [];
   return { surveyed, plan, faults: [...misnamed, ...known, ...faults, ...more, ...reached] };

@@ -1,8 +1,8 @@
-import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
 import { withoutRevision } from '../../model/package-manager/package-manager.ts';
 import {
-  isStateless,
+  isAllStateless,
   plannedFacts,
   type Survival,
   survivalOf,
@@ -182,13 +182,11 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
   const reaches = reachesOf(surveyed);
   const reached = reachFaults(reaches, await tryReaches(open, surveyed, reaches));
   const { cluster, port } = options;
-  const { parsed } = options.config;
-  const isHarmless = (resource: ResourceConfig): boolean => isStateless(resource, parsed);
   const known = preflight(surveyed, {
     cluster,
     port,
     planFor: (about) => installationOn(about, surveyed, options),
-    isStateless: parsed.resources.length > 0 && parsed.resources.every(isHarmless),
+    isStateless: isAllStateless(options.config.parsed),
   });
   return {
     surveyed,
