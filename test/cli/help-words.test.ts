@@ -63,6 +63,18 @@ describe('words for states', () => {
     expect(states).not.toEqual([]);
     for (const [, state = ''] of states) expect(await help(state)).toContain(`${state}: `);
   });
+
+  test.each([
+    ['task', 'tasks/cli/task-lines.ts', /const outcomeWords[^;]+/],
+    ['site', 'sites/cli/site-lines.ts', /const stateWords[^;]+/],
+    ['alert', 'alerts/cli/commands.ts', /function stateCell[^;]+/],
+  ])('holdfast help explains what each word means for a %s', async (subject, file, declaration) => {
+    const source = readFileSync(new URL(`../../src/features/${file}`, import.meta.url), 'utf8');
+    const words = [...(declaration.exec(source)?.[0] ?? '').matchAll(/(?<!mood): '([^':]+)/g)];
+    expect(words).not.toEqual([]);
+    for (const [, word = ''] of words)
+      expect(await help(word)).toMatch(new RegExp(`^${word}: of an? ${subject}`, 'm'));
+  });
 });
 
 async function help(about: string): Promise<string> {

@@ -98,7 +98,30 @@ const applications: Words = {
   silent: 'of a site or a coordination server: it does not answer.',
   connected: 'of a site: it answers.',
   'not joined': 'of a site: this cluster does not know its certificate yet.',
+  'has other sites':
+    'of a site: it answers, and `sites:` in its configuration differs from this one.',
+  'has it': 'of a site: it has the ticket, so the resources that need the ticket may run there.',
+  'had it last':
+    'of a site: it does not answer, and may still be running the resources of the ticket.',
+  'has lost it':
+    'of a site: the lease of its ticket has ended, or another site has the ticket. Its resources stop.',
+  'not fit':
+    'of a site: it could not take over the resources of the ticket, for the reason that follows.',
   original: 'of a mirror: this site has the data that others copy.',
+  'not complete yet': 'of a mirror: the first copy of its data has not ended.',
+  'waiting for a node': 'of a mirror: no node of this site copies its data.',
+  'blocked by own data':
+    'of a mirror: a copy would delete data of this site. To allow that: `holdfast site overwrite MIRROR`.',
+  ok: 'of an alert: no delivery is failing.',
+  fails: 'of an alert: a delivery fails. `holdfast alert list` shows why.',
+  runs: 'of a task: a run is in progress.',
+  'is ending': 'of a task: its run is being stopped.',
+  'waits for a node': 'of a task: it is due and has not begun. `holdfast why TASK` says more.',
+  done: 'of a task: the run has succeeded.',
+  failed: 'of a task: the run has ended with an error.',
+  'timed out': 'of a task: the run took longer than its `timeout`, and was ended.',
+  stopped: 'of a task: the run was stopped before its end.',
+  'left out': 'of a task: a due time got no run. `holdfast task history TASK` shows why.',
   interrupted: 'of a task: its node has joined again, so the run there has ended.',
   missed: 'of a task: a due time has passed without a run.',
 };
