@@ -32,6 +32,11 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          '`status` and `check` warn if ufw or firewalld closes the port of a farm, or that of `keep-connections`',
+        remedy: 'open it to at least one host',
+      },
+      {
+        change:
           'After `--finish`, a virtual MAC gets the zone of firewalld that its parent device has, unless the default zone has other open ports',
         remedy:
           'to keep the default zone, first [bind the device to it](../guides/host-needs.md#firewalld)',
