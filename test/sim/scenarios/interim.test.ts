@@ -495,6 +495,23 @@ describe.each(['returns', 'has joined'])('a voter that gets a fault when it %s',
   });
 });
 
+describe('a voter that returns with a hanging disk', () => {
+  it('does not end a restart that waits for its back-off', () => {
+    const { cluster, voter, other } = pair(1);
+    const { simulation } = cluster;
+    moveTo(cluster, voter);
+    voter.powerOff();
+    for (let time = 0; time < 2; time += 1) {
+      cluster.run(3000);
+      expect(simulation.world.kill(other.index, instanceId('web'), true)).toBe(true);
+    }
+    cluster.run(200);
+    voter.powerOn();
+    grayFaults['disk hangs'](simulation, voter);
+    cluster.untilActive(['vip', 'web'], 2000);
+  });
+});
+
 describe('a node that learns from a heartbeat that it is lost, and does not get the log', () => {
   function lostWithoutLog(wasOwner: boolean): ReturnType<typeof pair> {
     const { cluster, voter, other } = pair(1);

@@ -44,7 +44,7 @@ export class InterimPlan {
   readonly #mayOverlap: MayOverlap;
   /** Since then the cluster could have decided about all that runs here. */
   #idleSince: Instant | undefined;
-  /** What ran here when an instance failed after the return, and has not been handed back. Undefined: none has failed. */
+  /** What may be restarted here although the other node has returned. Undefined: nothing has failed. */
   #repaired: Set<InstanceId> | undefined;
   #plannedAt = -1;
   #planAgain: Instant | undefined;
@@ -102,12 +102,7 @@ export class InterimPlan {
 
   /** A cluster that cannot decide restarts nothing, so this node still does that for what it has been running. */
   #repair(context: NodeContext): void {
-    const own = [...this.state.instancesOn(context.self)].filter(
-      ({ instance, assignment }) =>
-        assignment !== undefined && this.#mayOverlap(instance, this.state),
-    );
-    if (own.some(({ failed }) => failed !== undefined))
-      this.#repaired ??= new Set(own.map(({ instance }) => instance));
+    this.#repaired ??= this.#inNeedOfRepair(context.self);
     if (this.#repaired === undefined) return;
     for (const instance of this.#repaired) {
       const owner = this.#ownerInLog(instance, context) ?? context.self;
@@ -115,6 +110,20 @@ export class InterimPlan {
         this.#repaired.delete(instance);
     }
     this.#order(context);
+  }
+
+  /** After a failure in this time alone: all that has run here in it, and was not handed back. */
+  #inNeedOfRepair(self: NodeId): Set<InstanceId> | undefined {
+    const { failures } = this.state.facts();
+    const recent = failures.filter(({ node, atMs }) => node === self && atMs >= this.sinceMs);
+    const own = this.state.instancesOn(self);
+    if (recent.length === 0 && own.every(({ failed }) => failed === undefined)) return undefined;
+    const run = own.filter(
+      ({ assignment, lastStop, sinceMs }) =>
+        assignment !== undefined ||
+        (lastStop !== undefined && lastStop.reason.rule !== 'removed' && sinceMs >= this.sinceMs),
+    );
+    return new Set(run.map(({ instance }) => instance));
   }
 
   /** The last plan may have had orders that a repair leaves out. */
