@@ -6,7 +6,13 @@ import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing/fencing.ts';
 import { mayOverlap } from '../model/fencing/takeover-needs.ts';
-import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../model/ids.ts';
 import { unitOf } from '../model/kinds/kinds.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
@@ -42,7 +48,9 @@ const EXPLAINED_MAX = 50;
 /** What does not run as it should, and where something cannot run any more. */
 export function resourceProblems(status: StatusReport): readonly StatusProblem[] {
   const planned =
-    status.facts.halt === undefined ? [...assignmentProblems(status), ...copyProblems(status)] : [];
+    status.facts.halt === undefined
+      ? [...assignmentProblems(status), ...recoveryProblems(status), ...copyProblems(status)]
+      : [];
   // By old facts nothing can be said about what runs on other nodes.
   const isOld = isOutdated(status) && status.facts.members.length > 1;
   const isCurrent = ({ code, about = '' }: StatusProblem): boolean =>
@@ -256,6 +264,29 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
   return found;
 }
 
+/** The stop of a failed instance ends its problem, and a slow log or start can keep clients waiting long after that. */
+function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
+  const { resources, assignments, facts } = status;
+  if (facts.failures.length === 0) return [];
+  const unitOfInstance = (instance: InstanceId): ResourceId | undefined =>
+    chainTo(resources, primitiveOf(instance)).at(-1)?.id;
+  const units = new Set(facts.failures.map(({ instance }) => unitOfInstance(instance)));
+  const failing = facts.instances.filter(
+    ({ failed, blocked }) => (failed ?? blocked) !== undefined,
+  );
+  // These have a problem already.
+  for (const instance of [...failing.map((it) => it.instance), ...pausedInstances(status)])
+    units.delete(unitOfInstance(instance));
+  const running = runningInstances(status);
+  return assignments.flatMap(({ instance, resource, node }) => {
+    const isDue = node !== undefined && isExclusive(instance) && !running.has(instance);
+    // One problem is enough for a group.
+    if (!isDue || !units.delete(unitOfInstance(instance))) return [];
+    const text = `${instance} does not run yet: it is to start on ${node}`;
+    return problem('warning', 'resource-not-running', instance, text, `holdfast why ${resource}`);
+  });
+}
+
 /** Whether the cause is only that a new clone has no primary yet. */
 function awaitsFirstPrimary(status: StatusReport, cause: Reason): boolean {
   const clone = status.resources.find(({ id }) => id === neededBy(cause));
@@ -297,7 +328,7 @@ const pauses: ReadonlySet<Reason['rule'] | undefined> = new Set([
 ] as const);
 
 /** Instances that have a node, and wait for their start there. */
-function pausedInstances({ actions, facts }: StatusReport): ReadonlySet<string> {
+function pausedInstances({ actions, facts }: StatusReport): ReadonlySet<InstanceId> {
   const failed = new Set<string>(
     facts.instances.filter((item) => item.failed !== undefined).map(({ instance }) => instance),
   );

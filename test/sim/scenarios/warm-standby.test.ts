@@ -1,10 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { type InstanceId, primitiveOf } from '../../../src/model/ids.ts';
+import { mildFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
 import { frontGroup } from '../sample-cluster.ts';
-import { Cluster } from '../support/cluster.ts';
+import { Cluster, statusOf } from '../support/cluster.ts';
 
 /** The rest of the lease, and nothing else. */
 const TAKEOVER_LIMIT_MS = 515;
@@ -46,6 +48,23 @@ describe('a warm standby', () => {
     cluster.run(5000);
     voter.powerOn();
     cluster.untilWhole(20_000);
+  });
+
+  it('has a problem for as long as a slow log keeps its address from all nodes', () => {
+    const { cluster, voter } = pair(1);
+    mildFaults['disk takes seconds'](cluster.simulation, voter);
+    killWeb(cluster, voter);
+    const isAway = () => cluster.ownersOf('vip').length === 0;
+    expect(cluster.simulation.waitFor(20_000, isAway, 100)).toBe(true);
+    const isBack = () => {
+      if (!isAway()) return true;
+      const problems = problemsOf(statusOf(cluster, voter));
+      expect(problems.filter(({ code }) => code.startsWith('resource-'))).not.toEqual([]);
+      return false;
+    };
+    expect(cluster.simulation.waitFor(20_000, isBack, 100)).toBe(true);
+    cluster.run(20_000);
+    expect(problemsOf(statusOf(cluster, voter)).map(({ about }) => about)).not.toContain('vip');
   });
 
   it('is restarted on a node that continues alone', () => {
