@@ -13,7 +13,8 @@ import { aboveAllScores, type Fault, holdersOf } from './fault.ts';
 /** The nodes that have not been back for the `return-after` of a resource that has a node. */
 export function returnFaults(situation: Situation): readonly Fault[] {
   return situation.units.flatMap((unit) => {
-    const afterMs = unit.parts.reduce((ms, it) => Math.max(ms, returnAfterMs(it.settings)), 0);
+    const members = [...unit.parts, ...warmServersOf(situation, unit)];
+    const afterMs = members.reduce((ms, it) => Math.max(ms, returnAfterMs(it.settings)), 0);
     if (afterMs === 0 || unit.clone !== undefined) return [];
     const holders = holdersOf(situation, unit, currentPlaces);
     if (holders.size === 0) return [];
@@ -56,12 +57,18 @@ function backSince(situation: Situation, unit: Unit): (member: MemberStatus) => 
 }
 
 /** The primitives whose copy on a node prepares it for a unit: the servers of a warm standby, and those of features. */
-function standbysOf({ spans }: Situation, unit: Unit): readonly ResourceId[] {
-  const servers = spans.get(copiesName(unit.id))?.unit.parts ?? [];
+function standbysOf(situation: Situation, unit: Unit): readonly ResourceId[] {
+  const { spans } = situation;
+  const servers = warmServersOf(situation, unit);
   const ofFeatures = unit.parts.flatMap(({ primitive, settings }) =>
     featureModels.flatMap((feature) => feature.standbys?.(primitive, settings) ?? []),
   );
   return [...servers, ...ofFeatures.flatMap((id) => spans.get(id)?.unit.parts ?? [])]
     .filter(({ intended }) => intended === undefined)
     .map(({ primitive }) => primitive.id);
+}
+
+/** The members of a warm standby that the scheduler has split off from its addresses. */
+function warmServersOf({ spans }: Situation, unit: Unit): Unit['parts'] {
+  return spans.get(copiesName(unit.id))?.unit.parts ?? [];
 }
