@@ -19,7 +19,7 @@ import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress, until } from './host-work.ts';
 import { type InstallationPlan, installationSteps, planInstallation } from './installation-plan.ts';
 import { type PackageSource, sourceFor } from './package-source.ts';
-import { preflight, type SurveyedHost } from './preflight.ts';
+import { preflight, type SurveyedHost, stateAside } from './preflight.ts';
 import { neededBy, type ProbeQuestion } from './probe-script.ts';
 import { reachesOf, reachFaults } from './reach-probe.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
@@ -307,8 +307,7 @@ async function isKnown(node: string, side: ClusterSide): Promise<boolean> {
 }
 
 function removed(node: string): Error {
-  const fix = 'move /etc/holdfast and /var/lib/holdfast away there';
-  return new Error(`it was ${node} of this cluster, and was removed from it: ${fix}`);
+  return new Error(`it was ${node} of this cluster, and was removed from it (fix: ${stateAside})`);
 }
 
 /** One that is a node already, else the first host on which a cluster can be begun. */

@@ -194,8 +194,9 @@ export class HostWork {
     if (this.#isAdmitted && cluster !== undefined) {
       await this.#forget(cluster).catch((trouble: Error) => left.push(trouble.message));
     }
+    const rest = this.#steps.includes('started') ? ', except that holdfast runs' : '';
     const clean =
-      left.length === 0 ? 'it is as it was before' : `not cleaned up: ${left.join('; ')}`;
+      left.length === 0 ? `it is as it was before${rest}` : `not cleaned up: ${left.join('; ')}`;
     this.#failure = `${words}; ${clean}`;
     this.#report('failed', this.#failure);
   }

@@ -2,7 +2,7 @@ import { awaitsFencing, needsGoneWord } from '../../api/gone-partner.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { listText } from '../../model/reason-text.ts';
 import type { Fault } from './fault.ts';
-import type { SurveyedHost } from './preflight.ts';
+import { type SurveyedHost, stateAside } from './preflight.ts';
 
 /**
  * A name to replace that no member has. An earlier run of the same command may have removed it, and then the host still has to join.
@@ -52,7 +52,7 @@ export function memberFaults(
   const isStranger = facts.member?.cluster === cluster && facts.member.clusterId !== clusterId;
   if (isStranger) {
     const text = `is node ${facts.member.node} of another cluster with the same name, ${cluster}`;
-    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
+    say('leftover', text, stateAside);
   }
   const { member } = facts;
   if (
@@ -60,7 +60,7 @@ export function memberFaults(
     !status.facts.members.some((it) => it.node === member.node)
   ) {
     const text = `was ${member.node} of this cluster, and was removed from it: its certificate is no longer accepted`;
-    say('leftover', text, 'move /etc/holdfast and /var/lib/holdfast away there');
+    say('leftover', text, stateAside);
   }
   const namesake = status.facts.members.find(({ node }) => node === host.node);
   if (

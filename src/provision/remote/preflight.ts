@@ -236,6 +236,10 @@ function watchdogFaults(host: SurveyedHost): readonly Fault[] {
   return [warning(host, 'watchdog', text, fix)];
 }
 
+/** Makes a former node a new host, and keeps its files. */
+export const stateAside =
+  'systemctl stop holdfast; mv /etc/holdfast /etc/holdfast.old; mv /var/lib/holdfast /var/lib/holdfast.old';
+
 function leftovers(
   host: SurveyedHost,
   hosts: readonly SurveyedHost[],
@@ -245,19 +249,17 @@ function leftovers(
   const faults = otherStacks.map((stack) =>
     fault(host, 'leftover', `${stack} is running`, stackRemedy(stack, question)),
   );
-  const away =
-    'systemctl stop holdfast; mv /etc/holdfast /etc/holdfast.old; mv /var/lib/holdfast /var/lib/holdfast.old';
   if (hasOldLog) {
-    faults.push(fault(host, 'leftover', 'has the log of a former node', away));
+    faults.push(fault(host, 'leftover', 'has the log of a former node', stateAside));
   }
   if (member === undefined) return faults;
   const first = hosts.find(({ facts }) => facts.member?.cluster === question.cluster)?.facts.member;
   if (member.cluster !== question.cluster) {
     const text = `is node ${member.node} of cluster ${member.cluster}`;
-    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${away}`));
+    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${stateAside}`));
   } else if (first !== undefined && member.clusterId !== first.clusterId) {
     const text = `is node ${member.node} of another cluster with the same name, ${member.cluster}`;
-    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${away}`));
+    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${stateAside}`));
   } else if (member.node !== host.node) {
     const text = `is node ${member.node} of this cluster, not ${host.node}`;
     faults.push(fault(host, 'leftover', text, `--nodes ${member.node}=${host.host}`));
