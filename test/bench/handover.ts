@@ -32,6 +32,7 @@ const trials: readonly (readonly [SiteKind, string, (trial: Trial) => Promise<vo
   ['pair', 'rolling update', (it) => command(it, 'resource', 'restart', 'web', '--wait')],
   ['pair', 'patch', patch],
   ['pair', 'power-off', powerOffs],
+  ['farm', 'at rest', atRest],
   ['farm', 'moves', moves],
   ['farm', 'rolling update', (it) => command(it, 'resource', 'restart', 'shop', '--wait')],
   ['exclusive', 'moves', exclusiveMoves],
@@ -109,6 +110,11 @@ async function moves(trial: Trial): Promise<void> {
   const { cluster, kind, say } = trial;
   const work = async (): Promise<void> => say('move', 'ms', await moveOften(trial));
   sayClients(await under(cluster.lab, kind, load, work), say);
+}
+
+/** The same clients for about the same time without a move. Their delays are those of the machine. */
+async function atRest({ cluster, kind, runs, say }: Trial): Promise<void> {
+  sayClients(await under(cluster.lab, kind, load, () => pause(runs * BETWEEN_MS)), say, false);
 }
 
 /** Clients wait for a second here, and connections that stay open end with their server. */
