@@ -16,6 +16,11 @@ export const terms: Readonly<Record<string, Term>> = {
   },
   affinity: { means: 'a resource runs on the node of another one: rule `together`.' },
   agent: { means: 'the process of holdfast on each node.' },
+  alone: {
+    means:
+      'of a node of a pair: it has no quorum, and runs the resources with `overlap: allowed` all the same.',
+    page: 'guides/two-nodes.md',
+  },
   'anti-affinity': { means: 'two resources run on different nodes: rule `apart`.' },
   arbiter: {
     means:
@@ -100,8 +105,9 @@ export const terms: Readonly<Record<string, Term>> = {
   },
   failback: {
     means:
-      'a service returns to its first node after the repair. It stays where it is unless a rule prefers the first node with a higher score than its `stickiness` (1).',
-    also: ['preemption'],
+      'a service returns to its first node after the repair. It stays where it is unless a rule prefers the first node with a higher score than its `stickiness` (1): `holdfast rule prefer web alpha`. `return-after` delays it.',
+    also: ['preemption', 'return-after'],
+    page: 'concepts/placement.md#a-delay-before-a-failback',
   },
   failover: {
     means: 'another node takes over the service of a node that failed.',

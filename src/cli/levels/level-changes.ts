@@ -54,6 +54,14 @@ export const levelChanges: readonly LevelChanges[] = [
         remedy: 'let clients use the floating address as their gateway, not that of a node',
       },
       {
+        change: '`return-after` on a server of a warm standby delays the failback of its group',
+        remedy: 'remove the setting if you do not want that',
+      },
+      {
+        change: '`check` warns after a failure until the resource has started again',
+        remedy: 'let your monitoring repeat the check before it pages',
+      },
+      {
         change: 'A link-local address with `device` ignores the same address on other devices',
         remedy: 'nothing',
       },
