@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
+import { longerLease } from './former-release.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
 /** What a busy machine alone does to a client; a service that is touched is away for longer, or refuses. */
@@ -23,6 +24,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     const { deb: current } = await packages.current();
     newer = await packages.withVersion(current, newVersion);
     cluster = await MachineCluster.up('test-upgrade', former);
+    await holdfast(cluster.running, ...longerLease);
     for (const host of cluster.lab.hosts) await host.copyIn(newer, '/srv/newer.deb');
     await cluster.lab.hosts[0]?.copyIn(former, '/srv/former.deb');
     await cluster.lab.hosts[0]?.copyIn(current, '/srv/current.deb');
@@ -79,6 +81,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
       cluster.lab.hosts.map((each) => each.execOrThrow(['dpkg-query', '-W', 'holdfast'])),
     );
     expect(installed.every((line) => line.includes(newVersion))).toBe(true);
+    await holdfast(host, 'set', 'detect.min=', '--wait');
   });
 
   test('refuses a version that cannot read the log, and so does apt', async () => {
