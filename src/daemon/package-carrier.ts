@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, constants, openSync, readSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { basename, isAbsolute } from 'node:path';
 import { apiError } from '../api/api-error.ts';
 import type { ApiRequest, ApiResponse, PackageTransfer } from '../api/requests.ts';
@@ -7,7 +7,7 @@ import type { NodeId } from '../model/ids.ts';
 import { isPackageVersion } from '../model/package-manager/package-manager.ts';
 import { journal } from '../runtime/journal.ts';
 import { foreignMount } from '../runtime/user-paths/mounts.ts';
-import type { PackageOffer, PackageStore } from './package-store.ts';
+import { type PackageOffer, type PackageStore, sha256Of } from './package-store.ts';
 
 type Request = Extract<ApiRequest, { kind: 'upgrade-node' | 'upgrades' }>;
 
@@ -76,25 +76,25 @@ export class PackageCarrier {
     return message.kind.startsWith('package-');
   }
 
-  /** As `answer`, but a package on a mount that may hang is copied first. */
+  /** A package on a mount that may hang is copied first. */
   async answerLater(request: Request): Promise<ApiResponse> {
-    if (request.kind !== 'upgrade-node' || request.file === undefined) return this.answer(request);
+    if (request.kind === 'upgrades') return this.report();
     const { file } = request;
-    if (!isPackagePath(file) || foreignMount(file) === undefined) return this.answer(request);
+    if (file === undefined || !isPackagePath(file) || foreignMount(file) === undefined)
+      return this.#begin(request);
     let copy: string;
     try {
       copy = await this.#options.store.copyOf(file);
     } catch (error) {
       return apiError('bad-request', `${file} cannot be read: ${(error as Error).message}`);
     }
-    const answer = this.answer({ ...request, file: copy });
+    const answer = await this.#begin({ ...request, file: copy });
     return answer.kind === 'error'
       ? { ...answer, message: answer.message.replace(copy, file) }
       : answer;
   }
 
-  answer(request: Request): ApiResponse {
-    if (request.kind === 'upgrade-node') return this.#begin(request);
+  report(): ApiResponse {
     const transfers = [...this.#carried.values()].map(({ transfer }) => transfer);
     return { kind: 'upgrades', transfers, installed: this.#options.store.lastInstall() };
   }
@@ -120,21 +120,21 @@ export class PackageCarrier {
     }
   }
 
-  #begin({
+  async #begin({
     node,
     file,
     version = '',
     by,
-  }: Extract<Request, { kind: 'upgrade-node' }>): ApiResponse {
+  }: Extract<Request, { kind: 'upgrade-node' }>): Promise<ApiResponse> {
     const { self, store, send, isMember } = this.#options;
     if (!isMember(node)) return apiError('not-found', `there is no node ${node}`);
     if (file === undefined) return this.#order(node, version, by);
-    const offer = readOffer(file);
+    const offer = await readOffer(file);
     if (typeof offer === 'string') return apiError('bad-request', offer);
     journal('notice', `agent: ${by} installs ${offer.name} on ${node}`);
     const transfer = { node, name: offer.name, bytes: offer.bytes, received: 0 } as const;
     if (node === self) {
-      const trouble = store.installFile(file, offer);
+      const trouble = await store.installFile(file, offer);
       if (trouble !== undefined) return apiError('unavailable', trouble);
       return { kind: 'done', changed: true, index: 0, plan: undefined };
     }
@@ -236,27 +236,20 @@ function readChunk(file: string, at: number): Buffer {
 }
 
 /** The file to be offered, or why it is refused: a user who could change it could run anything as root everywhere. */
-function readOffer(file: string): PackageOffer | string {
+async function readOffer(file: string): Promise<PackageOffer | string> {
   if (!isPackagePath(file)) {
     return `'${file}' is not the absolute path of a .deb, .rpm or .tar.gz`;
   }
   try {
-    const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW);
+    const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW);
     try {
-      const { mode, uid, size } = fstatSync(descriptor);
+      const { mode, uid, size } = await handle.stat();
       if (uid !== 0 || (mode & 0o022) !== 0) return `${file}: users other than root can change it`;
       if (size === 0 || size > PACKAGE_MAX_BYTES) return `${file} has ${size} bytes`;
-      const hash = createHash('sha256');
-      const buffer = Buffer.alloc(1 << 20);
-      for (let at = 0; at < size; ) {
-        const count = readSync(descriptor, buffer, 0, buffer.length, at);
-        if (count === 0) break;
-        hash.update(buffer.subarray(0, count));
-        at += count;
-      }
-      return { name: basename(file), bytes: size, sha256: hash.digest('hex') };
+      const sha256 = await sha256Of(handle.createReadStream({ end: size - 1, autoClose: false }));
+      return { name: basename(file), bytes: size, sha256 };
     } finally {
-      closeSync(descriptor);
+      await handle.close();
     }
   } catch (error) {
     return `${file} cannot be read: ${(error as NodeJS.ErrnoException).code ?? error}`;

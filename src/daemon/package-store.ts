@@ -1,7 +1,7 @@
-import { createHash, randomUUID } from 'node:crypto';
+import { createHash, type Hash, randomUUID } from 'node:crypto';
 import {
   appendFileSync,
-  copyFileSync,
+  createReadStream,
   existsSync,
   mkdirSync,
   readdirSync,
@@ -10,6 +10,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { LastInstall } from '../api/requests.ts';
 import { isPackageVersion, type WantedBuild } from '../model/package-manager/package-manager.ts';
@@ -42,12 +43,21 @@ export interface PackageStoreOptions {
   readonly install: (build: WantedBuild, directory: string) => string | undefined;
 }
 
+/** A whole package takes seconds on a slow host, and the agent must work meanwhile. */
+export async function sha256Of(pieces: AsyncIterable<Buffer>): Promise<string> {
+  const hash = createHash('sha256');
+  for await (const piece of pieces) hash.update(piece);
+  return hash.digest('hex');
+}
+
 /** Takes a package piece by piece, checks it, and has it installed. */
 export class PackageStore {
   readonly #options: PackageStoreOptions;
   readonly #directory: string;
   #offer: PackageOffer | undefined;
   #received = 0;
+  /** Covers the pieces that were received. */
+  #hash: Hash = createHash('sha256');
 
   constructor(options: PackageStoreOptions) {
     this.#options = options;
@@ -64,6 +74,7 @@ export class PackageStore {
       return this.#failed(`no space for the package: ${error}`);
     }
     this.#offer = offer;
+    this.#hash = createHash('sha256');
     this.#received = 0;
     return { received: 0, state: 'receiving', reason: '' };
   }
@@ -80,11 +91,12 @@ export class PackageStore {
       return this.#failed(`the package cannot be written: ${error}`);
     }
     this.#received += data.length;
+    this.#hash.update(data);
     if (this.#received < offer.bytes) {
       return { received: this.#received, state: 'receiving', reason: '' };
     }
     this.#offer = undefined;
-    const found = createHash('sha256').update(readFileSync(this.#part)).digest('hex');
+    const found = this.#hash.digest('hex');
     if (found !== sha256) return this.#failed('the received file has a different checksum');
     const file = join(this.#directory, offer.name);
     renameSync(this.#part, file);
@@ -124,13 +136,19 @@ export class PackageStore {
   }
 
   /** Installs a file of this node. Returns what is wrong, if anything. */
-  installFile(file: string, offer: PackageOffer): string | undefined {
+  async installFile(file: string, offer: PackageOffer): Promise<string | undefined> {
     const begun = this.begin(offer);
     if (begun.state === 'failed') return begun.reason;
-    this.#offer = undefined;
     const copy = join(this.#directory, offer.name);
-    copyFileSync(file, copy);
-    const found = createHash('sha256').update(readFileSync(copy)).digest('hex');
+    let found: string;
+    try {
+      await copyFile(file, copy);
+      found = await sha256Of(createReadStream(copy));
+    } catch (error) {
+      return `the package cannot be written: ${error}`;
+    }
+    if (this.#offer !== offer) return 'another installation has begun on this node';
+    this.#offer = undefined;
     return found === offer.sha256
       ? this.#options.install({ file: copy }, this.#directory)
       : `${file} has changed during the transfer`;

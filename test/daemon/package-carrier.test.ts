@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,11 +56,11 @@ function deliver(change: (message: PackageMessage) => PackageMessage = (message)
 function begin(node: NodeId = beta, path: string = file): unknown {
   return carriers
     .get(alpha)
-    ?.answer({ kind: 'upgrade-node', node, file: path, version: undefined, by: 'root' });
+    ?.answerLater({ kind: 'upgrade-node', node, file: path, version: undefined, by: 'root' });
 }
 
 function transfer(): unknown {
-  const answer = carriers.get(alpha)?.answer({ kind: 'upgrades' });
+  const answer = carriers.get(alpha)?.report();
   return answer?.kind === 'upgrades' ? answer.transfers[0] : undefined;
 }
 
@@ -67,39 +68,58 @@ describe('a version from the repository', () => {
   const order = (version: string): unknown =>
     carriers
       .get(alpha)
-      ?.answer({ kind: 'upgrade-node', node: beta, file: undefined, version, by: 'root' });
+      ?.answerLater({ kind: 'upgrade-node', node: beta, file: undefined, version, by: 'root' });
 
-  it('is installed by the other node, without a transfer', () => {
-    order('9.0.1-2');
+  it('is installed by the other node, without a transfer', async () => {
+    await order('9.0.1-2');
     expect(said.map(({ message }) => message.kind)).toEqual(['package-version']);
     deliver();
     expect([installed, transfer()]).toMatchObject([['9.0.1-2'], { state: 'installing' }]);
   });
 
-  it('is refused while a node may not know the message', () => {
+  it('is refused while a node may not know the message', async () => {
     level = 11;
-    expect([order('9.0.1-2'), said]).toMatchObject([{ code: 'bad-request' }, []]);
+    expect([await order('9.0.1-2'), said]).toMatchObject([{ code: 'bad-request' }, []]);
   });
 
-  it('is checked by both nodes', () => {
-    expect(order('latest')).toMatchObject({ code: 'bad-request' });
+  it('is checked by both nodes', async () => {
+    expect(await order('latest')).toMatchObject({ code: 'bad-request' });
     carriers.get(beta)?.receive(alpha, { kind: 'package-version', version: '1 nginx' });
     expect([installed, said[0]?.message]).toMatchObject([[], { state: 'failed' }]);
   });
 });
 
 describe('a package', () => {
-  it('arrives whole on the other node, for root alone, and is installed there', () => {
-    expect(begin()).toMatchObject({ kind: 'done' });
+  it.each([alpha, beta])('does not hold the agent up while it is read for %s', async (node) => {
+    let hasWorked = false;
+    setImmediate(() => {
+      hasWorked = true;
+    });
+    expect([await begin(node), hasWorked]).toMatchObject([{ kind: 'done' }, true]);
+  });
+
+  it('is not installed if another installation has begun while it was copied', async () => {
+    const store = new PackageStore({
+      directory: join(root, alpha),
+      install: (build) => void installed.push(Object.keys(build).join()),
+    });
+    const sha256 = createHash('sha256').update(content).digest('hex');
+    const first = store.installFile(file, { name: 'a.deb', bytes: content.length, sha256 });
+    store.installVersion('9.0.1-2');
+    expect([await first, installed]).toEqual([expect.any(String), ['version']]);
+  });
+
+  it('arrives whole on the other node, for root alone, and is installed there', async () => {
+    expect(await begin()).toMatchObject({ kind: 'done' });
     deliver();
     expect(transfer()).toMatchObject({ state: 'installing', received: content.length });
     expect(installed).toEqual([join(root, 'beta', 'holdfast_9.0-1_amd64.deb')]);
     expect(readFileSync(installed[0] ?? '').equals(content)).toBe(true);
   });
 
-  it('whose installation fails there is told with what it said', () => {
+  it('whose installation fails there is told with what it said', async () => {
     vi.useFakeTimers();
-    begin();
+    await begin();
     deliver();
     writeFileSync(join(root, 'beta', 'install.log'), 'dpkg: the disk is full\n');
     writeFileSync(join(root, 'beta', 'install.code'), '1\n');
@@ -112,8 +132,8 @@ describe('a package', () => {
     });
   });
 
-  it('that was changed on its way is not installed', () => {
-    begin();
+  it('that was changed on its way is not installed', async () => {
+    await begin();
     deliver((message) =>
       message.kind === 'package-chunk' && message.at > 0
         ? { ...message, data: Buffer.from(message.data, 'base64').fill(0).toString('base64') }
@@ -126,8 +146,8 @@ describe('a package', () => {
     expect(installed).toEqual([]);
   });
 
-  it('whose chunks come twice is still the same', () => {
-    begin();
+  it('whose chunks come twice is still the same', async () => {
+    await begin();
     for (let next = said.shift(); next !== undefined; next = said.shift()) {
       const { from, to, message } = next;
       carriers.get(to)?.receive(from, message);
@@ -137,12 +157,12 @@ describe('a package', () => {
     expect(readFileSync(installed[0] ?? '').equals(content)).toBe(true);
   });
 
-  it('that others could change, or that is none, is not carried', () => {
-    expect(begin(beta, '/etc/passwd')).toMatchObject({ code: 'bad-request' });
-    expect(begin(beta, join(root, 'none.deb'))).toMatchObject({ code: 'bad-request' });
-    expect(begin(nodeId('gamma'))).toMatchObject({ code: 'not-found' });
+  it('that others could change, or that is none, is not carried', async () => {
+    expect(await begin(beta, '/etc/passwd')).toMatchObject({ code: 'bad-request' });
+    expect(await begin(beta, join(root, 'none.deb'))).toMatchObject({ code: 'bad-request' });
+    expect(await begin(nodeId('gamma'))).toMatchObject({ code: 'not-found' });
     chmodSync(file, 0o666);
-    expect(begin()).toMatchObject({
+    expect(await begin()).toMatchObject({
       code: 'bad-request',
       message: `${file}: users other than root can change it`,
     });
@@ -156,8 +176,8 @@ describe('a package', () => {
     expect(existsSync(join(root, 'beta'))).toBe(false);
   });
 
-  it('for the node itself is copied and installed from the copy', () => {
-    expect(begin(alpha)).toMatchObject({ kind: 'done' });
+  it('for the node itself is copied and installed from the copy', async () => {
+    expect(await begin(alpha)).toMatchObject({ kind: 'done' });
     expect(installed).toEqual([join(root, 'alpha', 'holdfast_9.0-1_amd64.deb')]);
   });
 });
