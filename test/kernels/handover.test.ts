@@ -61,6 +61,11 @@ ${slowOptions}resources:
 groups:
   site: { members: [ip, echo], warm-standby: true }
 `);
+  // A move to a node whose server is still starting is refused.
+  await cluster.until('the address and both servers run', async () => {
+    const { instances } = (await cluster.status()).facts;
+    return instances.filter(({ role }) => role === 'started').length === 3;
+  });
   const move = (to: string) => cluster.holdfast(alpha, 'resource', 'move', 'site', to, '--wait');
   await move('alpha');
   for (const [from, to] of [
