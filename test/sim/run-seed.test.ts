@@ -43,7 +43,7 @@ describe('run of a seed', () => {
     expect(checked.slice(0, plain.length)).toEqual(plain);
   });
 
-  it('finds nothing in some storms, with losses and takeovers in them', { timeout: 60_000 }, () => {
+  it('finds nothing in some storms, with losses and takeovers in them', () => {
     const results = [1, 2, 3, 4, 5, 6].map((seed) => run(seed, { profile: 'storm' }));
     expect(results.map((result) => result.failure)).toEqual(results.map(() => undefined));
     expect(results.reduce((sum, result) => sum + result.losses, 0)).toBeGreaterThan(3);
