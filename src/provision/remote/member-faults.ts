@@ -52,7 +52,7 @@ export function memberFaults(
   const isStranger = facts.member?.cluster === cluster && facts.member.clusterId !== clusterId;
   if (isStranger) {
     const text = `is node ${facts.member.node} of another cluster with the same name, ${cluster}`;
-    say('leftover', text, stateAside);
+    say('leftover', text, `if that is not needed any more: ${stateAside}`);
   }
   const { member } = facts;
   if (
