@@ -155,6 +155,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/services/coordination-examples.test.ts',
   'test/e2e/services/database-tutorial.test.ts',
   'test/e2e/services/drbd.test.ts',
+  'test/e2e/services/farm-firewall.test.ts',
   'test/e2e/services/farm-kinds.test.ts',
   'test/e2e/services/farm-load.test.ts',
   'test/e2e/services/farm-sticky.test.ts',

@@ -28,6 +28,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [20, '0.2.2146'],
   [21, '0.2.2225'],
   [22, '0.2.2274'],
+  [23, '0.2.2383'],
 ];
 
 export function firstVersionOf(level: number): string {

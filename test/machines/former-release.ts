@@ -15,7 +15,7 @@ export const firstRelease = 'cb7a3c4';
 /** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
 export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '111af4bf';
+export const lastRelease = '0f65c0ac';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -36,6 +36,7 @@ const releases: readonly string[] = [
   '47531e9c',
   'a3e6bded',
   '7961a4d9',
+  '111af4bf',
   lastRelease,
 ];
 

@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 23,
+    after: '0.2.2382',
+    changes: [
+      {
+        change:
+          'After `--finish`, other nodes [ask the ports of a farm](../concepts/watched-ports.md#farms). `status` and `check` warn when a firewall closes one',
+        remedy: 'open the port, or `holdfast set watch-ports=false`',
+      },
+    ],
+  },
+  {
     level: 22,
     after: '0.2.2273',
     changes: [

@@ -35,8 +35,8 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
   const own = faults.find(({ node }) => node === holder);
   const seen = faults.filter(({ node }) => observers.includes(node));
   const cause = (own ?? (seen.length === observers.length ? seen[0] : undefined))?.cause;
-  const health = healthLine(exposedPort, service.server);
-  const { checkedBy } = service.server;
+  const { checkedBy, declared } = service.server;
+  const health = declared === undefined ? healthLine(exposedPort, service.server) : undefined;
   return { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
 }
 
@@ -60,9 +60,9 @@ class PortNewsPart implements NodePart {
     const isEarly =
       this.#interruptedAt !== undefined && msBetween(this.#interruptedAt, now) < LASTING_MS;
     if (command.kind === 'fault' && isEarly) return;
-    const isDone = ({ sections, config }: ClusterState): boolean =>
-      isKnown(sections.of(exposed), command) ||
-      (command.kind === 'listens' && !watchedServers(config).has(command.server));
+    const isDone = (state: ClusterState): boolean =>
+      isKnown(state.sections.of(exposed), command) ||
+      (command.kind === 'listens' && !watchedServers(state).has(command.server));
     const entry = { kind: 'section', section: exposed.name, command, by: self, atMs } as const;
     this.#proposals.drop(keyOf(command));
     this.#proposals.add(keyOf(command), entry, isDone, now);

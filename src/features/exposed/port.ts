@@ -6,6 +6,7 @@ import { tcpCounters } from '../../runtime/tcp-counters.ts';
 import { costProtocol } from '../costs/model.ts';
 import { knock, type Reaction, takesConnections, visit } from './host/knock.ts';
 import { ListeningSockets } from './host/listening.ts';
+import type { WatchedServer } from './model/watched-servers.ts';
 import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
 import { type Service, servicesIn } from './node/services.ts';
 import { FarPort } from './port/far-port.ts';
@@ -47,7 +48,10 @@ class ExposedWatch implements Port {
     if (this.#watches.size === 0) return;
     const watches = [...this.#watches.values()];
     const isOwn = ({ service }: Watch): boolean => service.holder === this.#around.self;
-    if (!this.#isListing) void this.#list(watches.filter(isOwn), nowMs);
+    const own = watches.filter(isOwn);
+    for (const { service } of own) this.#declare(service.server);
+    const learned = own.filter(({ service }) => service.server.declared === undefined);
+    if (!this.#isListing) void this.#list(learned, nowMs);
     if (!this.#isAsking)
       void this.#askDue(
         watches.filter((it) => !isOwn(it)),
@@ -64,11 +68,15 @@ class ExposedWatch implements Port {
     this.#watches = new Map();
     for (const service of servicesIn(state)) {
       if (service.holder !== self && !service.observers.includes(self)) continue;
-      const key = `${service.server.primitive.id} ${service.run}`;
+      const key = `${service.server.primitive.id} ${service.addresses[0]} ${service.run}`;
       const watch = before.get(key) ?? { service, own: new OwnPorts(self, nowMs), far: new Map() };
       watch.service = service;
       this.#watches.set(key, watch);
     }
+  }
+
+  #declare({ primitive, declared: places }: WatchedServer): void {
+    if (places !== undefined) this.#report([{ kind: 'listens', server: primitive.id, places }]);
   }
 
   async #list(watches: readonly Watch[], nowMs: number): Promise<void> {
@@ -103,7 +111,7 @@ class ExposedWatch implements Port {
     );
     if (due.length === 0) return;
     for (const { far } of due) far.asked(nowMs);
-    const knocked = due.filter(({ port }) => !takesConnections(port));
+    const knocked = due.filter(({ port, watch }) => !takesConnections(port, watch.service.server));
     this.#isAsking = true;
     const knocks = knocked.length === 0 ? [] : knock(knocked.map(({ port }) => port));
     await Promise.all(

@@ -25,8 +25,8 @@ export interface PortReport extends Omit<ExposedPort, 'faults'> {
   readonly observers: readonly NodeId[];
   /** Undefined: nothing is known to be wrong. */
   readonly cause?: PortCause | undefined;
-  /** A value of `health` that asks this port. */
-  readonly health: string;
+  /** A value of `health` that asks this port. Undefined: the server is a balancer, which has no such setting. */
+  readonly health?: string | undefined;
   /** The resource whose `health` checks the server by a command or a socket. */
   readonly checkedBy?: ResourceId | undefined;
 }
@@ -43,48 +43,64 @@ export const featureStatus: FeatureStatus<ExposedProblemCode> = {
 };
 
 function byServer({ exposedPorts = [] }: StatusReport): readonly (readonly PortReport[])[] {
-  return [...Map.groupBy(exposedPorts, ({ server }) => server).values()];
+  return [...Map.groupBy(exposedPorts, ({ server, holder }) => `${server} ${holder}`).values()];
 }
 
 /** For a resource without a problem. Other nodes would ask a port that is closed to them in vain. */
 function adviceOf(ports: readonly PortReport[]): readonly Remedy[] {
   const first = ports.find(({ wasOpen }) => wasOpen) ?? ports[0];
   if (first === undefined || ports.some(({ cause }) => cause !== undefined)) return [];
-  const { server, holder, observers, checkedBy } = first;
+  const { server, holder, observers, checkedBy, health } = first;
   // A command may ask the port itself.
   if (checkedBy !== undefined) return [];
   const closed = ports.filter(({ wasOpen }) => !wasOpen && observers.length > 0).map(addressText);
-  const text = [
-    `${server} listens at ${listText(ports.map(addressText))} and has no health check: if it hangs, it is not restarted or moved`,
-    ...(closed.length === 0
+  const unreached =
+    closed.length === 0
       ? []
       : [
           `no other node has reached ${listText(closed)} yet: check the firewall of ${holder} first, and that the nodes have nftables`,
-        ]),
+        ];
+  if (health === undefined)
+    return unreached.map((text) => ({ text: `${server}: ${text}`, command: listRules(holder) }));
+  const text = [
+    `${server} listens at ${listText(ports.map(addressText))} and has no health check: if it hangs, it is not restarted or moved`,
+    ...unreached,
   ].join('; ');
-  return [{ text, command: setHealth(first) }];
+  return [{ text, command: setHealth(server, health) }];
 }
 
-/** One for each resource, about its first port that fails. */
+/** One for each resource and holder, about its first port that fails. */
 function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
   const failing = ports.filter(({ cause }) => cause !== undefined);
   const [first] = failing;
   if (first?.cause === undefined) return [];
-  const { server, checkedBy } = first;
+  const { server, holder, checkedBy, health } = first;
+  const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
+  const fault = `${faultText(first, first.cause)}${more}`;
+  if (health === undefined)
+    return [
+      problem('warning', 'port-fails', server, `${fault}. Nothing is moved`, listRules(holder)),
+    ];
   const effect =
     checkedBy === undefined
       ? `${server} has no health check, so nothing is restarted or moved`
       : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
-  const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
-  const text = `${faultText(first, first.cause)}${more}. ${effect}`;
   const isClosed = first.cause === 'refused' || first.cause === 'dropped';
   const once = isClosed
     ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
     : { text: 'to repair it once', command: `holdfast resource restart ${server}` };
-  const lasting = { text: 'to let the cluster act', command: setHealth(first) };
+  const lasting = {
+    text: 'to let the cluster act',
+    command: setHealth(checkedBy ?? server, health),
+  };
   // `health=off` would also remove the check that the resource has.
   const remedies = isClosed && checkedBy !== undefined ? [lasting] : [once, lasting];
-  return [{ ...problem('warning', 'port-fails', server, text, setHealth(first)), remedies }];
+  return [
+    {
+      ...problem('warning', 'port-fails', server, `${fault}. ${effect}`, lasting.command),
+      remedies,
+    },
+  ];
 }
 
 function faultText(report: PortReport, cause: PortCause): string {
@@ -101,6 +117,10 @@ function faultText(report: PortReport, cause: PortCause): string {
   return texts[cause];
 }
 
-function setHealth({ server, checkedBy = server, health }: PortReport): string {
-  return `holdfast resource set ${checkedBy} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
+function setHealth(resource: ResourceId, health: string): string {
+  return `holdfast resource set ${resource} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
+}
+
+function listRules(holder: NodeId): string {
+  return `on ${holder}: nft list ruleset`;
 }

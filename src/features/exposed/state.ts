@@ -13,10 +13,10 @@ export const exposed: Section<ExposedPorts, PortNews, ExposedPort> = {
   requests: {},
 
   empty: () => new Map(),
-  apply(state, news, { config }) {
+  apply(state, news, entry) {
     if (isKnown(state, news)) return unchanged;
     if (news.kind === 'listens') {
-      if (!watchedServers(config).has(news.server)) return unchanged;
+      if (!watchedServers(entry).has(news.server)) return unchanged;
       replacePorts(state, news);
       return applied;
     }
@@ -28,9 +28,9 @@ export const exposed: Section<ExposedPorts, PortNews, ExposedPort> = {
   load(state, items): void {
     for (const item of items) state.set(placeKey(item), item);
   },
-  configured(state, { config }): void {
+  configured(state, entry): void {
     for (const [key, { server, address }] of state) {
-      const floating = watchedServers(config).get(server)?.floating ?? [];
+      const floating = watchedServers(entry).get(server)?.floating ?? [];
       if (!floating.some((it) => it.address === address)) state.delete(key);
     }
   },

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Listening } from '../../../src/features/exposed/host/listening.ts';
 import { healthLine } from '../../../src/features/exposed/model/health-line.ts';
 import { watchedServers } from '../../../src/features/exposed/model/watched-servers.ts';
-import type { ExposedPort } from '../../../src/features/exposed/model.ts';
+import { DECLARED_LEVEL, type ExposedPort } from '../../../src/features/exposed/model.ts';
 import type { Service } from '../../../src/features/exposed/node/services.ts';
 import { FarPort } from '../../../src/features/exposed/port/far-port.ts';
 import { OwnPorts } from '../../../src/features/exposed/port/own-ports.ts';
@@ -22,8 +22,10 @@ rules:
   - together: { dependent: db, with: ip }
 ${more}`;
 const [alpha, beta, gamma] = [nodeId('alpha'), nodeId('beta'), nodeId('gamma')];
+const watchedIn = (text: string, level = DECLARED_LEVEL) =>
+  watchedServers({ config: configOf(text), level });
 const web = resourceId('web');
-const server = watchedServers(configOf(site())).get(web) ?? expect.fail('web is not watched');
+const server = watchedIn(site()).get(web) ?? expect.fail('web is not watched');
 const service: Service = {
   server,
   holder: alpha,
@@ -42,7 +44,7 @@ describe('the watched resources', () => {
     [site(', health: off'), ['db']],
     [site('', 'options: { watch-ports: false }'), []],
   ])('are those that are placed with an address and have no check of a port (%#)', (text, ids) => {
-    expect([...watchedServers(configOf(text)).keys()]).toEqual(ids);
+    expect([...watchedIn(text).keys()]).toEqual(ids);
   });
 
   it.each([
@@ -51,7 +53,23 @@ describe('the watched resources', () => {
     [address, 3306, 'mariadb-admin ping || mysqladmin ping'],
   ])('get a line for %s port %i that the configuration accepts', (at, port, line) => {
     expect(healthLine({ address: at, port }, server)).toBe(line);
-    expect(watchedServers(configOf(site(`, health: "${line}"`))).has(web)).toBe(port === 3306);
+    expect(watchedIn(site(`, health: "${line}"`)).has(web)).toBe(port === 3306);
+  });
+});
+
+describe('a farm', () => {
+  const farm = (mode: string) => `cluster: shop
+farms:
+  shop: { mode: ${mode}, listen: ["${address}/24:80", "[2001:DB8:0::1]/64:443"], on: [alpha, beta], to: ["192.0.2.20:80"] }`;
+
+  it('is watched at each entry of `listen`', () => {
+    const [balancer] = watchedIn(farm('tcp')).values();
+    expect(balancer?.declared?.map(({ port }) => port)).toEqual([80, 443]);
+  });
+
+  it('is not watched for UDP, nor beside nodes that would ignore its ports in the log', () => {
+    expect(watchedIn(farm('udp').replace(/, "\[.*443"/, '')).size).toBe(0);
+    expect(watchedIn(farm('tcp'), DECLARED_LEVEL - 1).size).toBe(0);
   });
 });
 

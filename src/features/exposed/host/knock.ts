@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { ask } from '../../../runtime/checks/ask.ts';
 import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
+import type { WatchedServer } from '../model/watched-servers.ts';
 import type { Place, PortCause } from '../model.ts';
 
 /** `unknown`: this node cannot ask. */
@@ -11,9 +12,12 @@ export type Reaction = 'open' | 'unknown' | Extract<PortCause, 'refused' | 'drop
 /** Longer than the first retransmission of a SYN. */
 const TIMEOUT_MS = 1500;
 
-/** Browsers open connections to this port that they never use, so web servers neither log nor count those. */
-export function takesConnections({ port }: Place): boolean {
-  return port === 80;
+/**
+ * Browsers open connections to this port that they never use, so web servers neither log nor count those. A balancer might pass
+ * each of them on to a back end.
+ */
+export function takesConnections({ port }: Place, { declared }: WatchedServer): boolean {
+  return port === 80 && declared === undefined;
 }
 
 /** Opens a connection and closes it without a request. It also finds a server that hangs. */

@@ -1,4 +1,5 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import type { Floating } from '../../../model/health/health-checks.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { works } from '../../../model/status.ts';
 import { observersOf } from '../../health/node/targets.ts';
@@ -18,7 +19,7 @@ export interface Service {
 }
 
 export function servicesIn(state: ClusterState): readonly Service[] {
-  const servers = watchedServers(state.config);
+  const servers = watchedServers(state);
   if (servers.size === 0 || state.level < EXPOSED_LEVEL) return [];
   const { instances, orders } = state.facts();
   const changing = new Set(orders.map(({ instance, node }) => `${instance} ${node}`));
@@ -30,16 +31,24 @@ export function servicesIn(state: ClusterState): readonly Service[] {
       !changing.has(`${it.instance} ${it.node}`),
   );
   const copies = Map.groupBy(steady, ({ instance }) => primitiveOf(instance));
-  return [...servers].flatMap(([id, server]): readonly Service[] => {
-    const held = server.floating.flatMap(({ resource, address }) =>
+  const serviceAt = (server: WatchedServer, floating: readonly Floating[]): readonly Service[] => {
+    const held = floating.flatMap(({ resource, address }) =>
       (copies.get(resource) ?? []).map((status) => ({ address, status })),
     );
-    const copy = copies.get(id)?.find(({ node }) => held.some((it) => it.status.node === node));
+    const copy = copies
+      .get(server.primitive.id)
+      ?.find(({ node }) => held.some((it) => it.status.node === node));
     if (copy === undefined) return [];
     const holder = copy.node;
     const here = held.filter(({ status }) => status.node === holder);
     const run = Math.max(copy.assignment ?? 0, ...here.map((it) => it.status.assignment ?? 0));
     const addresses = here.map(({ address }) => address);
     return [{ server, holder, addresses, run, observers: observersOf(state, holder) }];
-  });
+  };
+  // Each address of a farm moves by itself, and so has its own holder and its own run.
+  return [...servers.values()].flatMap((server) =>
+    server.declared === undefined
+      ? serviceAt(server, server.floating)
+      : server.floating.flatMap((one) => serviceAt(server, [one])),
+  );
 }

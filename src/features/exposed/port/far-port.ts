@@ -26,11 +26,11 @@ export class FarPort {
   }
 
   /** While all is well, only the first observer asks. */
-  isDue(port: ExposedPort, { observers, run }: Service, nowMs: number): boolean {
+  isDue(port: ExposedPort, { server, observers, run }: Service, nowMs: number): boolean {
     const isFaulty = port.faults.some((fault) => fault.run === run);
     const hasReported = port.faults.some((it) => it.run === run && it.node === this.#self);
     if (port.wasOpen && !isFaulty && observers[0] !== this.#self) return false;
-    const pauses = takesConnections(port) ? pausesMs.visit : pausesMs.knock;
+    const pauses = takesConnections(port, server) ? pausesMs.visit : pausesMs.knock;
     const failures = this.#failing?.count ?? 0;
     let pauseMs = isFaulty ? pauses.faulty : pauses.usual;
     if ((failures > 0 && !hasReported) || this.#unknowns > 0) pauseMs = pausesMs.suspect;

@@ -2,11 +2,16 @@ import type { PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { fullUnitOf, kindOf } from '../../../model/kinds/kinds.ts';
 import { covers, type Listening } from '../host/listening.ts';
-import { type ExposedPort, LASTING_MS, type Place, type PortNews, placeKey } from '../model.ts';
+import {
+  type ExposedPort,
+  LASTING_MS,
+  type Place,
+  PORTS_MAX,
+  type PortNews,
+  placeKey,
+} from '../model.ts';
 import type { Service } from '../node/services.ts';
 
-/** Maximum number of ports that are watched of one resource. */
-const PORTS_MAX = 8;
 /** Between two lists of the sockets while connections come and go, and while a server is new. */
 const BUSY_MS = 3000;
 const QUIET_MS = 30_000;

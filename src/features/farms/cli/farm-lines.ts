@@ -1,7 +1,9 @@
+import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import type { Cell, Row } from '../../../screen/table.ts';
 import type { BackEndState } from '../model/farm-status.ts';
+import { balancerName } from '../model.ts';
 import { addressPlaceText, type SeenAddress, type SeenFarm, seenFarms } from '../problems.ts';
 
 /** A farm for people and scripts. */
@@ -15,6 +17,8 @@ export interface FarmView {
   /** Back ends that the configuration names. */
   readonly named: readonly string[];
   readonly backEnds: readonly BackEndView[];
+  /** What `status` says of the hosts of its balancers, such as a closed port. Undefined: nothing. */
+  readonly hostTrouble?: readonly string[];
 }
 
 interface BackEndView {
@@ -27,7 +31,15 @@ interface BackEndView {
 }
 
 export function farmViews(status: StatusReport): readonly FarmView[] {
-  return seenFarms(status).map(viewOf);
+  const ofHosts = problemsOf(status).filter(
+    ({ code }) => code === 'need-unmet' || code === 'port-fails',
+  );
+  return seenFarms(status).map((farm) => {
+    const hostTrouble = ofHosts.flatMap(({ about, text }) =>
+      about === balancerName(farm.name) ? text : [],
+    );
+    return { ...viewOf(farm), ...(hostTrouble.length === 0 ? {} : { hostTrouble }) };
+  });
 }
 
 function viewOf(farm: SeenFarm): FarmView {
@@ -71,7 +83,12 @@ export function farmRow({ name, addresses, balancers, backEnds }: FarmView): Row
   return [name, count, addresses.map(addressPlaceText).join(', ')];
 }
 
-export function farmNoteLines({ name, addresses, balancers }: FarmView): readonly string[] {
+export function farmNoteLines({
+  name,
+  addresses,
+  balancers,
+  hostTrouble = [],
+}: FarmView): readonly string[] {
   const where = addresses.map(({ address, node, isUnknown }) =>
     isUnknown ? `it is unknown which node has ${address}` : `${node ?? 'no node'} has ${address}`,
   );
@@ -81,6 +98,7 @@ export function farmNoteLines({ name, addresses, balancers }: FarmView): readonl
   return [
     `farm ${name}: ${where.join(', ') || 'the cluster sets none of its addresses'}`,
     ...troubles,
+    ...hostTrouble,
   ].map((line) => safeText(line));
 }
 

@@ -7,6 +7,7 @@ import { missingConnections } from '../../../model/network/connections.ts';
 import { HOST_NEEDS_LEVEL } from '../../../model/readiness/host-needs.ts';
 import { primitivesOf } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
+import { watchedServers } from '../../exposed/model/watched-servers.ts';
 import { exposed } from '../../exposed/state.ts';
 import { observersOf } from '../../health/node/targets.ts';
 import { type Echo, echoIn } from '../model.ts';
@@ -32,7 +33,10 @@ export function targetsIn(state: ClusterState): readonly Target[] {
   known.set(config, addresses);
   if (addresses.length === 0) return [];
   const { instances, orders } = state.facts();
-  const ports = [...state.sections.of(exposed).values()];
+  // The ports of a farm are asked too rarely to replace the pings.
+  const ports = [...state.sections.of(exposed).values()].filter(
+    ({ server }) => watchedServers(state).get(server)?.declared === undefined,
+  );
   const isConnected = (node: NodeId): boolean =>
     state.member(node)?.presence === 'joined' &&
     missingConnections(state.member(node)?.attributes).length === 0;
