@@ -36,6 +36,7 @@ export const apt: PackageManager = {
   name: 'apt',
   format: 'deb',
   hint: (...packages) => `apt-get install ${packages.join(' ')}`,
+  restoreHint: (name) => `apt-get install --reinstall ${name}`,
   updateHint: (name) => `apt-get update && apt-get install ${name}`,
   cleanHint: 'apt-get clean',
   nameOf: (name) => name,

@@ -20,6 +20,8 @@ export interface PackageManager {
   readonly format: PackageFormat;
   /** What an administrator types to install packages. */
   hint(...packages: readonly string[]): string;
+  /** What an administrator types to get the files of a package back, whether it is still installed or not. */
+  restoreHint(name: string): string;
   /** What an administrator types to get the newest version of a package. */
   updateHint(name: string): string;
   /** What an administrator types to free disk space. */

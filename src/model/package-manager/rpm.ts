@@ -67,6 +67,7 @@ function dnfInstall(words: readonly string[], isMinimal: boolean): string {
 export const dnf: PackageManager = {
   name: 'dnf',
   hint: (...packages) => `dnf install ${packages.map(dnfName).join(' ')}`,
+  restoreHint: (name) => `dnf reinstall ${dnfName(name)} || dnf install ${dnfName(name)}`,
   updateHint: (name) => `dnf --refresh upgrade ${name}`,
   cleanHint: 'dnf clean all',
   nameOf: dnfName,
@@ -96,6 +97,7 @@ function zypperInstall(words: readonly string[], isMinimal: boolean): string {
 export const zypper: PackageManager = {
   name: 'zypper',
   hint: (...packages) => `zypper install ${packages.map(zypperName).join(' ')}`,
+  restoreHint: (name) => `zypper install --force ${zypperName(name)}`,
   updateHint: (name) => `zypper update ${name}`,
   cleanHint: 'zypper clean',
   nameOf: zypperName,

@@ -24,6 +24,8 @@ export interface HostFacts {
   readonly devices: readonly Device[] | undefined;
   readonly listeners: readonly Listener[] | undefined;
   readonly places?: AgentPlaces;
+  /** The needs were met before, so the package of a missing file may still be installed. */
+  readonly wereMet?: boolean;
 }
 
 /** The other needs wait this long for a mount that hangs. */
@@ -59,7 +61,7 @@ async function troubleOf(
   held: readonly HeldAddress[],
 ): Promise<Trouble | undefined> {
   const { kind, what } = need;
-  const { devices, listeners = [], places } = host;
+  const { devices, listeners = [], places, wereMet = false } = host;
   switch (kind) {
     case 'agent':
       return await agentTrouble(what, places ?? agentPlaces);
@@ -68,12 +70,12 @@ async function troubleOf(
       return (
         trouble && {
           text: trouble.text,
-          fix: trouble.isMasked ? `systemctl unmask ${what}` : installation(what),
+          fix: trouble.isMasked ? `systemctl unmask ${what}` : installation(what, wereMet),
         }
       );
     }
     case 'program':
-      return await programLack(what);
+      return await programLack(what, wereMet);
     case 'directory':
       return await missing(what, `there is no directory ${what}`, `mkdir -p ${what}`);
     case 'file':
@@ -123,22 +125,23 @@ async function agentTrouble(name: string, places: AgentPlaces): Promise<Trouble 
   return found.includes(undefined) ? undefined : found[0];
 }
 
-export async function programLack(program: string): Promise<Trouble | undefined> {
+export async function programLack(program: string, wasThere = false): Promise<Trouble | undefined> {
   const text = await programTrouble(program, { path: servicePath }, new UserPaths(PATH_MS)).catch(
     () => undefined,
   );
-  return text === undefined ? undefined : { text, fix: programFix(program, text) };
+  return text === undefined ? undefined : { text, fix: programFix(program, text, wasThere) };
 }
 
-function programFix(program: string, trouble: string): string {
+function programFix(program: string, trouble: string, wasThere: boolean): string {
   if (trouble.endsWith('not executable') && program.startsWith('/')) return `chmod +x ${program}`;
   const rival = rivalOf(program);
-  return `${installation(program)}${rival === undefined ? '' : ` && systemctl disable --now ${rival}`}`;
+  return `${installation(program, wasThere)}${rival === undefined ? '' : ` && systemctl disable --now ${rival}`}`;
 }
 
-function installation(name: string): string {
+function installation(name: string, wasThere: boolean): string {
   const known = packageOf(name);
-  return known === undefined ? `install ${name}` : installHint(known);
+  if (known === undefined) return `install ${name}`;
+  return wasThere ? localManager(readFileSync).restoreHint(known) : installHint(known);
 }
 
 function installHint(name: string): string {

@@ -115,6 +115,17 @@ test('resources that lack the same are named together, each with its first lack 
   ]);
 });
 
+test('a program that has vanished is restored also if its package is still installed', async () => {
+  const need: Need = {
+    resource: resourceId('db'),
+    kind: 'program',
+    what: '/usr/lib/postgresql/1/bin/postgres',
+  };
+  expect(await findLacks([need], { ...host, wereMet: true })).toMatchObject([
+    { fix: 'apt-get install --reinstall postgresql-1' },
+  ]);
+});
+
 test('a socket for IPv6 only leaves the port of IPv4 free', () => {
   expect(
     ['[::]:80', '*:80', '0.0.0.0:80'].map((other) => isConflict('192.0.2.1:80', other)),

@@ -22,6 +22,6 @@ export async function lostSinceStart(
   const needs = needsOn(state.config, facts).filter(
     ({ resource, kind }) => running.has(resource) && unnoticed.has(kind),
   );
-  const lacks = await findLacks(needs, { devices: undefined, listeners: undefined });
+  const lacks = await findLacks(needs, { devices: undefined, listeners: undefined, wereMet: true });
   return lacks.map((it) => ({ ...it, grade: 'risk', text: `${it.text}, so a restart would fail` }));
 }
