@@ -109,7 +109,10 @@ test('a gateway does not return to a node that has lost its forwarding at a boot
   await beta.powerOn();
   await expect.poll(named).toHaveLength(2);
   await cluster.untilCalm();
-  expect(await holdfast(alpha, ['why', 'gateway'])).toContain('the gateway does not forward');
+  // If its first ping was late, `why` names `reach` for ten seconds.
+  await expect
+    .poll(() => holdfast(alpha, ['why', 'gateway']), promised)
+    .toContain('the gateway does not forward');
   await expect(holdfast(alpha, ['node', 'standby', 'alpha', '--safe'])).rejects.toThrow(
     /does not forward/,
   );
