@@ -266,11 +266,16 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
 
 /** The stop of a failed instance ends its problem, and a slow log or start can keep clients waiting long after that. */
 function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
-  const { resources, assignments, facts } = status;
-  if (facts.failures.length === 0) return [];
+  const { resources, assignments, facts, own, lease } = status;
+  // The asked node stops a dead instance before the log has its failure.
+  const unreported = (own?.instances ?? []).filter(
+    ({ role, assignment }) => lease.standing && role === 'stopped' && assignment !== undefined,
+  );
+  const recovering = [...facts.failures, ...unreported];
+  if (recovering.length === 0) return [];
   const unitOfInstance = (instance: InstanceId): ResourceId | undefined =>
     chainTo(resources, primitiveOf(instance)).at(-1)?.id;
-  const units = new Set(facts.failures.map(({ instance }) => unitOfInstance(instance)));
+  const units = new Set(recovering.map(({ instance }) => unitOfInstance(instance)));
   const failing = facts.instances.filter(
     ({ failed, blocked }) => (failed ?? blocked) !== undefined,
   );

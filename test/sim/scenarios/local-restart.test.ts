@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
+import { seenStatus } from '../../../src/api/seen-status.ts';
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
@@ -65,7 +67,7 @@ function started(quality: AgentQuality = quick, shape: ClusterShape = {}) {
     operations,
     events,
     kill: () => world.kill(owner.index, db, true),
-    delayReports: () => streams.holdUp(owner.index, leader.index, LATE_MS),
+    delayReports: (ms = LATE_MS) => streams.holdUp(owner.index, leader.index, ms),
     untilStartBegins: () =>
       expect(cluster.simulation.waitFor(200, () => operations.begun.includes('start'), 1)).toBe(
         true,
@@ -79,6 +81,22 @@ function started(quality: AgentQuality = quick, shape: ClusterShape = {}) {
 }
 
 describe('a service that dies', () => {
+  it('is a problem on its node after a slow stop, also before the log has its failure', () => {
+    const { cluster, owner, kill, delayReports, failures } = started({
+      ...goodAgents,
+      slowness: 5,
+    });
+    delayReports(2000);
+    kill();
+    const isStopped = () =>
+      seenStatus(statusOf(cluster, owner)).facts.instances.some(
+        ({ instance, node, role }) => instance === db && node === owner.id && role === 'stopped',
+      );
+    expect(cluster.simulation.waitFor(1500, isStopped, 20)).toBe(true);
+    expect(failures()).toEqual([]);
+    expect(problemsOf(statusOf(cluster, owner)).map(({ about }) => about)).toContain('db');
+  });
+
   it('runs again before the log has its failure, and the history has the real times', () => {
     const { cluster, operations, kill, delayReports, failures, story, events } = started();
     delayReports();
