@@ -18,7 +18,7 @@ export type Concern =
   | ('nodes' | 'pair' | 'watchdogs' | 'witnesses')
   | ('addresses' | 'containers' | 'pgsql' | 'units' | 'health' | 'pausable')
   | ('copies' | 'standbys' | 'promotable' | 'notified' | 'preferences')
-  | ('disks' | 'webhooks' | 'tasks' | 'tickets' | 'discovery' | 'coordination');
+  | ('disks' | 'webhooks' | 'tasks' | 'tickets' | 'farms' | 'discovery' | 'coordination');
 
 /** The names of the parts of a cluster that a change of behaviour may concern. */
 export function concernedIn(
@@ -59,6 +59,7 @@ export function concernedIn(
     webhooks: ids(config.alerts?.filter(({ channel }) => channel.kind === 'webhook')),
     tasks: ids(config.tasks),
     tickets: ids(config.tickets),
+    farms: (config.farms ?? []).map(({ name }) => name),
     discovery: config.discovery === undefined ? [] : ['service discovery'],
     coordination: config.coordination === undefined ? [] : ['the coordination service'],
   };

@@ -29,6 +29,7 @@ export const levelChanges: readonly LevelChanges[] = [
         change:
           'After `--finish`, other nodes [ask the ports of a farm](../concepts/watched-ports.md#farms). `status` and `check` warn when a firewall closes one',
         remedy: 'open the port, or `holdfast set watch-ports=false`',
+        concerns: 'farms',
       },
     ],
   },
