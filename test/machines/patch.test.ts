@@ -12,7 +12,8 @@ import {
 } from './machine-cluster.ts';
 
 const farmIp = '10.77.0.101';
-const gapMaxMs = 500;
+/** nginx runs only once, so new clients wait for its move. The second repetition of their SYN must get an answer. */
+const gapMaxMs: Readonly<Record<string, number>> = { [floatingIp]: 3000, [farmIp]: 500 };
 const upgrade = 'apt-get -q update && apt-get -qy full-upgrade';
 const breakNginx = 'echo nonsense >/etc/nginx/conf.d/update.conf';
 const patch = ['cluster', 'patch', '--yes', '--settle=1s', '--', upgrade];
@@ -90,7 +91,8 @@ describe('cluster patch', { timeout: 400_000 }, () => {
     const gapsMs = report.gaps.flatMap((gap) => (gap.durationMs > 100 ? gap.durationMs : []));
     console.error(name, JSON.stringify({ polls, gapsMs, failures, ownStallMaxMs }));
     expect(overlaps.filter(({ evidence }) => evidence !== 'answers')).toEqual([]);
-    expect.soft(longestGapMs - ownStallMaxMs, name).toBeLessThan(gapMaxMs);
+    expect.soft(longestGapMs - ownStallMaxMs, name).toBeLessThan(gapMaxMs[name] ?? 0);
+    expect.soft(failures, name).not.toHaveProperty('ECONNREFUSED');
   }
 
   test('as a task, reboots one node after the other while clients get answers', async () => {
