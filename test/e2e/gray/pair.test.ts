@@ -1,5 +1,6 @@
 /** Two nodes, which commit nothing while the disk of a voter hangs. */
 import { expect, it, onTestFinished } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { STEADY_MS } from '../../../src/core/membership/crash-loop.ts';
 import { moveSite } from '../../bench/bench-cluster.ts';
 import { freezeLoopDisk, mountLoopDisk } from '../../lab/loop-disk.ts';
@@ -35,6 +36,35 @@ it('the only voter makes way when its disk hangs and its web server dies', async
   await cluster.untilCalm();
   await observer.waitForAnswer({ from: other.name });
   expect((await observer.stop()).overlaps).toEqual([]);
+});
+
+it('the only voter restarts a server that runs once, although its disk hangs', async () => {
+  const cluster = await TestCluster.up({
+    name: `grayr-${process.pid % 100_000}`,
+    hosts: 2,
+    config: `cluster: lab\nresources: { job: { agent: process, with: { command: /bin/sleep 4321 } } }\n`,
+    prepare: (host) => mountLoopDisk(host, stateDirectory),
+  });
+  onTestFinished(() => cluster.down());
+  const voter = cluster.host('alpha');
+  const pid = async () => (await voter.exec(['pgrep', '-xf', '/bin/sleep 4321'])).stdout.trim();
+  await cluster.untilCalm();
+  const first = await pid();
+  const thaw = await freezeLoopDisk(voter, stateDirectory);
+  let second = '';
+  try {
+    await cluster.until('alpha is behind', (status) =>
+      problemsOf(status).some(({ text }) => text.startsWith('alpha is behind')),
+    );
+    await voter.execOrThrow(['kill', '-KILL', first]);
+    await expect.poll(pid, { timeout: RECOVERY_MAX_MS }).not.toBeOneOf(['', first]);
+    second = await pid();
+  } finally {
+    thaw();
+  }
+  await cluster.until('the log has the failure', ({ facts }) => facts.failures.length === 1);
+  await cluster.untilCalm();
+  expect(await pid()).toBe(second);
 });
 
 it.each([

@@ -6,6 +6,7 @@ import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { downtimesOf } from '../../../src/timeline/timeline.ts';
 import { installBug } from '../bugs/bug.ts';
+import { grayFaults, onAll } from '../gray-faults.ts';
 import { Observer } from '../observer.ts';
 import { type AgentQuality, goodAgents } from '../operation-script.ts';
 import { hostNames, primitive } from '../sample-cluster.ts';
@@ -227,5 +228,47 @@ describe('a service that dies', () => {
     const joins = events().flatMap(({ what }) => (what.kind === 'node-joined' ? what : []));
     expect(joins.at(-1)).toMatchObject({ node: owner.id });
     expect(joins.at(-1)?.resumed).toBeUndefined();
+  });
+});
+
+describe('a service that dies while its node is behind', () => {
+  const faults = ['disk hangs', 'write errors', 'port blocked'] as const;
+
+  it.each(faults)('runs again if all nodes have the fault: %s', (fault) => {
+    const { cluster, operations, kill, failures } = started({ ...goodAgents, slowness: 3 });
+    const repair = onAll(cluster.simulation, grayFaults[fault]);
+    cluster.run(10_000);
+    expect(kill()).toBe(true);
+    cluster.untilActive(['db'], 1000);
+    cluster.run(10_000);
+    repair();
+    cluster.run(30_000);
+    expect(operations.begun).toEqual(['stop', 'start']);
+    // A write error ends the agent, and its report with it.
+    expect(failures()).toEqual(fault === 'write errors' ? [] : ['exit']);
+  });
+
+  it('runs again on the only voter of a pair', () => {
+    const resources = [primitive('db', { kind: 'process' })];
+    const cluster = new Cluster({ nodes: 2, machines, resources }).start();
+    const voter = cluster.leader();
+    const repair = grayFaults['disk hangs'](cluster.simulation, voter);
+    cluster.run(10_000);
+    expect(cluster.simulation.world.kill(voter.index, db, true)).toBe(true);
+    cluster.untilActive(['db'], 1000);
+    cluster.run(10_000);
+    repair();
+    cluster.untilWhole(20_000);
+  });
+
+  it('is left alone if the node may have missed a maintenance', () => {
+    const { cluster, owner, operations, kill } = started();
+    grayFaults['port blocked'](cluster.simulation, owner);
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    onAll(cluster.simulation, grayFaults['port blocked']);
+    cluster.run(10_000);
+    expect(kill()).toBe(true);
+    cluster.run(10_000);
+    expect(operations.begun).toEqual([]);
   });
 });

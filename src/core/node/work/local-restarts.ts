@@ -7,6 +7,8 @@ import type { Reports } from './reports.ts';
 
 /** The report of a death waits at most this long for the stop: clients and floating addresses need it soon. */
 export const CLEAN_UP_MS = 50;
+/** The same while the log cannot take the report. A stop that hangs must still lead to an eviction (R20, R21). */
+const CLEAN_UP_WITHOUT_LOG_MS = 1000;
 
 interface Around {
   readonly reports: Pick<Reports, 'failure'>;
@@ -18,6 +20,7 @@ interface Around {
 interface Held {
   readonly failure: FoundFailure;
   readonly since: Instant;
+  readonly until: Instant;
 }
 
 /**
@@ -34,14 +37,15 @@ export class LocalRestarts {
   }
 
   deadline(): Instant | undefined {
-    return earliest(...[...this.#held.values()].map(({ since }) => addMs(since, CLEAN_UP_MS)));
+    return earliest(...[...this.#held.values()].map(({ until }) => until));
   }
 
   /** Returns whether a restart begins. Then this class reports the failure. */
   holds(failure: FoundFailure, context: NodeContext): boolean {
     const { instance, assignment, action, byLease } = failure;
     if (action !== 'exit' || byLease || !this.#mayRestart(failure, context)) return false;
-    this.#held.set(instance, { failure, since: context.now });
+    const until = addMs(context.now, hasLog(context) ? CLEAN_UP_MS : CLEAN_UP_WITHOUT_LOG_MS);
+    this.#held.set(instance, { failure, since: context.now, until });
     this.#around.execute({ kind: 'restart', instance, assignment, action: 'stop' }, context);
     return true;
   }
@@ -59,15 +63,15 @@ export class LocalRestarts {
   /** Reports the failures that cannot wait any longer. */
   advance(context: NodeContext): void {
     for (const held of this.#held.values()) {
-      const isLate = context.now >= addMs(held.since, CLEAN_UP_MS);
+      const isLate = context.now >= held.until;
       if (isLate || !this.#mayRestart(held.failure, context)) this.#report(held, false, context);
     }
   }
 
   #mayRestart({ instance, assignment }: FoundFailure, context: NodeContext): boolean {
-    const { state, self, raft, wallMs } = context;
-    const hasLog = raft.leader !== undefined && !abstains(context) && !isBehind(context, self);
-    if (!hasLog || !this.#around.isOrdinary(context)) return false;
+    const { state, self, wallMs } = context;
+    const isInformed = !abstains(context) && (hasLog(context) || hasMissedNothing(context));
+    if (!isInformed || !this.#around.isOrdinary(context)) return false;
     const isOwned = state.instance(instance, self)?.assignment === assignment;
     return isOwned && state.mayRestartLocally(instance, self, wallMs);
   }
@@ -77,4 +81,16 @@ export class LocalRestarts {
     this.#around.reports.failure(failure, context.incarnation, context, { since, isRestarted });
     context.changed();
   }
+}
+
+function hasLog(context: NodeContext): boolean {
+  return context.raft.leader !== undefined && !isBehind(context, context.self);
+}
+
+/** Whether the heartbeats show that no node has applied more than this one. A missed entry could be a stop or a maintenance. */
+function hasMissedNothing({ view, state }: NodeContext): boolean {
+  if (view?.leaseMs === undefined) return false;
+  return view.peers.every(
+    ({ heard, progress }) => !heard || (progress !== undefined && progress.applied <= state.index),
+  );
 }
