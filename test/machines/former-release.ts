@@ -73,7 +73,10 @@ async function build(commit: string, directory: string): Promise<string> {
     symlinkSync(join(projectRoot, 'node_modules'), join(sources, 'node_modules'));
   } else await runOrThrow(['npm', 'ci', '--silent', '--ignore-scripts', '--prefix', sources]);
   const outdir = join(directory, 'packages');
-  await runOrThrow([process.execPath, join(sources, 'build/package.ts'), '--outdir', outdir]);
+  const script = join(sources, 'build/package.ts');
+  // Most of a build is compression. The first releases have no flags to save it.
+  const flags = readFileSync(script, 'utf8').includes('--fast') ? ['--fast', '--format=deb'] : [];
+  await runOrThrow([process.execPath, script, ...flags, '--outdir', outdir]);
   return (await runOrThrow(['sh', '-c', 'ls "$1"/*.deb', 'sh', outdir])).trim();
 }
 
