@@ -95,6 +95,10 @@ describe('two nodes of which one votes', () => {
     expect(presentSurvival(two(farm))?.text).toBe(
       'if alpha fails, the floating addresses that may not overlap stop until it is back',
     );
+    const beside = `${farm}\nresources: { cache: { agent: "systemd:redis" } }`;
+    expect(presentSurvival(two(beside))?.text).toBe(
+      'if alpha fails, all services stop until it is back',
+    );
   });
 
   test('has nothing to say where all services continue on either node', () => {

@@ -131,20 +131,27 @@ function outageText({ voters, config }: SurvivalFacts, lasting: readonly string[
   if (config.options.onLeaseLost === 'keep') {
     return `if ${who} fails, its services stop until it is back`;
   }
-  const except = lasting.length === 0 ? '' : ` except ${listText(lasting)}`;
   const kept = config.resources
     .filter(({ id }) => settingsOf(config, id).onLeaseLost === 'keep')
     .map(({ id }) => id);
-  const ending = config.resources.filter(({ id }) => !lasting.includes(id)).flatMap(primitivesOf);
-  // The balancers of a farm continue, which does not help its clients.
-  const areAddresses =
-    lasting.length > 0 && ending.every(({ agent }) => kindOf(agent).setsAddresses);
+  const ending = config.resources.filter(({ id }) => !lasting.includes(id));
+  // The balancers of a farm continue, which does not help its clients without its address.
+  const losesAddress = ending.some(isOnlyAddresses);
+  const serving = config.resources
+    .filter((resource) => !ending.includes(resource) && !(losesAddress && isCopied(resource)))
+    .map(({ id }) => id);
+  const except = serving.length === 0 ? '' : ` except ${listText(serving)}`;
+  const areAddresses = lasting.length > 0 && ending.every(isOnlyAddresses);
   const which = areAddresses
     ? 'the floating addresses that may not overlap'
     : `all services${except}`;
   const verb = kept.length === 1 ? 'continues' : 'continue';
   const also = kept.length === 0 ? '' : `; ${listText(kept)} ${verb} where another node runs it`;
   return `if ${who} fails, ${which} stop until it is back${also}`;
+}
+
+function isOnlyAddresses(resource: ResourceConfig): boolean {
+  return primitivesOf(resource).every(({ agent }) => kindOf(agent).setsAddresses);
 }
 
 /** Copies that run on every node do not need the lease. */
