@@ -208,7 +208,13 @@ type CoreHappening =
       /** The links as people write them: `net0=192.0.2.1`. */
       readonly links: readonly string[];
     }
-  | { readonly kind: 'level-raised'; readonly level: number; readonly by: string }
+  | {
+      readonly kind: 'level-raised';
+      readonly level: number;
+      /** The former level. An older program records the same entry without it, so no decision may depend on it. */
+      readonly from?: number;
+      readonly by: string;
+    }
   /** Of two voters one goes on without the other. */
   | {
       readonly kind: 'went-alone';

@@ -26,7 +26,14 @@ import {
 
 const farmAddress = '10.77.0.120';
 /** The feature levels that brought each. */
-const since = { overlap: 5, coordination: 6, farms: 7, discovery: 7, tasks: 7 } as const;
+const since = {
+  overlap: 5,
+  coordination: 6,
+  farms: 7,
+  discovery: 7,
+  tasks: 7,
+  farmPorts: 23,
+} as const;
 
 const packages = new TestPackages();
 let current: string;
@@ -114,6 +121,9 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const { stdout: findings } = await host.exec(['holdfast', 'doctor', '--json']);
       const hasChanged = level >= since.tasks && level < CRON_LEVEL;
       expect(findings.includes('task odd is due on fewer days'), findings).toBe(hasChanged);
+      expect(findings.includes('ask the ports of a farm'), findings).toBe(
+        level >= since.farms && level < since.farmPorts,
+      );
       if (level >= since.coordination) {
         const get = ['holdfast', 'tree', 'get', '/hello'];
         await until('the data is there', async () => (await host.execOrThrow(get)) === 'world');

@@ -1,5 +1,6 @@
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import type { ClusterEvent } from '../../model/event.ts';
 import { listText } from '../../model/reason-text.ts';
 import { onFailOfMonitor, onFailOfOperation } from '../../model/resources/on-fail.ts';
 import { allPrimitives, primitivesOf } from '../../model/resources/resources.ts';
@@ -13,13 +14,19 @@ const NAMED_MS = 30 * 86_400_000;
 /** Number of names in one finding. */
 const NAMES_MAX = 5;
 
-/** The changes of the last upgrade, and of the next rise of the feature level, that concern this cluster. */
+/** The changes of recent upgrades, and of the next rise of the feature level, that concern this cluster. */
 export async function upgradeFindings(
   config: ClusterConfig,
   { upgrade, facts, wallMs }: Pick<StatusReport, 'upgrade' | 'facts' | 'wallMs'>,
+  events: readonly Pick<ClusterEvent, 'atMs' | 'what'>[] = [],
 ): Promise<readonly Finding[]> {
   const { level = 1, members } = facts;
-  const from = upgrade !== undefined && wallMs - upgrade.atMs < NAMED_MS ? upgrade.from : level;
+  // The status knows only an upgrade from below level 13.
+  const rises = events.flatMap(({ what, atMs }) =>
+    what.kind === 'level-raised' ? { from: what.from ?? level, atMs } : [],
+  );
+  const recent = rises.concat(upgrade ?? []).filter(({ atMs }) => wallMs - atMs < NAMED_MS);
+  const from = Math.min(level, ...recent.map((rise) => rise.from));
   const to = Math.max(level, ...members.map((member) => member.level ?? 1));
   const ofFeatures = await Promise.all(
     commandFeatures.map((it) => it.upgradeChanges?.(config) ?? []),

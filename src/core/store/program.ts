@@ -39,6 +39,6 @@ export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
     for (const { node } of state.members.list) followPresence(state, node);
   }
   state.sections.raised(from, entryOf(state));
-  record(state, atMs, { kind: 'level-raised', level, by });
+  record(state, atMs, { kind: 'level-raised', level, from, by });
   return applied;
 }

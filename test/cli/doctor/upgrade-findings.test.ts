@@ -49,6 +49,24 @@ test('it names only what this cluster has known otherwise, for 30 days', async (
   expect(await texts(13, 10, 31 * DAY_MS)).toEqual([]);
 });
 
+test('it finds a later upgrade in the events, also of a cluster that was created after level 13', async () => {
+  const farm = configOf(
+    'cluster: shop\nfarms: { shop: { on: [alpha], listen: ["192.0.2.10/24:80"], to: ["192.0.2.21:80"] } }',
+  );
+  const { facts, wallMs } = calm();
+  const after = async (agoMs: number, from?: number) => {
+    const what = { kind: 'level-raised', level: 23, from, by: 'root' } as const;
+    const status = { facts: { ...facts, level: 23, members: [] }, wallMs };
+    const findings = await upgradeFindings(farm, status, [{ atMs: wallMs - agoMs, what }]);
+    return findings.map(({ text }) => text);
+  };
+  expect(await after(DAY_MS, 22)).toEqual([
+    expect.stringMatching(/ports of a farm.*concerns shop$/),
+  ]);
+  expect(await after(31 * DAY_MS, 22)).toEqual([]);
+  expect(await after(DAY_MS)).toEqual([]);
+});
+
 test('it names them before they change, while the level is kept', async () => {
   const announced = (await texts(10)).filter((text) =>
     text.startsWith('once the upgrade is finished, '),
