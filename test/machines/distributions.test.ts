@@ -35,7 +35,7 @@ describe('the signed repository', () => {
     const settings = `Dir "${root}"; APT::Architecture "${architecture}"; APT::Architectures { "${architecture}"; }; APT::Sandbox::User "root";`;
     writeFileSync(join(root, 'apt.conf'), settings);
     const script = `cd "$0" && export APT_CONFIG="$0/apt.conf" && apt-get update --error-on=any && apt-get download holdfast &&
-      dpkg --root="$0" --log=/dev/null --force-architecture --unpack holdfast_*_${architecture}.deb`;
+      dpkg-deb --extract holdfast_*_${architecture}.deb "$0"`;
     await runOrThrow(['sh', '-c', script, root], { timeoutMs: longMs });
   }
 
