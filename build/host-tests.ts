@@ -19,6 +19,7 @@ export const aloneInSoak: readonly string[] = [
   'test/e2e/gray/pair.test.ts',
   'test/e2e/gray/service-node.test.ts',
   'test/e2e/many-nodes.test.ts',
+  'test/e2e/updates/updates.test.ts',
   'test/machines/former-releases.test.ts',
   'test/machines/hiccups-application.test.ts',
   'test/machines/hiccups-cheap.test.ts',
@@ -27,6 +28,7 @@ export const aloneInSoak: readonly string[] = [
   'test/machines/pair-life.test.ts',
   'test/machines/pair-returns.test.ts',
   'test/machines/patch.test.ts',
+  'test/machines/postgresql.test.ts',
   'test/machines/restart.test.ts',
 ];
 
