@@ -24,6 +24,7 @@ import {
   until,
 } from './machine-cluster.ts';
 
+const labName = `former-${process.pid % 100_000}`;
 const farmAddress = '10.77.0.120';
 /** The feature levels that brought each. */
 const since = {
@@ -83,12 +84,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const level = await levelOf(release);
       const text = configOf(level, hosts);
       const system = { hosts, packages: ['haproxy'] };
-      const old = await MachineCluster.up(
-        'test-former',
-        await packages.former(release),
-        system,
-        text,
-      );
+      const old = await MachineCluster.up(labName, await packages.former(release), system, text);
       cluster = old;
       const host = old.running;
       if (release === firstRelease) await holdfast(host, ...longerLease);
@@ -160,7 +156,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
 test('a pair with a shared witness of the last release is upgraded, and still fails over', async () => {
   const deb = await packages.former(lastRelease);
   const text = `${config}nodes: { gamma: { role: witness } }\n`;
-  const old = await MachineCluster.up('test-former', deb, {}, text, 'gamma');
+  const old = await MachineCluster.up(labName, deb, {}, text, 'gamma');
   cluster = old;
   const [host, , witness] = old.lab.hosts as [Host, Host, Host];
   const ran = await services(old);
