@@ -22,7 +22,7 @@ beforeEach(async () => {
   isOpen = () => false;
   unanswering = undefined;
   agent.refuse = (request) => {
-    if (['status', 'config', 'state'].includes(request.kind)) return undefined;
+    if (['status', 'config', 'state', 'events'].includes(request.kind)) return undefined;
     if (request.kind === 'read-section') return { kind: 'section', version: 1, value: {} };
     if (request.kind !== 'ask-host' || request.question.kind !== 'check-up') {
       return apiError('denied', BEGUN);
