@@ -8,7 +8,7 @@ import { History } from './history.ts';
 import { type LogPosition, RaftLog } from './log.ts';
 import { Outbox } from './outbox.ts';
 import { Repair } from './repair.ts';
-import type { RaftSettings } from './settings.ts';
+import { type RaftSettings, slowWriteMaxMs } from './settings.ts';
 
 /** Shared by all roles: the durable state of one node, and the outbox of the present step. */
 export class RaftCore {
@@ -91,6 +91,16 @@ export class RaftCore {
     const { voters, learners } = this.log.configuration.configuration;
     const isTwo = voters.length === 2 && learners.length === 0;
     return this.settings.repairsPairs === true && isTwo && this.isVoter;
+  }
+
+  /**
+   * How much longer than usual a wait for any disk lasts after a slow write of this node: nodes often share their storage. A write
+   * may have to wait for the one before it, and so take twice as long.
+   */
+  get diskPatienceMs(): number {
+    const { lastWriteMs } = this.outbox;
+    const isSlow = lastWriteMs >= this.settings.electionMinMs / 2;
+    return isSlow && lastWriteMs <= slowWriteMaxMs(this.settings) ? 2 * lastWriteMs : 0;
   }
 
   /** Its log is whole, and has the entry that admitted it. */

@@ -1,7 +1,7 @@
 import { addMs, type Instant, latest, msBetween } from '../../base/instant.ts';
 import type { Prng } from '../../base/prng.ts';
 import { FED_HEARTBEAT_MS } from './feeding.ts';
-import type { RaftSettings } from './settings.ts';
+import { type RaftSettings, slowWriteMaxMs } from './settings.ts';
 
 /** Between two ranks: the request of the first one has arrived before the second one would begin. */
 const ROUND_TRIPS_PER_RANK = 1.5;
@@ -36,6 +36,7 @@ export class LeaderWatch {
   #queuedAt: Instant | undefined;
   /** Where the last random delay of near voters was in its range, from 0 to 1. */
   #chance = 0;
+  #termsWithoutLeader = 0;
 
   constructor(settings: RaftSettings, prng: Prng, campaignAt: Instant) {
     this.#settings = settings;
@@ -87,7 +88,27 @@ export class LeaderWatch {
     this.#heardAt = now;
     this.#isSilent = false;
     this.#restMs = restMs;
+    this.#termsWithoutLeader = 0;
     this.#arm(now);
+  }
+
+  /**
+   * A write has ended. Candidates and voters write before they speak, and if that outlasts the timeout, each election is replaced by the next.
+   * So a slow write gives the present one more time. A quick candidate notices slow voters only by the terms that have passed.
+   */
+  awaitElection(diskPatienceMs: number, isCandidate: boolean, now: Instant): void {
+    if (this.#termsWithoutLeader === 0) return;
+    const passed = isCandidate ? this.#termsWithoutLeader - 1 : 0;
+    const extraMs = diskPatienceMs + passed * this.#settings.electionMaxMs;
+    if (extraMs > 0) this.rearm(addMs(now, Math.min(extraMs, slowWriteMaxMs(this.#settings))));
+  }
+
+  termBegun(): void {
+    this.#termsWithoutLeader += 1;
+  }
+
+  elected(): void {
+    this.#termsWithoutLeader = 0;
   }
 
   /** A whole election timeout from now. */

@@ -408,9 +408,9 @@ export class Leadership {
    * certainly hangs: if the disks of all nodes are slow, a change of leader costs more than it helps.
    */
   #watchDisk(now: Instant): void {
-    const { log, outbox, settings } = this.#core;
+    const { log, outbox, settings, diskPatienceMs } = this.#core;
     const waitedMs = outbox.diskLagMs(now);
-    if (waitedMs < settings.electionMaxMs) {
+    if (waitedMs < settings.electionMaxMs + diskPatienceMs) {
       this.#handOverAtLagMs = undefined;
       return;
     }

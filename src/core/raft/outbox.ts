@@ -47,6 +47,12 @@ export class Outbox {
   #nextTicket = 1;
   /** The commit index in the last write; undefined before the first one. */
   #writtenCommit: number | undefined;
+  #lastWriteMs = 0;
+
+  /** How long the last finished write took, in milliseconds. */
+  get lastWriteMs(): number {
+    return this.#lastWriteMs;
+  }
 
   /** The ticket of this step's write, if the step makes one. */
   get ticket(): number {
@@ -112,12 +118,13 @@ export class Outbox {
    * All writes up to `ticket` are on disk: releases their replies, except those of a former term, for which no node
    * waits. Returns the index up to which these writes bring the log on disk.
    */
-  persisted(ticket: number, term: number): number {
+  persisted(ticket: number, term: number, now: Instant): number {
     assert(ticket < this.#nextTicket, 'raft: a ticket that was never given');
     let stableTo = 0;
     while (this.#pending[0] !== undefined && this.#pending[0].ticket <= ticket) {
       const [done] = this.#pending.splice(0, 1);
       if (done === undefined) break;
+      this.#lastWriteMs = msBetween(done.since, now);
       stableTo = Math.max(stableTo, done.stableTo);
       for (const { to, message } of done.replies) {
         if (message.term === term) this.send(to, message);

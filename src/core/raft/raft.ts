@@ -355,6 +355,7 @@ export class Raft<Data extends SnapshotData = string>
 
   #campaign(isTransfer: boolean, now: Instant): void {
     this.#role = new Candidacy(this.#core, isTransfer);
+    this.#watch.termBegun();
     this.#watch.rearm(now);
   }
 
@@ -379,6 +380,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#stepDown('newer-term', now);
     this.#refusedBy = undefined;
     this.#role = new Candidacy(this.#core, false, claim);
+    this.#watch.termBegun();
     this.#watch.rearm(now);
   }
 
@@ -394,6 +396,7 @@ export class Raft<Data extends SnapshotData = string>
     const { outbox, term } = this.#core;
     if (outcome === 'won') {
       outbox.note({ kind: 'election-won', term });
+      this.#watch.elected();
       const claim = this.#role.kind === 'candidate' ? this.#role.claim : undefined;
       this.#role = { kind: 'leader', leadership: new Leadership(this.#core, now, claim) };
     } else if (outcome === 'lost') {
@@ -656,6 +659,7 @@ export class Raft<Data extends SnapshotData = string>
     this.#role = { kind: 'follower', leader: undefined };
     this.#receiver.forget();
     this.#core.enterTerm(term);
+    this.#watch.termBegun();
   }
 
   #stepDown(reason: StepDownReason, now: Instant): void {
@@ -675,13 +679,14 @@ export class Raft<Data extends SnapshotData = string>
 
   #persisted(ticket: number, now: Instant): void {
     const { log, outbox, repair, term } = this.#core;
-    log.stableTo(outbox.persisted(ticket, term));
+    log.stableTo(outbox.persisted(ticket, term, now));
     repair.persisted(ticket);
     if (this.#role.kind === 'leader') {
       this.#role.leadership.persisted();
-    } else if (this.#role.kind === 'candidate') {
-      this.#judgeElection(this.#role.persisted(ticket), now);
+      return;
     }
+    this.#watch.awaitElection(this.#core.diskPatienceMs, this.#role.kind === 'candidate', now);
+    if (this.#role.kind === 'candidate') this.#judgeElection(this.#role.persisted(ticket), now);
   }
 
   #confirmLeadership(id: number, byLeader: boolean, now: Instant): void {

@@ -53,6 +53,11 @@ export const defaultRaftSettings: RaftSettings = {
   maxUncommittedEntries: 10_000,
 };
 
+/** Elections and leaders adapt to writes that take up to this long. A longer one has hung. */
+export function slowWriteMaxMs({ electionMaxMs }: RaftSettings): number {
+  return 5 * electionMaxMs;
+}
+
 /** Ends the program if settings contradict each other: they are computed, never typed by a person. */
 export function assertSettings(settings: RaftSettings): void {
   assert(settings.heartbeatMs > 0, 'raft: the heartbeat interval must be positive');
