@@ -89,9 +89,14 @@ async function synchronizedPair(): Promise<readonly [primary: Host, peer: Host]>
 
 async function expectAllCommits(): Promise<void> {
   const confirmed = writer.commits.map(({ number }) => String(number));
-  const client = new SqlClient(cluster.lab, application);
   const statement = `select string_agg(number::text, ',') from entries`;
-  const answer = await client.ask(statement, 120_000).finally(() => client.close());
+  let answer = '';
+  // The client gives a new connection two seconds, and one monitor can keep the emulated processor busy for longer.
+  await cluster.until('the database answers', async () => {
+    const client = new SqlClient(cluster.lab, application);
+    answer = await client.ask(statement, 120_000).finally(() => client.close());
+    return true;
+  });
   const there = new Set(answer.split(','));
   expect(confirmed.filter((number) => !there.has(number))).toEqual([]);
   expect(watch.twoPrimaries).toEqual([]);
