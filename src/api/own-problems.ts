@@ -5,6 +5,7 @@ import { mustRunOnce } from '../model/lease/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
+import { namedCause } from './behind-problems.ts';
 import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
@@ -69,8 +70,18 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     demote: `has demoted its promoted copies and stopped its exclusive resources${except}`,
     stop: `has stopped its exclusive resources${except}`,
   }[options.onLeaseLost === 'pause' ? 'stop' : options.onLeaseLost];
-  const text = `${self} has lost its lease and ${what}: too few voters receive its heartbeats`;
-  return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
+  const [cause, advice] = isOnlyBehind(status)
+    ? ['it is behind', 'holdfast doctor']
+    : ['too few voters receive its heartbeats', 'holdfast link status'];
+  const text = `${self} has lost its lease and ${what}: ${cause}`;
+  return [problem('critical', 'lease-lost', self, text, advice)];
+}
+
+/** The node has a working link to each peer, so the voters have refused its lease on purpose. */
+function isOnlyBehind(status: StatusReport): boolean {
+  const { peers, links, self } = status;
+  const isLinked = peers.every(({ node }) => links.some(({ peer, up }) => up && peer === node));
+  return isLinked && namedCause(status, self) !== undefined;
 }
 
 /** Without a leader or a quorum, the problem about that says it. */

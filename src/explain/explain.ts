@@ -80,7 +80,7 @@ function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | 
   const own = input.assignments.filter((item) => primitives.includes(item.resource));
   if (own.length === 0) return explainRemoved(input, resource);
   if (!input.quorate) {
-    const text = `no quorum: this node cannot reach a majority of the voters, so no decision about ${resource} is possible`;
+    const text = `no quorum: no majority of the voters confirms the writes of this node, so no decision about ${resource} is possible`;
     const reason: Reason = { rule: 'no-quorum', policy: 'stop' };
     return { ...explained('unknown', reason, text, 'holdfast quorum status'), causes: [reason] };
   }

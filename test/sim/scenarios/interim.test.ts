@@ -512,6 +512,19 @@ describe('a voter that returns with a hanging disk', () => {
   });
 });
 
+describe('a node that loses its lease behind a blocked port', () => {
+  it('does not blame its heartbeats', () => {
+    const { cluster, other } = pair(1);
+    moveTo(cluster, other);
+    grayFaults['port blocked'](cluster.simulation, other);
+    cluster.run(5000);
+    expect(cluster.simulation.world.kill(other.index, instanceId('db'), true)).toBe(true);
+    cluster.run(20_000);
+    const lost = problemsOf(statusOf(cluster, other)).find(({ code }) => code === 'lease-lost');
+    expect(lost?.text).toMatch(/resources: it is behind$/);
+  });
+});
+
 describe('a node that learns from a heartbeat that it is lost, and does not get the log', () => {
   function lostWithoutLog(wasOwner: boolean): ReturnType<typeof pair> {
     const { cluster, voter, other } = pair(1);
