@@ -9,9 +9,6 @@ import { exit, type StandInContext, StandInError } from './stand-in.ts';
 /** Maximum time to wait for an agent that restarts, and for an answer. */
 const PATIENCE_MS = 5000;
 const RETRY_MS = 100;
-/** Maximum time to wait until a majority has stored an attribute: enough for an election on busy hosts. */
-const CONFIRM_MS = 10_000;
-const CONFIRM_POLL_MS = 50;
 
 type Cluster = Omit<StandInContext, 'environment' | 'print'>;
 
@@ -57,11 +54,7 @@ function forOtherPrograms(cluster: Cluster): Cluster {
   return {
     ...cluster,
     local,
-    setAttribute: (change) => {
-      const until = performance.now() + CONFIRM_MS;
-      const pause = (): Promise<boolean> => sleep(CONFIRM_POLL_MS, performance.now() < until);
-      return setConfirmed(change, { ...cluster, local }, { pause });
-    },
+    setAttribute: (change) => setConfirmed(change, { ...cluster, local }),
   };
 }
 

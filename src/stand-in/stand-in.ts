@@ -1,12 +1,5 @@
 import type { LocalReport } from '../api/requests.ts';
-
-/** Without a node: of the cluster. Without a value: deleted. */
-export interface AttributeChange {
-  readonly node: string | undefined;
-  readonly name: string;
-  readonly value: string | undefined;
-  readonly scope: 'incarnation' | 'kept';
-}
+import type { AttributeChange } from '../client/stored-attribute.ts';
 
 /** The means of a stand-in: questions and requests to the agent of this node, and output. */
 export interface StandInContext {

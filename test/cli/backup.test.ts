@@ -70,3 +70,16 @@ test('a restore names the nodes whose attributes it cannot restore yet', async (
   expect(out).toContain('warning: the attributes of delta, echo are not restored');
   expect(out).toContain(`holdfast backup restore ${path('larger')}`);
 });
+
+test('a restored attribute survives a power cut of all nodes directly after the command', async () => {
+  const { cluster } = served;
+  const { hosts } = cluster.simulation;
+  await served.run('backup', 'create', path('whole'));
+  writeBackup(path('later'), { ...readBackup(path('whole')), kept: { '': { season: 'spring' } } });
+  for (const { disk } of hosts) disk.quality = { syncMinMs: 400, syncMaxMs: 400 };
+  expect((await served.run('backup', 'restore', path('later'), '--yes')).exitCode).toBe(0);
+  for (const host of hosts) host.powerOff();
+  for (const host of hosts) host.powerOn();
+  cluster.run(20_000);
+  expect(served.status.facts.kept?.['']?.season).toBe('spring');
+});

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { attributesOf, storeAttribute, waitingFor } from '../../src/client/stored-attribute.ts';
 import type { Host } from '../lab/host.ts';
 import { KernelCluster, slowOptions } from './kernel-cluster.ts';
 
@@ -18,10 +19,11 @@ interface Change {
 
 const attribute: Change = {
   name: 'attribute',
-  write: (host, number) =>
-    cluster
-      .client(host)
-      .ask('set-attribute', { name: 'count', value: `n${number}`, scope: 'kept' }),
+  write: async (host, number) => {
+    const change = { node: undefined, name: 'count', value: `n${number}`, scope: 'kept' } as const;
+    const waiting = waitingFor(10_000 * cluster.lab.slow);
+    expect(await storeAttribute(change, attributesOf(cluster.client(host)), waiting)).toBe(true);
+  },
   read: async (host) =>
     Number(/\bn(\d+)/.exec(await cluster.holdfast(host, 'attribute', 'list'))?.[1]),
 };

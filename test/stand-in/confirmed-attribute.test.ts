@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { AttributeChange } from '../../src/client/stored-attribute.ts';
 import { PendingProposals } from '../../src/core/node/log/pending-proposals.ts';
 import { Attributes } from '../../src/core/node/work/attributes.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { setConfirmed } from '../../src/stand-in/confirmed-attribute.ts';
-import type { AttributeChange } from '../../src/stand-in/stand-in.ts';
 import { FakeContext } from '../core/node/fake-context.ts';
 import { alpha, beta } from '../core/store/store-world.ts';
 

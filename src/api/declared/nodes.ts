@@ -86,6 +86,8 @@ export const nodeRequests = {
         : undefined,
     text: ({ name, node = 'the cluster', value }: Values): string =>
       `${value === undefined ? 'delete' : 'set'} attribute ${name} of ${node}`,
+    means:
+      '`done`: the asked node has the value. It is stored only when the `facts` of `GET /v1/local` show it',
   },
   /** For resource agents: answered from the applied state of the asked node, without the leader. */
   local: {

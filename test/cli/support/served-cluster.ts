@@ -84,7 +84,7 @@ export class ServedCluster {
   }
 
   #answer(host: number, request: ApiRequest): ApiResponse {
-    const isRepeated = request.kind === 'status' || request.kind === 'read-section';
+    const isRepeated = ['status', 'read-section', 'local'].includes(request.kind);
     if (isRepeated) this.cluster.simulation.runFor(BETWEEN_MS);
     const answer = this.cluster.askAndWait(host, request, ANSWER_MAX_MS);
     return answer ?? apiError('unavailable', `no answer to ${request.kind}`);

@@ -2,6 +2,7 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
+import { attributesOf, storeAttribute } from '../../../client/stored-attribute.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { nodeId } from '../../../model/ids.ts';
@@ -129,7 +130,10 @@ export default class BackupRestore extends ChangeCommand {
     this.log(`${dryRun ? 'would set' : 'sets'} ${name} of ${whose} to ${value}`);
     if (dryRun) return;
     const target = node === '' ? undefined : node;
-    await this.client.ask('set-attribute', { node: target, name, value, scope: 'kept' });
+    const change = { node: target, name, value, scope: 'kept' } as const;
+    if (await storeAttribute(change, attributesOf(this.client))) return;
+    const message = `the cluster has not confirmed ${name} of ${whose}, so the restore is incomplete`;
+    throw new UserError('timeout', message, 'check "holdfast status", and run the restore again');
   }
 
   #showTickets({ tickets }: BackupContent, { facts }: StatusReport): void {
