@@ -19,8 +19,8 @@ const pure = [
 const progress = 'test/progress-note.ts';
 const unit = {
   setupFiles: [progress],
-  // Bound what hangs; they say nothing about speed, because the machine may be busy.
-  testTimeout: 120_000,
+  // Bound what hangs; they say nothing about speed, because the machine may be busy. The soak has many more cases for each property.
+  testTimeout: process.env.HOLDFAST_RUNS === undefined ? 120_000 : 3_600_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 60_000 } },
 };

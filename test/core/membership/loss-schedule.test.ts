@@ -18,7 +18,7 @@ describe('the loss of a member', () => {
     // The schedules are not idle.
     expect(takeovers).toBeGreaterThan(60);
     expect(releases).toBeGreaterThan(60);
-  }, 60_000);
+  });
 
   /** With the first seed to try, to keep it short: rare bugs take about a hundred schedules. */
   const mutations: readonly (readonly [LossMutation, number, number])[] = [

@@ -10,7 +10,7 @@ describe('the promise of a majority', () => {
       }),
       runs(100),
     );
-  }, 60_000);
+  });
 
   const mutations: readonly (readonly [Mutation, number])[] = [
     ['promises-forgotten', 30],

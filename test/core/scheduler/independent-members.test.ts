@@ -58,7 +58,7 @@ test('independent members never run on two nodes, and come to rest whatever happ
     }),
     runs(60),
   );
-}, 120_000);
+});
 
 test('the failure of an independent member restarts only that member', () => {
   fc.assert(

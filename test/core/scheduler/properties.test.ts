@@ -120,7 +120,7 @@ describe('the scheduler, for any cluster', () => {
       }),
       cases,
     );
-  }, 120_000);
+  });
 
   test('never starts what may run once on two nodes, whatever happens, and comes to rest after it', () => {
     fc.assert(
@@ -137,7 +137,7 @@ describe('the scheduler, for any cluster', () => {
       }),
       cases,
     );
-  }, 120_000);
+  });
 
   test('blames a colocation only for scores that it can cause', () => {
     fc.assert(
@@ -158,7 +158,7 @@ describe('the scheduler, for any cluster', () => {
       }),
       cases,
     );
-  }, 120_000);
+  });
 
   test('moves nothing when a node comes back, and nothing on nodes that do not matter', () => {
     fc.assert(
@@ -179,7 +179,7 @@ describe('the scheduler, for any cluster', () => {
       }),
       cases,
     );
-  }, 120_000);
+  });
 
   test('gives equal plans for equal snapshots, whatever the order of keys, members and facts', () => {
     fc.assert(
@@ -203,7 +203,7 @@ describe('the scheduler, for any cluster', () => {
       }),
       cases,
     );
-  }, 120_000);
+  });
 });
 
 function reversedKeys<T extends object>(value: T): T {

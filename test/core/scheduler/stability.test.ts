@@ -139,7 +139,7 @@ describe('a plan is stable', () => {
       }),
       cases,
     );
-  }, 60_000);
+  });
 
   test('moves nothing twice without a new fact', () => {
     fc.assert(
@@ -155,7 +155,7 @@ describe('a plan is stable', () => {
       }),
       cases,
     );
-  }, 60_000);
+  });
 
   test('is the same whatever the order in which nodes and rules were written', () => {
     fc.assert(
@@ -172,7 +172,7 @@ describe('a plan is stable', () => {
       }),
       cases,
     );
-  }, 60_000);
+  });
 
   // Where rules or room let only one of two have its way, the one that is written first has it: hence without those.
   test('moves nothing that runs when resources are written in another order', () => {
@@ -188,7 +188,7 @@ describe('a plan is stable', () => {
       }),
       cases,
     );
-  }, 60_000);
+  });
 });
 
 describe('what once went to and fro', () => {
