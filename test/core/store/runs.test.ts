@@ -288,4 +288,10 @@ describe('any changes, losses and disarmed times', () => {
     );
     fc.assert(property, runs(100));
   }, 600_000);
+
+  it('end an update whose turn waits for the new owner of its former service', () => {
+    const world = new RunWorld();
+    runSeed(world, new Prng(330_808_279));
+    expect(world.done).toEqual(expect.arrayContaining(nodes.map((node) => `start e on ${node}`)));
+  });
 });

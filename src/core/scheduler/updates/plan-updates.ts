@@ -1,4 +1,5 @@
 import { healthChecks } from '../../../model/health/health-checks.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { Plan, PlannedAction, Snapshot } from '../../../model/plan.ts';
 import { updateRules } from '../../../model/updates/update-rules.ts';
 import type {
@@ -13,9 +14,11 @@ import type { Unit } from '../units.ts';
 import { singleCourse } from './single-course.ts';
 import { unitOf } from './switchovers.ts';
 import { updateCopies } from './update-copies.ts';
-import { UpdateCourse } from './update-course.ts';
+import { type Course, UpdateCourse } from './update-course.ts';
 
 export type PlannedUpdates = Pick<Plan, 'updates' | 'updateCommands' | 'recheckAtMs'>;
+
+const ending: Course = { steps: [{ kind: 'end' }], wait: undefined, isActive: true, times: [] };
 
 /**
  * The next steps of all updates, from the facts and the actions of the plan. Of resources that depend on each other only one
@@ -29,6 +32,7 @@ export function planUpdates(
   const { situation, written } = considered;
   const all = situation.facts.updates ?? [];
   const actions = Map.groupBy(planned, ({ instance }) => instance);
+  const blocked = planned.filter(({ blockedBy }) => blockedBy?.rule === 'waits-for-former-name');
   const inTurn = new Set(
     all.filter(({ turns }) => turns.length > 0).map((it) => unitOf(situation, it)),
   );
@@ -65,7 +69,7 @@ export function planUpdates(
           isAroundInTurn: related.some((other) => inTurn.has(other)),
         }).decide()
       : singleCourse(input, fellows);
-    const { steps, wait, isActive } = course;
+    const { steps, wait, isActive } = waitsForItself(update, blocked) ? ending : course;
     if (steps.length > 0) commands.push({ kind: 'update', resource, follows, steps });
     if (rule.hasTurns ? steps.some(({ kind }) => kind === 'begin') : isActive) inTurn.add(unit);
     times.push(...course.times);
@@ -83,6 +87,22 @@ export function planUpdates(
   }
   const recheckAtMs = times.length === 0 ? undefined : Math.min(...times);
   return { updates, ...(commands.length > 0 && { updateCommands: commands }), recheckAtMs };
+}
+
+/**
+ * Whether a turn waits for a resource that has got the former service of this one, and so for the copies whose turns come later.
+ * The store drops such an update if it sees the service change hands. It cannot for a clone that was removed and added again while it ran.
+ */
+function waitsForItself(
+  { primitives, halt }: UpdateStatus,
+  blocked: readonly PlannedAction[],
+): boolean {
+  const isOwn = (instance: InstanceId): boolean => primitives.includes(primitiveOf(instance));
+  const isCircular = ({ instance, blockedBy: by }: PlannedAction): boolean =>
+    by?.rule === 'waits-for-former-name' &&
+    !primitives.includes(by.resource) &&
+    [instance, by.instance].every(isOwn);
+  return halt === undefined && blocked.some(isCircular);
 }
 
 function partOf(
