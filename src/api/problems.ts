@@ -147,7 +147,7 @@ function quorumProblems(status: StatusReport): readonly StatusProblem[] {
         ? 'Is a disk full, or are packets of this node lost?'
         : `${self} is behind: ${behindText(own)}`;
     const cause = isStalled(status)
-      ? `${stall}; nothing can be started or changed. ${question}`
+      ? `${stall}; nothing can be started or changed on ${self}. ${question}`
       : `${mute} cannot write; nothing can be started or changed`;
     const text = `no quorum: ${reached.length} of ${raft.voters.length} voters are reachable, but ${cause}`;
     return [problem('critical', 'no-quorum', undefined, text, 'holdfast doctor')];
