@@ -110,7 +110,7 @@ export const causes: readonly Cause[] = [
     // What agents told of a node ends with its incarnation.
     excludes: ['alpha remains the same'],
     kind: 'quorum',
-    text: /cannot reach a majority/,
+    text: /no majority of the voters confirms/,
     stage: 9,
     inject: (cluster) => {
       healers.set(cluster, cluster.faults.isolate(desk));
