@@ -29,6 +29,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [21, '0.2.2225'],
   [22, '0.2.2274'],
   [23, '0.2.2383'],
+  [24, '0.2.2411'],
 ];
 
 export function firstVersionOf(level: number): string {

@@ -15,7 +15,7 @@ export const firstRelease = 'cb7a3c4';
 /** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
 export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '0f65c0ac';
+export const lastRelease = '3a5f6b18';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -37,6 +37,7 @@ const releases: readonly string[] = [
   'a3e6bded',
   '7961a4d9',
   '111af4bf',
+  '0f65c0ac',
   lastRelease,
 ];
 

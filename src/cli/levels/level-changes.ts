@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 24,
+    after: '0.2.2410',
+    changes: [
+      {
+        change:
+          'A resource that must be with a member of a group does not start while an order keeps that member from starting',
+        remedy: 'give the rule a score if it is only a preference',
+      },
+    ],
+  },
+  {
     level: 23,
     after: '0.2.2382',
     changes: [

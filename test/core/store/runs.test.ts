@@ -289,6 +289,13 @@ describe('any changes, losses and disarmed times', () => {
     fc.assert(property, runs(100));
   }, 600_000);
 
+  it('free the successor of a run that gets its definition back during an update', () => {
+    const world = new RunWorld();
+    runSeed(world, new Prng(1_301_927_136));
+    expect(world.done).toContain('start c on alpha');
+    expect(world.done.filter((step) => step.startsWith('start b'))).toHaveLength(1);
+  });
+
   it('end an update whose turn waits for the new owner of its former service', () => {
     const world = new RunWorld();
     runSeed(world, new Prng(330_808_279));

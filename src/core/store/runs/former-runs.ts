@@ -21,6 +21,7 @@ import { hasFormerDefinition } from './run-notes.ts';
 /** A change that adds more resources with one agent is not taken for a rename with new parameters. */
 const ALIKE_MAX = 16;
 const UNCLONED_LEVEL = 20;
+const TAKEN_BACK_LEVEL = 24;
 
 export function followChange(state: State, before: ClusterConfig, config: ClusterConfig): void {
   const { runs } = state;
@@ -89,7 +90,8 @@ class Change {
     const id = primitiveOf(run.instance);
     const remains = isConfigured(this.#config, run.instance);
     const former = remains ? undefined : (run.former ?? this.#placeOf(id));
-    const isOutdated = !remains || hasFormerDefinition(this.#state, run);
+    const isOutdated =
+      !remains || (hasFormerDefinition(this.#state, run) && !this.#isTakenBack(run));
     const all = isOutdated ? [...(run.successors ?? []), ...this.#successorsOf(run), id] : [];
     const successors = [...new Set(all)].filter(
       (other) => this.#has(other) && (other !== id || !remains),
@@ -103,6 +105,14 @@ class Change {
     const kept = new Set(present && identityOf(present, this.#repeated).keys);
     return identityOf(definition, this.#repeated).keys.some(
       (key) => !kept.has(key) && this.#byKey.has(key),
+    );
+  }
+
+  /** Whether a run has the configured definition again, while an update still counts it among the copies with another one. */
+  #isTakenBack(run: RunRecord): boolean {
+    const state = this.#state;
+    return (
+      state.level >= TAKEN_BACK_LEVEL && !hasFormerDefinition({ ...state, updates: undefined }, run)
     );
   }
 
