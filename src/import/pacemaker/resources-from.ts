@@ -12,6 +12,7 @@ import type {
 import { isPort } from '../../model/config-file/read-bundle.ts';
 import { resourceId } from '../../model/ids.ts';
 import { isAddress } from '../../model/network/ip-address.ts';
+import { isImageName } from '../../model/text/image-name.ts';
 import type { Place } from '../notes.ts';
 import { childNamed, childrenNamed, type Element } from './element.ts';
 import { cloneNames, metaFrom, noteForeign, readMetas } from './meta-from.ts';
@@ -172,6 +173,12 @@ function bundleFrom(element: Element, from: ResourcesFrom): BundleConfig | undef
   const { name: engine = 'podman', attributes = {} } = container ?? {};
   if (attributes.image === undefined) {
     notes.at(element).leftOut(`bundle ${written}: it has no image`);
+    return undefined;
+  }
+  if (!isImageName(attributes.image)) {
+    notes
+      .at(element)
+      .leftOut(`bundle ${written}: '${attributes.image}' is not the name of an image`);
     return undefined;
   }
   const [child] = childrenNamed(element, 'primitive');

@@ -45,6 +45,18 @@ test('whatever stands in the values of a configuration, its import can be read a
   fc.assert(property, runs(25));
 });
 
+test.each([
+  ['image', 'a=b', "'a=b' is not the name of an image"],
+  ['options', '--init x y', "'y' is not an option"],
+  ['host-netmask', '33', 'host-netmask=33 is not a netmask'],
+  ['replicas', '200', 'the host names of more than 128 replicas'],
+])('a bundle with %s="%s" gives a note and a valid file', (name, value, note) => {
+  const odd = xml.replace(new RegExp(` ${name}="[^"]*"`), ` ${name}="${value}"`);
+  const text = importedText(importConfig(parseCib(odd), 0, 'cluster'));
+  expect(readConfig(text).kind).toBe('valid');
+  expect(text).toContain(note);
+});
+
 test('a value that is named like a property of every object is a value', () => {
   const hostile = xml
     .replace('value="stop_only"', 'value="constructor"')

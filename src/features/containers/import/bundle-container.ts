@@ -6,9 +6,12 @@ import { isName } from '../../../model/ids.ts';
 import { isIpv4 } from '../../../model/network/ip-address.ts';
 import { isSecretName, SECRET_MASK } from '../../../model/security/mask-secrets.ts';
 import { splitWords } from '../../../model/text/words.ts';
-import { isVolume, optionRefusal, readPort } from '../model/container.ts';
+import { isStrayWord, isVolume, optionRefusal, readPort } from '../model/container.ts';
 
 type Texts = Readonly<Record<string, string>>;
+
+/** Each replica lists the names of all, so more of them would not fit into a configuration. */
+const NAMED_MAX = 128;
 
 /** The address of each replica, counted as Pacemaker counts: x.254 is followed by (x+1).1. Empty without a range. */
 export function replicaAddresses(
@@ -30,12 +33,14 @@ export function replicaAddresses(
   return [];
 }
 
-export function addressParameters({ network }: BundleConfig, ip: string): Texts {
+export function addressParameters({ network }: BundleConfig, ip: string, place: Place): Texts {
   const { netmask, interface: device } = network;
   const bits = (mask: string): number =>
     mask.split('.').flatMap((part) => Number(part).toString(2).match(/1/g) ?? []).length;
   const prefix = netmask !== undefined && isIpv4(netmask) ? bits(netmask) : netmask;
-  return { ip: prefix === undefined ? ip : `${ip}/${prefix}`, ...(device ? { device } : {}) };
+  const isPrefix = /^(?:[12]?\d|3[0-2])$/.test(String(prefix));
+  if (netmask !== undefined && !isPrefix) place.leftOut(`host-netmask=${netmask} is not a netmask`);
+  return { ip: isPrefix ? `${ip}/${prefix}` : ip, ...(device ? { device } : {}) };
 }
 
 /** The parameters of the agent `container` for one replica, as Pacemaker would have given them to the engine. */
@@ -50,7 +55,9 @@ export function containerParameters(
   const network = mode === undefined || isName(mode) ? mode : undefined;
   if (network !== mode) place.leftOut(`network=${mode} has no counterpart`);
   const own = addresses[replica];
-  const names = addresses.map((address, i) => `--add-host=${id}-${i}:${address}`);
+  const named = addresses.length > NAMED_MAX ? [] : addresses;
+  if (named !== addresses) place.leftOut(`the host names of more than ${NAMED_MAX} replicas`);
+  const names = named.map((address, i) => `--add-host=${id}-${i}:${address}`);
   const words = own === undefined ? options : [`--hostname=${id}-${replica}`, ...names, ...options];
   const lists = {
     ports: portsOf(bundle, network, own, place),
@@ -119,7 +126,8 @@ function optionsOf(
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const why = optionRefusal(word);
     if (why === undefined) {
-      options.push(word);
+      if (isStrayWord(word, options.at(-1))) place.leftOut(`'${word}' is not an option`);
+      else options.push(word);
       continue;
     }
     const whole = withoutValue.test(word) ? word : `${word}=${rest.shift() ?? ''}`;

@@ -143,7 +143,7 @@ function convert(bundle: BundleConfig, { defaults }: ClusterConfig, source: Sour
     const members = [
       ...(ip === undefined
         ? []
-        : [primitive('address', name(`ip-${i}`), addressParameters(bundle, ip))]),
+        : [primitive('address', name(`ip-${i}`), addressParameters(bundle, ip, place))]),
       container(name(`container-${i}`), i),
     ];
     const own = count === 1 ? id : name(String(i));

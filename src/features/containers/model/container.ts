@@ -1,6 +1,7 @@
 import { isName } from '../../../model/ids.ts';
 import { isAddress } from '../../../model/network/ip-address.ts';
 import { SECRET_SCHEME, secretOfParameter } from '../../../model/security/secret-names.ts';
+import { isImageName } from '../../../model/text/image-name.ts';
 import { splitWords } from '../../../model/text/words.ts';
 import { type Limit, readLimits } from './limits.ts';
 
@@ -140,10 +141,6 @@ function portCount(range: string): number {
   return first < 1 || last > 65_535 ? 0 : last - first + 1;
 }
 
-export function isImageName(text: string): boolean {
-  return /^[\w[][\w.:/@[\]-]*$/.test(text);
-}
-
 function* problemsOf(spec: ContainerSpec): Generator<ContainerProblem> {
   const { image, pull, network, workdir, stopSignal, health } = spec;
   if (image.trim() !== '' && !isImageName(image)) {
@@ -195,13 +192,16 @@ function* optionProblems(options: readonly string[]): Generator<ContainerProblem
   for (const [i, option] of options.entries()) {
     const hint = optionRefusal(option);
     if (hint !== undefined) yield { key: 'options', message: `${option} cannot be used`, hint };
-    // podman would take such a word as the image, and the real image as its command.
-    const isValue = /^-[^=]+$/.test(options[i - 1] ?? '');
-    if (option === '--' || !(option.startsWith('-') || isValue)) {
+    if (isStrayWord(option, options[i - 1])) {
       const hint = 'each value needs its own option: --cap-add=NET_ADMIN --cap-add=NET_RAW';
       yield { key: 'options', message: `'${option}' is not an option`, hint };
     }
   }
+}
+
+/** Whether a word is neither an option nor its value. podman would take it as the image, and the real image as its command. */
+export function isStrayWord(word: string, before = ''): boolean {
+  return word === '--' || !(word.startsWith('-') || /^-[^=]+$/.test(before));
 }
 
 /** Anywhere else the container would get the text `secret://NAME` itself, perhaps as its password. */

@@ -1,7 +1,7 @@
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
 import { quotedWord } from '../../../../import/quoted-word.ts';
-import { isImageName } from '../../model/container.ts';
+import { isImageName } from '../../../../model/text/image-name.ts';
 import type { Project } from './project.ts';
 import { readDeploy } from './read-deploy.ts';
 import { type Variables, variableParameters } from './read-environment.ts';
