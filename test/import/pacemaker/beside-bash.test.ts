@@ -185,7 +185,7 @@ test('a script gives the calls that bash makes, or a note, or a refusal', () => 
       expect(levels?.map(({ attributes }) => attributes.devices)).toEqual(callsInBash(script));
       counts.same += 1;
     }),
-    runs(200),
+    { ...runs(200), examples: [[`C=1; f() { C=2; }; C=3 f; pcs ${LEVEL} x "$C"`]] },
   );
   expect(counts.same / counts.all).toBeGreaterThan(0.25);
 });

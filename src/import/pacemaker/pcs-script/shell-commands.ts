@@ -168,8 +168,12 @@ class ScriptReader {
     const command = { ...found, isConditional: isConditional || found.isConditional };
     const body = this.#functions.get(found.words[0] ?? '')?.body;
     if (body === undefined) return this.#program(command);
-    this.#variables.forget(prefixes.flatMap(({ raw }) => assignment.exec(raw)?.[1] ?? []));
-    return this.#call(body, command);
+    const lent = prefixes.flatMap(({ raw }) => assignment.exec(raw)?.[1] ?? []);
+    this.#variables.forget(lent);
+    const succeeds = this.#call(body, command);
+    // Shells differ in whether these variables get their former values back.
+    this.#variables.forget(lent);
+    return succeeds;
   }
 
   /** Expands the word now, and returns how to assign it. */
