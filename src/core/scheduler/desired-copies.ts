@@ -1,3 +1,4 @@
+import { sortedBy } from '../../base/order.ts';
 import type { CloneConfig, ClusterConfig } from '../../model/config.ts';
 import { defaultNode } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -173,7 +174,7 @@ function holdersOf(clone: CloneConfig, snapshot: Snapshot): readonly Holder[] {
     clone,
     status.members.map(({ node }) => node),
   );
-  return status.members.map((member): Holder => {
+  return sortedBy(status.members, ({ node }) => node).map((member): Holder => {
     const { node } = member;
     const isHere = member.presence === 'joined';
     const own = isHere ? copies.filter((copy) => copy.node === node) : [];
@@ -243,7 +244,7 @@ function notesOf(
 /** Clones that no longer have `replace-after`, or no longer exist. */
 function forgotten({ status }: Snapshot, clones: readonly ReplacingClone[]): readonly CopyNote[] {
   const names = new Set(clones.map(({ id }) => copyAttribute(id)));
-  return status.members.flatMap(({ node }) =>
+  return sortedBy(status.members, ({ node }) => node).flatMap(({ node }) =>
     copyAttributesIn(status.kept?.[node] ?? {})
       .filter((name) => !names.has(name))
       .map((name): CopyNote => ({ node, name, value: undefined })),
