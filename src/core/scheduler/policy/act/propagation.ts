@@ -1,7 +1,7 @@
 import { soleLocation } from '../assign/view.ts';
-import { effects } from '../constrain/constraints.ts';
+import { type Colocation, effects } from '../constrain/constraints.ts';
 import type { Node, Resource } from '../read/cluster.ts';
-import { topOf } from '../read/tree.ts';
+import { primitivesIn, topOf } from '../read/tree.ts';
 import { roles } from '../roles.ts';
 import { INFINITE } from '../scores.ts';
 import { type Action, type Cause, type Link, orderActions } from './action.ts';
@@ -179,11 +179,7 @@ export class Propagation {
     if (action.isRunnable || action.resource === undefined) return;
     if (action.task !== 'start' && action.task !== 'promote') return;
     const top = topOf(action.resource, true);
-    for (const child of top.children) {
-      const own = firstAction(this.#bench, child, action.task);
-      if (own === undefined || own.isRunnable) return;
-    }
-    for (const colocation of this.#bench.assignment.colocations.withThis(top)) {
+    for (const colocation of this.#unmetColocations(action.resource, action.task)) {
       if (colocation.score < INFINITE) continue;
       // A rule about a role that the primary never has does not place the dependent, and does not stop it.
       if (colocation.primaryRole >= roles.unpromoted && !hasRoles(top)) continue;
@@ -191,6 +187,23 @@ export class Propagation {
       const task = colocation.dependentRole === roles.promoted ? 'promote' : 'start';
       this.#block(colocation.dependent, task, { kind: 'colocation', colocation, by: action });
     }
+  }
+
+  /** Pacemaker looks only at the colocations with a whole unit, and starts the dependent of a member of a group alone. */
+  #unmetColocations(resource: Resource, task: string): readonly Colocation[] {
+    const {
+      assignment: { colocations },
+      cluster,
+    } = this.#bench;
+    const top = topOf(resource, true);
+    const isBlocked = (part: Resource): boolean =>
+      firstAction(this.#bench, part, task)?.isRunnable === false;
+    const withWhole = top.children.every(isBlocked) ? colocations.withThis(top) : [];
+    if (cluster.input.placing === undefined || top.kind !== 'group') return withWhole;
+    const withMembers = primitivesIn(resource)
+      .filter(isBlocked)
+      .flatMap((member) => colocations.own(member, 'withThis'));
+    return [...withWhole, ...withMembers.filter(({ dependent }) => topOf(dependent) !== top)];
   }
 
   #block(resource: Resource, task: string, cause: Cause): void {

@@ -9,6 +9,6 @@ import type { View } from './view.ts';
 export interface Assignment extends View {
   readonly constraints: Constraints;
   readonly nodes: NodeStates;
-  readonly colocations: Pick<ColocationIndex, 'thisWith' | 'withThis'>;
+  readonly colocations: Pick<ColocationIndex, 'own' | 'thisWith' | 'withThis'>;
   of(resource: Resource): Readonly<PlacementState>;
 }
