@@ -79,6 +79,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'warm-standby': 'dependency',
   order: 'dependency',
   'order-cycle': 'dependency',
+  'no-rest': 'dependency',
   serialized: 'dependency',
   'waits-for': 'dependency',
   'waits-for-probe': 'dependency',

@@ -37,6 +37,8 @@ const texts: Texts = {
   balance: ({ node }) => `${node} has the lowest load`,
   stickiness: ({ node }) => `it was on ${node} before`,
   'better-node': betterNodeText,
+  'no-rest': ({ resource }) =>
+    `the rules would move ${resource} again and again if it left its node`,
   migrates: ({ resource, from, to }) => `${resource} moves from ${from} to ${to} by live migration`,
   promotion: ({ instance, node, score }) =>
     `the agent gives ${instance} on ${node} a promotion score of ${scoreText(score)}`,

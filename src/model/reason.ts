@@ -196,6 +196,8 @@ export type Reason =
     }
   /** A clone has copies on many nodes: there is nothing to be moved. */
   | { readonly rule: 'runs-everywhere'; readonly resource: ResourceId }
+  /** From another node its rules would move it on again and again. */
+  | { readonly rule: 'no-rest'; readonly resource: ResourceId }
   /** Order rules that wait for each other. */
   | { readonly rule: 'order-cycle'; readonly resource: ResourceId }
   | {

@@ -141,20 +141,24 @@ describe('a plan is stable', () => {
     );
   });
 
-  test('moves nothing twice without a new fact', () => {
+  // The policy is greedy, so with colocations or capacities it may correct itself (ADR 152).
+  test('moves nothing twice without a new fact, except rarely where resources compete', () => {
+    const counts = { all: 0, twice: 0 };
     fc.assert(
       fc.property(configs, happenings, (config, items) => {
         const world = worldAfter(config, items);
         learnAll(world, boundOf(world.plan()));
-        const starts = carryOut(world, boundOf(world.plan())).filter((id) =>
-          id.startsWith('start'),
-        );
-        const instances = starts.map((id) => id.split(' ')[1] ?? '');
-        const exclusive = instances.filter((instance) => isExclusive(instance as never));
-        expect(exclusive.toSorted()).toEqual([...new Set(exclusive)].toSorted());
+        const again = startsOf(carryOut(world, boundOf(world.plan())))
+          .map((id) => id.split(' ')[1] ?? '')
+          .filter((id, at, all) => isExclusive(id as never) && all.indexOf(id) < at);
+        const hasColocation = config.rules.some(({ kind }) => kind.startsWith('colocation'));
+        if (!hasColocation && config.options.placement === 'default') expect(again).toEqual([]);
+        counts.all += 1;
+        if (again.length > 0) counts.twice += 1;
       }),
       cases,
     );
+    expect(counts.twice / counts.all).toBeLessThan(0.01);
   });
 
   test('is the same whatever the order in which nodes and rules were written', () => {

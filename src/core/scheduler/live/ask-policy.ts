@@ -1,6 +1,6 @@
 import { featureModels } from '../../../model/feature-model.ts';
 import { devicesToUnfence } from '../../../model/fencing/unfencing.ts';
-import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
@@ -10,16 +10,17 @@ import { FaultTable } from '../faults/fault-table.ts';
 import { withLeadsFirst } from '../group-leads.ts';
 import { canBeOrdered } from '../links.ts';
 import { type GrantedMove, judgeMoves, type MoveVerdict } from '../moves.ts';
-import { currentPlaces, placesOf } from '../places.ts';
-import { decide } from '../policy/decide.ts';
+import { placesOf } from '../places.ts';
 import type { Decision, PolicyPlacement } from '../policy/decision.ts';
 import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../policy/input.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
 import { behindBans, calmerOf, isProbeDeferred, staysWishes } from './behind-nodes.ts';
+import { decideSteadily } from './circles.ts';
 import { dataBans } from './data-bans.ts';
 import { Names } from './names.ts';
+import { settledUnits, stayingFirst } from './placing-order.ts';
 import { statusPart } from './status-part.ts';
 import { stickinessOfServers, warmUnits } from './warm-addresses.ts';
 
@@ -51,7 +52,7 @@ export function askPolicy(snapshot: Snapshot, faults: FaultTable, copies: Desire
     const avoiding = avoidFaults(table, wanted, (bars) => {
       const bans = [...bars.bans, ...input.bans, ...copies.bans];
       const unpromotable = [...input.unpromotable, ...bars.unpromotable];
-      return decide(withLeadsFirst(seen, { ...input, bans, unpromotable }));
+      return decideSteadily(seen, withLeadsFirst(seen, { ...input, bans, unpromotable }));
     });
     return { names, ...avoiding };
   };
@@ -117,8 +118,7 @@ function inputFor(
   const own = config.constraints.filter(
     (constraint) => !isWithinOne(situation, constraint) && !pullsInVain(situation, constraint),
   );
-  // A resource keeps its place between stop and start; a group without room for all its members has none yet.
-  const settled = unitsIn(situation, (instance) => allowedPlaces(situation, instance));
+  const settled = settledUnits(situation);
   const known = asTheyAre(situation, resources);
   const countsCapacity = config.options.placement !== 'default';
   return {
@@ -127,7 +127,7 @@ function inputFor(
     placing: { settled, isApartFromAll: true },
     options: { ...config.options, fencing: 'off', probes: false },
     // With utilization, the policy itself places settled units first.
-    resources: countsCapacity ? known : stayingFirst(situation, known),
+    resources: countsCapacity ? known : stayingFirst(situation, known, settled, own),
     constraints: own.toSorted(byStrength),
     unpromotable: featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
     bans: [
@@ -224,60 +224,6 @@ function withMeta(
   }
   const own = said.get(resource.id);
   return own === undefined ? resource : { ...resource, meta: { ...resource.meta, ...own } };
-}
-
-/** Units whose instances each have exactly one place, on a node that accepts resources. */
-function unitsIn(
-  situation: Situation,
-  placesIn: (instance: Instance) => readonly number[],
-): ReadonlySet<string> {
-  const found = new Set<string>();
-  for (const unit of situation.units) {
-    const isIn = unit.parts.every((part) =>
-      part.instances.every((instance) => {
-        const [place, ...others] = placesIn(instance);
-        if (place === undefined || others.length > 0) return false;
-        return nodeAt(situation, place).refusal === undefined;
-      }),
-    );
-    if (isIn) found.add(unit.id);
-  }
-  return found;
-}
-
-/** A node that a failure has banned is not its place: it must not choose a new one before units with a better claim. */
-function allowedPlaces(situation: Situation, instance: Instance): readonly number[] {
-  const places = currentPlaces(instance);
-  const isBanned = situation.limits.some(
-    ({ kind, primitive, node }) =>
-      kind === 'ban' &&
-      primitive === primitiveOf(instance.id) &&
-      places.some((place) => nodeAt(situation, place).id === node),
-  );
-  return isBanned ? [] : places;
-}
-
-/** Units that stay come first, so that the remaining capacity is known when others are placed. */
-function stayingFirst(
-  situation: Situation,
-  resources: readonly ResourceInput[],
-): readonly ResourceInput[] {
-  const staying = new Set([...unitsIn(situation, placesOf), ...looseUnits(situation)]);
-  const first = resources.filter(({ id }) => staying.has(id));
-  return [...first, ...resources.filter(({ id }) => !staying.has(id))];
-}
-
-/**
- * Units whose node depends on their turn: those without stickiness, and those that a later member of a group follows, which pulls at
- * them only until it is placed. That turn must not change when they are stopped for a move, or they would be started where they
- * were, and be moved again for ever.
- */
-function looseUnits(situation: Situation): readonly string[] {
-  const free = situation.units.filter(({ parts }) =>
-    parts.every(({ stickiness }) => stickiness <= 0),
-  );
-  const followed = readTies(situation).all.filter(({ dependent }) => dependent.from > 0);
-  return [...free, ...followed.map(({ primary }) => primary.unit)].map(({ id }) => id);
 }
 
 function placementsByInstance(

@@ -1,6 +1,6 @@
 import { resourceId } from '../../../../model/ids.ts';
 import type { Node, Resource } from '../read/cluster.ts';
-import { topOf } from '../read/tree.ts';
+import { primitivesIn, topOf } from '../read/tree.ts';
 import { INFINITE } from '../scores.ts';
 import type { Assign } from './assign-resource.ts';
 import type { Board } from './board.ts';
@@ -29,13 +29,16 @@ export function assignInstances(
   ).length;
   const optimal = Math.max(1, available > 0 ? Math.floor(max / available) : 0);
   let assigned = 0;
-  for (const instance of instances) {
-    if (assigned >= max) break;
-    if (!board.of(instance).isUnassigned) continue;
-    const current = preferredNode(board, instance, optimal);
-    if (current === undefined) continue;
+  const keep = (instance: Resource, perNode: number): void => {
+    const current = assigned < max ? preferredNode(board, instance, perNode) : undefined;
+    if (current === undefined) return;
     const placement = { current, limits, available: max - assigned };
     if (assignEarly(board, instance, placement, assign)) assigned += 1;
+  };
+  for (const instance of instances) keep(instance, optimal);
+  // In Pacemaker the copies above an even share may exchange their nodes, which restarts all that comes after the clone.
+  if (board.cluster.input.placing !== undefined && limits.perNode > optimal) {
+    for (const instance of instances.filter(isSticky)) keep(instance, limits.perNode);
   }
   for (const instance of instances) {
     const own = board.of(instance);
@@ -53,6 +56,10 @@ export function assignInstances(
       assigned += 1;
     }
   }
+}
+
+function isSticky(instance: Resource): boolean {
+  return primitivesIn(instance).some(({ settings }) => settings.stickiness > 0);
 }
 
 /** The resource whose counter counts the instances on each node. */
