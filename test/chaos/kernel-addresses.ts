@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /**
@@ -10,6 +11,16 @@ export function kernelAddresses(pid: number): ReadonlySet<string> {
   } catch {
     return new Set(); // It lost its power just now.
   }
+}
+
+/** Whether a host only finishes the connections to an address: no device has it, and a rule keeps it out of ARP (ADR 147). */
+export function isDraining(pid: number, address: string): boolean {
+  const ask = (...argv: readonly string[]): string =>
+    spawnSync('nsenter', [`--net=/proc/${pid}/ns/net`, ...argv], { encoding: 'utf8' }).stdout;
+  const isSilent = ask('nft', 'list', 'ruleset', 'arp')
+    .split('\n')
+    .some((rule) => rule.split(/[ ,]/).includes(address) && /operation reply.* drop$/.test(rule));
+  return isSilent && ask('ip', '-o', 'address', 'show', 'to', address) === '';
 }
 
 /** Each leaf of the trie is a prefix; the lines after it say what it is. */

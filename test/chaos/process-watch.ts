@@ -4,7 +4,7 @@ import type { Lab } from '../lab/lab.ts';
 import { canRun } from '../lab/running-processes.ts';
 import type { Single } from './chaos-config.ts';
 import { Freezes, monotonicMs } from './freezes.ts';
-import { kernelAddresses } from './kernel-addresses.ts';
+import { isDraining, kernelAddresses } from './kernel-addresses.ts';
 
 const everyMs = 250;
 
@@ -106,8 +106,9 @@ export class ProcessWatch {
       const found = holders.get(address) ?? [];
       if (found.length < 2) continue;
       const atMs = monotonicMs();
+      const owners = found.filter(({ pid }) => pid !== undefined && !isDraining(pid, address));
       // Looked at once more, for the first may have given it up while the others were read.
-      const hosts = (this.#holders(found).get(address) ?? []).map(({ name }) => name);
+      const hosts = (this.#holders(owners).get(address) ?? []).map(({ name }) => name);
       if (hosts.length < 2) continue;
       const isExcused = hosts.some((host) => this.freezes.excusesAddress(host, atMs, atMs));
       this.doubles.push({ what: `${address} was`, hosts, atMs, isExcused });

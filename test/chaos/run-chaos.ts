@@ -303,7 +303,7 @@ class ChaosRun {
   async #judgeOwners(): Promise<void> {
     const { freezes, doubles } = this.#watch;
     for (const { what, hosts, isExcused } of doubles.slice(this.#doublesJudged)) {
-      const text = `${what} on ${hosts.join(' and ')} immediately`;
+      const text = `${what} on ${hosts.join(' and ')} at the same time`;
       if (isExcused && this.#isLimited(hosts)) count(this.#limits, 'left on a frozen host');
       else await this.#violations.add('two-owners', text);
     }

@@ -79,6 +79,21 @@ it('the watch of chaos sees an address that two hosts have', async () => {
   expect(watch.doubles[0]).toMatchObject({ what: `${address} was`, isExcused: false });
 });
 
+it.each([
+  ['it answers ARP again', 'nft delete table arp drain'],
+  ['a device has the address', `ip address add ${address}/24 dev net0`],
+])('the watch of chaos counts a host that drains as an owner only when %s', async (_, change) => {
+  const rule = `type filter hook output priority 0; arp saddr ip ${address} arp operation reply drop;`;
+  await alpha.execOrThrow(['nft', `table arp drain { chain silence { ${rule} }; }`]);
+  await alpha.execOrThrow(['ip', 'route', 'add', 'local', address, 'dev', 'net0']);
+  await beta.execOrThrow(['ip', 'address', 'add', `${address}/24`, 'dev', 'net0']);
+  const { looks } = watch;
+  await vi.waitFor(() => expect(watch.looks).toBeGreaterThan(looks + 2), { timeout: patienceMs });
+  expect(watch.doubles).toEqual([]);
+  await alpha.execOrThrow(change.split(' '));
+  await vi.waitFor(() => expect(watch.doubles.length).toBeGreaterThan(0), { timeout: patienceMs });
+});
+
 it('two writers of the file of chaos show in it, and the second goes on where the first one was', async () => {
   const ledger = `${lab.directory}/hosts/alpha/var/ledger`;
   const script = join(projectRoot, 'test/chaos/ledger.pl');
