@@ -14,6 +14,7 @@ import {
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { nodesThatMayRun } from '../../model/rules/may-run.ts';
 import { type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
+import type { Decision } from './policy/decision.ts';
 import type { BanInput } from './policy/input.ts';
 
 /** A copy stays where it is whatever rules prefer: to move it, all its data would be copied. */
@@ -34,6 +35,8 @@ export interface DesiredCopies {
   readonly bans: readonly BanInput[];
   /** For each place of a new copy (`placeKey`): the node whose copy it replaces. */
   readonly replaced: ReadonlyMap<string, NodeId>;
+  /** Further bans, if a decision would start a new copy and stop all from which it could get its data. */
+  withoutSource(decision: Decision): readonly BanInput[];
   /** What is to be remembered about nodes. */
   readonly notes: readonly CopyNote[];
   /** When another node gets a copy if nothing else happens; wall clock, ms. */
@@ -69,6 +72,7 @@ export function desiredCopies(snapshot: Snapshot): DesiredCopies {
   return {
     snapshot: withLimits(snapshot, new Map(plans.map(({ clone, max }) => [clone, max]))),
     bans: plans.flatMap(({ bans }) => bans),
+    withoutSource: (decision) => plans.flatMap((plan) => plan.withoutSource(decision)),
     replaced: new Map(plans.flatMap(({ replaced }) => replaced)),
     notes: [...plans.flatMap(({ notes }) => notes), ...forgotten(snapshot, clones)],
     recheckAtMs: ends.length === 0 ? undefined : Math.min(...ends),
@@ -84,7 +88,7 @@ function isReplacing(resource: ClusterConfig['resources'][number]): resource is 
   return resource.replaceAfterMs !== undefined && resource.max !== undefined;
 }
 
-interface ClonePlan {
+interface ClonePlan extends Pick<DesiredCopies, 'withoutSource'> {
   readonly clone: ResourceId;
   readonly max: number;
   readonly bans: readonly BanInput[];
@@ -138,12 +142,32 @@ function planClone(clone: ReplacingClone, snapshot: Snapshot): ClonePlan {
         primitivesOf(clone).map(({ id }) => ({ resource: id, node, reason })),
       ),
     ],
+    withoutSource: (decision) => (spares > 0 ? bansWithoutSource(clone, holders, decision) : []),
     replaced: holders.flatMap(({ node, held }) =>
       missing === undefined || held !== undefined ? [] : [[placeKey(clone.id, node), missing]],
     ),
     notes: notesOf(clone, all, snapshot),
     replaceAtMs: awaited.length === 0 ? undefined : Math.min(...awaited.map(endOf)),
   };
+}
+
+function bansWithoutSource(
+  clone: CloneConfig,
+  holders: readonly Holder[],
+  { placements }: Decision,
+): readonly BanInput[] {
+  const nodes = holders.filter(({ held }) => held !== undefined).map(({ node }) => node);
+  const [first] = primitivesOf(clone);
+  const placed = placements.flatMap(({ resource, node, role }) =>
+    resource === first?.id && role !== 'stopped' ? (node ?? []) : [],
+  );
+  if (nodes.length === 0 || placed.length === 0 || nodes.some((node) => placed.includes(node)))
+    return [];
+  return holders
+    .filter(({ runs, held }) => !runs && held === undefined)
+    .flatMap((holder) =>
+      placeOf(clone, holder, { rule: 'copy-awaited', resource: clone.id, nodes }),
+    );
 }
 
 /** The score of a node for a copy. `closed`: why nodes without a copy get none. */

@@ -96,3 +96,18 @@ test('a resource does not start without the member of a group that it must be wi
   expect(settle()).toEqual([]);
   expect(settle('set disk')).toContainEqual(expect.stringContaining('start cache'));
 });
+
+test('an address on a faulty node stays with the last copy that has data', () => {
+  const { settle } =
+    cluster(`primitive ip address; primitive db; clone dbs db max=2 replace-after=900
+    prefer a ip delta inf; with b dbs ip inf; order c ip dbs optional one-way`);
+  expect(settle()).toEqual(['start ip on delta', 'start db:3 on delta']);
+  expect(settle('attribute delta reach down')).toEqual([]);
+});
+
+test('no new copy starts while the last one with data is stopped', () => {
+  const { settle } = cluster(`primitive db; clone dbs db max=2 replace-after=900
+    node bravo standby; node charlie standby; node delta standby`);
+  expect(settle()).toEqual(['start db:0 on alpha']);
+  expect(settle('node bravo online; node alpha standby')).toEqual(['stop db:0 on alpha']);
+});

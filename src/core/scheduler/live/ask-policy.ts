@@ -52,7 +52,14 @@ export function askPolicy(snapshot: Snapshot, faults: FaultTable, copies: Desire
     const avoiding = avoidFaults(table, wanted, (bars) => {
       const bans = [...bars.bans, ...input.bans, ...copies.bans];
       const unpromotable = [...input.unpromotable, ...bars.unpromotable];
-      return decideSteadily(seen, withLeadsFirst(seen, { ...input, bans, unpromotable }));
+      const decide = (more: readonly BanInput[]): Decision =>
+        decideSteadily(
+          seen,
+          withLeadsFirst(seen, { ...input, bans: [...bans, ...more], unpromotable }),
+        );
+      const decision = decide([]);
+      const closed = copies.withoutSource(decision);
+      return closed.length === 0 ? decision : decide(closed);
     });
     return { names, ...avoiding };
   };
