@@ -15,4 +15,9 @@ export function runs(count: number): fc.Parameters<unknown> {
   return HOLDFAST_RUNS === undefined ? { numRuns: count } : {};
 }
 
+/** For a property whose cases each take a second or so. With the usual number of the soak it would outlast its time limit. */
+export function slowRuns(count: number): fc.Parameters<unknown> {
+  return { numRuns: Math.min(Number(HOLDFAST_RUNS ?? count), 10 * count) };
+}
+
 export { fc };

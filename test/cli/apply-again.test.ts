@@ -7,7 +7,7 @@ import { changeSettings } from '../../src/model/config-file/edits/edit-parts.ts'
 import { mapAt, plainFile } from '../../src/model/config-file/kept-settings.ts';
 import { BY_COMMAND_VARIABLE, REVISIONS_KEPT } from '../../src/model/config-revision.ts';
 import { plannedFacts, survivalOf } from '../../src/model/quorum/survival.ts';
-import { fc, runs } from '../properties.ts';
+import { fc, slowRuns } from '../properties.ts';
 import type { ClusterShape } from '../sim/support/cluster.ts';
 import type { CommandEnd } from './support/run-command.ts';
 import { ServedCluster } from './support/served-cluster.ts';
@@ -266,5 +266,5 @@ test('after any commands an earlier file never reduces what the cluster survives
       }
     },
   );
-  await fc.assert(property, runs(12));
+  await fc.assert(property, slowRuns(12));
 }, 600_000);

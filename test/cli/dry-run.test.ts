@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ControlClient } from '../../src/client/control-client.ts';
 import type { NodeEffect } from '../../src/core/node/node-io.ts';
-import { fc, runs } from '../properties.ts';
+import { fc, slowRuns } from '../properties.ts';
 import { Observer } from '../sim/observer.ts';
 import { hostNames } from '../sim/sample-cluster.ts';
 import { ServedCluster } from './support/served-cluster.ts';
@@ -142,5 +142,5 @@ test('whatever was changed before, a dry run announces exactly what the hosts th
       }
     },
   );
-  await fc.assert(property, { ...runs(8), endOnFailure: true });
+  await fc.assert(property, { ...slowRuns(8), endOnFailure: true });
 }, 3_600_000);

@@ -15,7 +15,7 @@ import { OLD_WORKERS_MAX } from '../../../../src/features/farms/core/old-workers
 import type { FarmServer } from '../../../../src/features/farms/core/wanted-servers.ts';
 import type { FarmConfig } from '../../../../src/features/farms/model.ts';
 import { freePorts } from '../../../free-ports.ts';
-import { fc, runs } from '../../../properties.ts';
+import { fc, slowRuns } from '../../../properties.ts';
 import { sampleFarm } from '../core/sample-farm.ts';
 import { RealBalancer } from './real-balancer.ts';
 
@@ -87,7 +87,7 @@ test('HAProxy gets the wanted back ends, also around restarts and reloads', asyn
       }
       await untilFollowed();
     }),
-    { ...runs(6), endOnFailure: true },
+    { ...slowRuns(6), endOnFailure: true },
   );
 });
 
