@@ -66,7 +66,7 @@ export async function endMaintenance(
 }
 
 async function previewArming(client: ControlClient): Promise<ChangeResult> {
-  const { found, away, actions } = (await client.ask('adoption', {})).adoption;
+  const { found, away, actions, updated = [] } = (await client.ask('adoption', {})).adoption;
   const plan = [
     ...away.map((node) => `wait until ${node} is back, or known to be off`),
     ...found.map(({ instance, node, obstacle }) =>
@@ -74,7 +74,9 @@ async function previewArming(client: ControlClient): Promise<ChangeResult> {
         ? `take over ${instance} on ${node} as it runs`
         : `${instance} on ${node} cannot be taken over: ${obstacle}`,
     ),
-    ...actions.map(({ action, instance, node }) => `${action} ${instance} on ${node}`),
+    ...[...actions, ...updated].map(
+      ({ action, instance, node }) => `${action} ${instance} on ${node}`,
+    ),
   ];
   return { changed: true, dryRun: true, index: 0, plan, status: undefined };
 }

@@ -21,6 +21,8 @@ export interface Adoption {
   readonly away: readonly NodeId[];
   /** What the cluster would do afterwards, without probes. */
   readonly actions: readonly PlannedAction[];
+  /** Running instances that an update would restart or reload after those actions. Older versions do not say. */
+  readonly updated?: readonly (Place & { readonly action: 'restart' | 'reload' })[];
 }
 
 /** The services that the failure of one node stops until it is back. */

@@ -20,5 +20,12 @@ export function adoptionOf(state: ClusterState, wallMs: number): Adoption {
   const input = armed.schedulerInput(wallMs);
   const planned = input === undefined ? [] : schedule(input).actions;
   const away = state.disarmed?.unarmed.filter((node) => !isJoined(node)) ?? [];
-  return { found, bound, away, actions: planned.filter(({ action }) => action !== 'probe') };
+  const actions = planned.filter(({ action }) => action !== 'probe');
+  const updated = (input?.revisions ?? []).flatMap(({ instance, node, due, isReload }) => {
+    const runs = isJoined(node) && armed.instance(instance, node)?.role !== 'stopped';
+    const isPlanned = actions.some((it) => it.instance === instance && it.node === node);
+    const action = isReload ? 'reload' : 'restart';
+    return due !== undefined && runs && !isPlanned ? [{ instance, node, action } as const] : [];
+  });
+  return { found, bound, away, actions, updated };
 }
