@@ -106,7 +106,7 @@ const steps: Steps = {
   group: ({ waitsFor }) => look(`why ${waitsFor}`),
   'warm-standby': ({ member }) => look(`why ${member}`),
   order: ({ first }) => look(`why ${first}`),
-  'no-rest': ({ resource }) => look(`rule list ${resource}`),
+  'no-rest': () => look('rule list'),
   'order-cycle': ({ resource }) => look(`rule list ${resource}`),
   serialized: ({ first, then }, resource) => look(`why ${resource === first ? then : first}`),
   'waits-for': ({ first, because }) =>

@@ -38,7 +38,7 @@ const texts: Texts = {
   stickiness: ({ node }) => `it was on ${node} before`,
   'better-node': betterNodeText,
   'no-rest': ({ resource }) =>
-    `the rules would move ${resource} again and again if it left its node`,
+    `the rules would keep moving ${resource}, so the cluster holds it on one node`,
   migrates: ({ resource, from, to }) => `${resource} moves from ${from} to ${to} by live migration`,
   promotion: ({ instance, node, score }) =>
     `the agent gives ${instance} on ${node} a promotion score of ${scoreText(score)}`,
@@ -95,7 +95,9 @@ const texts: Texts = {
   'copy-replaced': ({ resource, node }) =>
     `it replaces the copy of ${resource} on ${node}, which has been missing for too long`,
   'clone-limit': ({ resource, max }) =>
-    `${resource} may have at most ${counted(max, 'copy', 'copies')}`,
+    max === 0
+      ? `${resource} may have no copy now`
+      : `${resource} may have at most ${counted(max, 'copy', 'copies')}`,
   'copies-per-node': ({ resource, node, max }) =>
     `${node} has the maximum of ${counted(max, 'copy', 'copies')} of ${resource}`,
   'promoted-limit': ({ resource, max }) =>

@@ -81,6 +81,33 @@ test('a changed parameter announces the restart of the resource and of what depe
   expect(await compare(...applying(site))).toEqual(steps);
 });
 
+test('the end of a disarmed time announces the restarts for changes from that time', async () => {
+  await served.run('maintenance', 'on', '--disarm', '--yes');
+  await served.run('resource', 'set', 'cache', 'with.command=other');
+  await served.run('resource', 'set', 'db', 'with.command=db 2');
+  const { out } = await served.run('maintenance', 'off', '--dry-run');
+  const names = ['cache:0', 'cache:1', 'cache:2', 'db'];
+  expect(out.match(/(?<=restart )\S+(?= on )/g)?.toSorted()).toEqual(names);
+});
+
+test('a resource that its rules would keep moving can be moved without naming a node', async () => {
+  const apart = `cluster: simulated
+resources:
+  db: { agent: process, with: { command: db } }
+  mail: { agent: process, with: { command: mail }, stickiness: 50 }
+  web: { agent: process, with: { command: web }, stickiness: 50 }
+rules:
+  - apart: { dependent: web, with: db, score: 100 }
+  - apart: { dependent: web, with: mail }
+  - apart: { dependent: mail, with: db }
+`;
+  await served.run(...applying(apart), '--exact', '--yes', '--wait');
+  expect((await served.run('why', 'db', '--all-nodes')).out).toContain('would keep moving db');
+  const before = served.cluster.ownerOf('db');
+  await compare('resource', 'move', 'db');
+  expect(served.cluster.ownerOf('db').index).not.toBe(before.index);
+});
+
 test('what would run nowhere is named with its reason', async () => {
   await served.run('rule', 'only', 'db', 'alpha', '--wait');
   const { out } = await served.run('node', 'standby', 'alpha', '--dry-run');

@@ -122,7 +122,7 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
   order: [{ rule: 'order', id: 'o', first: ip, then }, 'rule o starts ip before web'],
   'no-rest': [
     { rule: 'no-rest', resource: web },
-    'the rules would move web again and again if it left its node',
+    'the rules would keep moving web, so the cluster holds it on one node',
   ],
   'order-cycle': [{ rule: 'order-cycle', resource: web }, 'the order rules of web form a cycle'],
   stickiness: [{ rule: 'stickiness', node: alpha, score: 1 }, 'it was on alpha before'],

@@ -2,11 +2,12 @@ import { string } from '@oclif/core/args';
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { withAssumed } from '../../api/seen-status.ts';
-import { type ClusterConfig, INFINITY_SCORE } from '../../model/config.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
 import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
+import { moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
@@ -148,9 +149,7 @@ class ResourceMove extends ChangeCommand {
     const resource = movedWhole(resources, resourceId(name))?.id ?? name;
     const { placements } = await this.client.ask('why', { resource });
     const [first] = placements;
-    return first?.candidates.find(
-      ({ node, score }) => node !== first.node && score > -INFINITY_SCORE,
-    )?.node;
+    return first && moveTarget(first);
   }
 }
 

@@ -2,7 +2,7 @@ import type { RequestOf } from '../../../api/declared/declaration.ts';
 import type { featureRequests } from '../../../api/declared/declared.ts';
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
 import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
-import { type ClusterConfig, INFINITY_SCORE } from '../../../model/config.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
 import { KEPT_LEVEL } from '../../../model/config-revision.ts';
 import { isDoubted } from '../../../model/fencing/awaiting-proof.ts';
 import { levelsFor, noFencing } from '../../../model/fencing/fencing.ts';
@@ -14,6 +14,7 @@ import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
 import { placedMembers } from '../../../model/resources/warm-standby.ts';
+import { moveTarget } from '../../../model/rules/move-target.ts';
 import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
 import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
@@ -284,9 +285,7 @@ function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefin
   const placement = explainPlacement(input, assignment.resource).find(
     (item) => item.instance === assignment.instance,
   );
-  return placement?.candidates.find(
-    (candidate) => candidate.node !== assignment.node && candidate.score > -INFINITY_SCORE,
-  )?.node;
+  return placement && moveTarget(placement);
 }
 
 /** A user or a program asks to fence a node now. */
