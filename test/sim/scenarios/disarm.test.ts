@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { primitivesOf } from '../../../src/model/resources/resources.ts';
+import { grayFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { primitive } from '../sample-cluster.ts';
 import { services, statusOf } from '../support/cluster.ts';
@@ -205,4 +207,23 @@ describe('a disarmed cluster', () => {
     cluster.arm();
     cluster.untilWhole(10_000);
   });
+});
+
+it('an address stays away that is stopped while a node with the mark "behind" takes it over', () => {
+  const vip = resources.flatMap(primitivesOf).filter(({ id }) => id === 'vip');
+  const cluster = new Disarmable().start();
+  cluster.configure(() => ({ resources: vip, rules: [] }));
+  cluster.until(() => cluster.places().length === 1);
+  cluster.disarm();
+  const repair = grayFaults['disk hangs'](cluster.simulation, cluster.ownerOf('vip'));
+  cluster.configure(() => ({
+    resources: vip.map((it) => ({ ...it, meta: { targetRole: 'stopped' } })),
+  }));
+  cluster.until(() => statusOf(cluster, cluster.leader()).facts.members.some((it) => it.behind));
+  repair();
+  cluster.run(1000);
+  cluster.arm();
+  cluster.until(() => cluster.places().length === 0);
+  cluster.run(1000);
+  expect(cluster.ownersOf('vip')).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Disarmed, Unreleased } from '../../../model/lease/disarmed.ts';
 import { staysInGate } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import type { Veto } from '../../executor/executor-io.ts';
 import { handOverOperation } from '../../executor/operations.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
@@ -82,6 +83,15 @@ export class OwnArming implements NodePart {
     }
   }
 
+  /** The leader does not wait for the adoptions of a node that is behind. One that ended after a stop would set an address again. */
+  vetoes({ state, self }: NodeContext): readonly (readonly [order: number, Veto])[] {
+    if (this.#own.size === 0) return [];
+    const busy = new Set(this.#own.keys().map((id) => this.#underWay.get(id)));
+    return [...state.orders()]
+      .filter(({ node, instance }) => node === self && busy.has(instance))
+      .map(({ id }) => [id, { kind: 'wait' }]);
+  }
+
   advance(context: NodeContext): void {
     const { disarmed, hasOutside } = context.state;
     if (disarmed?.phase === 'on') return this.#disarm(disarmed, context);
@@ -152,10 +162,15 @@ export class OwnArming implements NodePart {
   #adopt(context: NodeContext): void {
     const { state, self, incarnation } = context;
     if (!this.#around.mayStart(incarnation)) return;
+    // A stop may be over before the log has its result.
+    const stops = [...state.orders()].filter(
+      ({ node, action }) => node === self && action === 'stop',
+    );
+    const ending = new Set(stops.map(({ instance }) => instance));
     for (const { instance, assignment, outside, failed } of state.instancesOn(self)) {
       if (outside === undefined || assignment === undefined || failed !== undefined) continue;
       if (this.#isBusy(instance) || this.#around.proposals.has(`adopted ${assignment}`)) continue;
-      this.#begin(instance, assignment, context);
+      if (!ending.has(instance)) this.#begin(instance, assignment, context);
     }
   }
 
