@@ -14,7 +14,7 @@ import { nodeAt, partOf, type Situation } from '../situation.ts';
 /** The nodes of instances that run only once. */
 type Layout = ReadonlyMap<string, string>;
 
-/** So many decisions are foreseen. Independent circles of two, three and four steps repeat together after twelve. */
+/** The number of decisions that are foreseen. Independent circles of two, three and four steps repeat together after twelve. */
 const FORESIGHT_MAX = 16;
 
 /** The decision of the policy. If it would lead into a circle, the resources in it stay at the step that moves the fewest. */
