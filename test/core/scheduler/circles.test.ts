@@ -38,6 +38,19 @@ test.each([
     4,
   ],
   [
+    'a group that attracts and avoids a resource which cannot start',
+    `primitive disk stopped; primitive db stickiness=50; primitive ip; primitive web; group site ip web
+    order a disk db; with b ip db 100; with c site db 3; with d site db -inf`,
+    2,
+  ],
+  [
+    'a copy on a node that only a colocation makes possible',
+    `node alpha standby; node delta standby; primitive db priority=3
+    primitive proxy; clone proxies proxy max=2; primitive web; clone webs web max=1
+    prefer a webs charlie inf; prefer b proxy charlie -100; with c webs proxies 100; with d proxies db -inf`,
+    3,
+  ],
+  [
     'a resource after a clone whose copies could exchange their nodes',
     `option stickiness 100; primitive db; primitive proxy; clone proxies proxy per-node=2 together; primitive web
     prefer a db delta inf; prefer b proxy bravo inf; clone webs web max=1 together; order c proxy web; with d proxies db 100`,

@@ -85,11 +85,16 @@ function withWholeGroups(
   return missing.length === 0 ? undefined : new Map([...planned, ...present, ...missing]);
 }
 
-function layoutOf({ placements }: Decision, singles: ReadonlySet<string>): Layout {
+/** It lacks the instances that have a node and cannot start. */
+function layoutOf({ placements, steps }: Decision, singles: ReadonlySet<string>): Layout {
   const layout = new Map<string, string>();
   for (const { instance, node, role } of placements) {
     if (node !== undefined && role !== 'stopped' && singles.has(instance))
       layout.set(instance, node);
+  }
+  for (const { action, instance, blockedBy } of steps) {
+    if (action === 'start' && instance !== undefined && blockedBy !== undefined)
+      layout.delete(instance);
   }
   return layout;
 }

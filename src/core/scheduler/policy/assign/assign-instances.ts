@@ -158,7 +158,11 @@ function assignEarly(
   assign: Assign,
 ): boolean {
   const { parent } = instance;
-  if (parent === undefined || !board.mayRunOn(board.rowOf(instance), current)) return false;
+  const own = board.rowOf(instance);
+  // A colocation may still outweigh a negative score. Pacemaker then replaces the copy by another one on the same node.
+  const isUndecided =
+    board.cluster.input.placing && (scoreAt(own, current) ?? -INFINITE) > -INFINITE;
+  if (parent === undefined || !(isUndecided || board.mayRunOn(own, current))) return false;
   const saved = save(board, instance);
   const collective = board.of(parent);
   const { row, counts } = collective;
