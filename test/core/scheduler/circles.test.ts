@@ -51,6 +51,13 @@ test.each([
     3,
   ],
   [
+    'a group that attracts a resource which cannot start and would take its room',
+    `option placement minimal; capacity alpha memory=6; capacity bravo memory=8
+    primitive disk stopped; primitive db stickiness=50; primitive ip; primitive web; group site ip web
+    uses db memory=3; uses ip memory=3; uses web memory=3; order a disk db; with b site db 100`,
+    2,
+  ],
+  [
     'a resource after a clone whose copies could exchange their nodes',
     `option stickiness 100; primitive db; primitive proxy; clone proxies proxy per-node=2 together; primitive web
     prefer a db delta inf; prefer b proxy bravo inf; clone webs web max=1 together; order c proxy web; with d proxies db 100`,

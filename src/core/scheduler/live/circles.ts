@@ -29,11 +29,17 @@ export function decideSteadily(situation: Situation, input: PolicyInput): Decisi
   );
   const [present, first] = [healthyLayout(situation), layoutOf(decision, singles)];
   if (leaving(present, first).length === 0) return decision;
+  // An instance that cannot start has a node and takes room there, but gets no stickiness.
+  const stuck = new Set(
+    decision.steps.flatMap((it) => (it.action === 'start' && it.blockedBy ? [it.instance] : [])),
+  );
+  const running = (layout: Layout): Layout => new Map([...layout].filter(([id]) => !stuck.has(id)));
   const nextOf = (layout: Layout): Layout =>
-    layoutOf(decide(atRest(input, singles, layout)), singles);
+    layoutOf(decide(atRest(input, singles, running(layout))), singles);
   // A group that is half started has other scores than the whole one, and so may never get to its last member.
-  const whole = withWholeGroups(situation, present, first);
-  const circle = whole && isSame(whole, nextOf(whole)) ? [whole, first] : circleFrom(first, nextOf);
+  const whole = withWholeGroups(situation, present, running(first));
+  const then = whole && nextOf(whole);
+  const circle = then && isSame(whole, running(then)) ? [then, first] : circleFrom(first, nextOf);
   const [calmest] = circle.toSorted(
     (a, b) => leaving(present, a).length - leaving(present, b).length || b.size - a.size,
   );
@@ -85,16 +91,11 @@ function withWholeGroups(
   return missing.length === 0 ? undefined : new Map([...planned, ...present, ...missing]);
 }
 
-/** It lacks the instances that have a node and cannot start. */
-function layoutOf({ placements, steps }: Decision, singles: ReadonlySet<string>): Layout {
+function layoutOf({ placements }: Decision, singles: ReadonlySet<string>): Layout {
   const layout = new Map<string, string>();
   for (const { instance, node, role } of placements) {
     if (node !== undefined && role !== 'stopped' && singles.has(instance))
       layout.set(instance, node);
-  }
-  for (const { action, instance, blockedBy } of steps) {
-    if (action === 'start' && instance !== undefined && blockedBy !== undefined)
-      layout.delete(instance);
   }
   return layout;
 }
