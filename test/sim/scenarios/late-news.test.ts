@@ -7,7 +7,7 @@ import { nodeViews } from '../../../src/screen/node-view.ts';
 import { grayFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
-import { frontGroup, primitive } from '../sample-cluster.ts';
+import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 
 const db = instanceId('db');
@@ -301,4 +301,26 @@ describe('a node whose agent works again after many restarts', () => {
     cluster.run(1300);
     expect(isKnownOn(witness)).toBe(true);
   });
+});
+
+it('a node that returns on standby forgets the failure of a copy that died while it was cut off', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+  cluster.run(2000);
+  const host = cluster.otherThan(cluster.leader());
+  const { world } = cluster.simulation;
+  const copy =
+    world.running(host.index).find((id) => id.startsWith('cache:')) ?? expect.fail('no copy');
+  const failed = () =>
+    statusOf(cluster, host).own?.instances.find((it) => it.instance === copy)?.failed;
+  const heal = cluster.faults.isolate(host.index);
+  cluster.run(4000);
+  expect(world.kill(host.index, copy, true)).toBe(true);
+  cluster.configure(({ nodes }) => ({
+    nodes: { ...nodes, [host.id]: { ...defaultNode, standby: true } },
+  }));
+  cluster.run(1000);
+  expect(failed()).toBeDefined();
+  heal();
+  cluster.run(5000);
+  expect(failed()).toBeUndefined();
 });

@@ -125,6 +125,9 @@ export class OwnRuns implements NodePart {
 
   /** A stop that fails is repeated by force, so only the answer to its order says how it has ended. */
   carriedOut({ instance, action }: Order, result: OperationResult, context: NodeContext): void {
+    const { failure, ...run } = this.#runs.get(instance) ?? { role: 'stopped' };
+    // No stop follows a probe that has found nothing, so the failure would be shown until the next start.
+    if (action === 'probe' && failure && run.role === 'stopped') this.#runs.set(instance, run);
     if (action !== 'stop' || result.status === 'cancelled') return;
     const { exitCode, reason } = result;
     if (isStopped(result)) this.#runs.set(instance, { role: 'stopped', since: context.now });
