@@ -175,9 +175,14 @@ function readOptions(args: readonly string[]): Options | string {
       if (value === undefined || value > 0) return value;
       throw new RangeError(`--${name} must be a number above 0`);
     };
+    const usual = values.seed === undefined ? 85 : 1;
     return {
       first: number(values.seed, 'seed') ?? 1,
-      seeds: number(values.seeds, 'seeds') ?? (values.seed === undefined ? 85 : 1),
+      seeds:
+        number(values.seeds, 'seeds') ??
+        (values.minutes === undefined || values['without-quorum']
+          ? usual
+          : Number.POSITIVE_INFINITY),
       dues: number(values.dues, 'dues'),
       minutes: number(values.minutes, 'minutes'),
       jobs: number(values.jobs, 'jobs') ?? 1,
