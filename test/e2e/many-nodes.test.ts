@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { VOTERS_MAX } from '../../src/model/quorum/survival.ts';
 import type { Host } from '../lab/host.ts';
-import { floatingIp, holdfast, TestCluster } from './cluster.ts';
+import { floatingIp, holdfast, TestCluster, webConfig } from './cluster.ts';
 
 const HOSTS = Number(process.env.HOLDFAST_TEST_NODES ?? 50);
 
@@ -30,7 +30,9 @@ function worker(at: number): Host {
 }
 
 beforeAll(async () => {
-  cluster = await TestCluster.up({ name: 'e2e-many', hosts: HOSTS, joinAtOnce: 5 });
+  // All hosts share the processors of one machine, and with the default times their hearts alone take more than one.
+  const config = webConfig('default').replace('options: {', 'options: { detect: { min: 3s },');
+  cluster = await TestCluster.up({ name: 'e2e-many', config, hosts: HOSTS, joinAtOnce: 5 });
   const { raft } = await cluster.until(
     'all votes are given',
     (status) => status.raft.voters.length === VOTERS_MAX,
