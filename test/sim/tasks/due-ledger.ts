@@ -33,6 +33,8 @@ const LEADER_MS = 2000;
 const COMPARED_MS = 86_400_000;
 /** With `missed: all`: number of missed due times that are made up for. */
 const MADE_UP_MAX = 100;
+/** A clock has returned if it is less than this behind the time from which it was set back. */
+const RETURNED_MS = 3_600_000;
 /** After all faults, due times are handled within this. */
 const ON_TIME_MS = 5000;
 
@@ -46,6 +48,8 @@ interface Account {
   readonly task: PlannedTask;
   /** Number of signs up to the last due time. */
   signsBefore: number;
+  /** The last due times before the clock was set back. */
+  readonly setBackFromMs: number[];
   begins: number;
   ownEnds: number;
   begun: number;
@@ -70,15 +74,15 @@ export class DueLedger extends Observer {
     super();
     const accounts = planned.map((task): readonly [ResourceId, Account] => [
       task.config.id,
-      { task, signsBefore: 0, begins: 0, ownEnds: 0, begun: 0 },
+      { task, signsBefore: 0, setBackFromMs: [], begins: 0, ownEnds: 0, begun: 0 },
     ]);
     this.#accounts = new Map(accounts);
     this.#byInstance = new Map(accounts.map(([id, account]) => [taskInstance(id), account]));
   }
 
-  override onActivation({ instance, active }: Activation): void {
+  override onActivation({ instance, active, why }: Activation): void {
     const account = this.#byInstance.get(instance);
-    if (account === undefined || !active) return;
+    if (account === undefined || !active || why === 'thawed') return;
     account.begun += 1;
     this.counts.begun += 1;
   }
@@ -108,7 +112,10 @@ export class DueLedger extends Observer {
     if (item.kind === 'due' || item.kind === 'begin') this.#sign(entry.term, command.atMs);
     if (outcome.kind !== 'applied' || !outcome.changed) return;
     if (item.kind === 'due') this.#handled(account, before, after, item.dueMs, command.atMs);
-    if (item.kind === 'clock-back') account.signsBefore = this.#signs.length;
+    if (item.kind === 'clock-back') {
+      account.signsBefore = this.#signs.length;
+      account.setBackFromMs.push(before.handledMs);
+    }
     if (item.kind === 'begin') account.begins += 1;
     if (item.kind === 'ended' && ['done', 'failed'].includes(item.outcome)) account.ownEnds += 1;
     this.#nothingForgotten(before, after);
@@ -154,7 +161,10 @@ export class DueLedger extends Observer {
     this.counts.handled += 1;
     this.counts.replaced += dues.length - 1;
     if (after.waiting?.dueMs !== dueMs) this.counts.leftOut += 1;
-    if (!isKnown(after, dueMs)) throw forgotten(after, `its due time ${time(dueMs)}`);
+    // A clock that was set back and has returned passes these due times for the second time.
+    const isRepeated = account.setBackFromMs.some((ms) => dueMs <= ms && atMs > ms - RETURNED_MS);
+    if (!isRepeated && !isKnown(after, dueMs))
+      throw forgotten(after, `its due time ${time(dueMs)}`);
   }
 
   /** What waits or runs is still there, or its end is recorded. */
