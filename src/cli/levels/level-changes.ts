@@ -27,8 +27,8 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'A resource that must be with a member of a group does not start while an order keeps that member from starting',
-        remedy: 'give the rule a score if it is only a preference',
+          'A resource that must be with a member of a group does not start while an order keeps that member from starting. If it runs alone, the upgrade may stop it',
+        remedy: 'before the upgrade, give the rule a score if it is only a preference',
       },
     ],
   },
