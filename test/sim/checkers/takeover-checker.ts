@@ -116,7 +116,7 @@ export class TakeoverChecker extends Observer {
 
   /** R12: a node that requests to join has stopped all of its former incarnation, also what continued without a lease. */
   #joined(simulation: Simulation, node: NodeId, previous: number): void {
-    const { names, world, now } = simulation;
+    const { names, world } = simulation;
     if (gateName(simulation, node, previous) === 0) return;
     const kernel = world.kernel(names.indexOf(node));
     const gates = [false, true].map((keeps) =>
@@ -124,13 +124,9 @@ export class TakeoverChecker extends Observer {
     );
     // The commit shows late if the voter fails right after it. The node may continue alone by then, with addresses.
     const isAlone = [...kernel.gates].some(([gate, isOpen]) => isOpen && -gate > previous);
-    // A1: a disarmed heart stops no unit, also before its release, and the log does not rely on that stop.
-    const isUnarmed = newestState(simulation)?.disarmed?.unarmed.includes(node);
-    const isSpared = (name: string): boolean =>
-      isUnarmed === true && kernel.things.get(instanceId(name))?.controlGroup !== undefined;
-    const left = gates
-      .flatMap((gate) => (isAlone && gate < 0 ? [] : kernel.left(gate, now)))
-      .filter((name) => !isSpared(name));
+    const left = gates.flatMap((gate) =>
+      isAlone && gate < 0 ? [] : leftIn(simulation, node, gate),
+    );
     if (left.length === 0 && !gates.some((gate) => kernel.isOpen(gate))) return;
     this.#simulation?.found(
       'safety',
@@ -190,7 +186,7 @@ export class TakeoverChecker extends Observer {
     if (proof === 'lease' ? isFrozen : isLie) return;
     const kernel = world.kernel(host);
     const gate = gateName(simulation, node, incarnation);
-    const left = gate === 0 ? [] : kernel.left(gate, simulation.now);
+    const left = gate === 0 ? [] : leftIn(simulation, node, gate);
     if (left.length === 0 && !kernel.isOpen(gate)) return;
     this.#simulation?.found(
       'safety',
@@ -235,6 +231,17 @@ export class TakeoverChecker extends Observer {
       );
     }
   }
+}
+
+/**
+ * What runs in a gate although the log relies on its end. A4: the heart of an unarmed node stops no unit, also before its
+ * release, and the log starts nothing until that node has reported or is off.
+ */
+function leftIn(simulation: Simulation, node: NodeId, gate: number): readonly string[] {
+  const kernel = simulation.world.kernel(simulation.names.indexOf(node));
+  const left = kernel.left(gate, simulation.now);
+  if (!newestState(simulation)?.disarmed?.unarmed.includes(node)) return left;
+  return left.filter((name) => kernel.things.get(instanceId(name))?.controlGroup === undefined);
 }
 
 /** The number of the gate of an incarnation; 0: a later one has taken it over (H7), which `OwnershipJudge` checks. */
