@@ -30,6 +30,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [22, '0.2.2274'],
   [23, '0.2.2383'],
   [24, '0.2.2411'],
+  [25, '0.2.2435'],
 ];
 
 export function firstVersionOf(level: number): string {

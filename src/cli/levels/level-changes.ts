@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 25,
+    after: '0.2.2434',
+    changes: [
+      {
+        change:
+          'After `--finish`, an update continues when its clone or a member is renamed. A rename has ended it, so copies may still run with a former secret',
+        remedy: 'after such a rename: `holdfast resource restart NAME`',
+      },
+    ],
+  },
+  {
     level: 24,
     after: '0.2.2410',
     changes: [

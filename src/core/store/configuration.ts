@@ -25,7 +25,12 @@ import { keepsRuns } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { State } from './state.ts';
 import { noteTimedEnds } from './timed-ends.ts';
-import { followConfiguration, restartInTurns, restartTogether } from './updates/update-causes.ts';
+import {
+  carryRestarts,
+  followConfiguration,
+  restartInTurns,
+  restartTogether,
+} from './updates/update-causes.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -76,6 +81,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetLeftovers(state);
   followConfiguration(state, former);
   if (before !== undefined && keepsRuns(state)) followChange(state, before, config);
+  carryRestarts(state, former);
   forgetOutdatedFailures(state, former);
   forgetChangedChecks(state, before);
   followResources(state, before);

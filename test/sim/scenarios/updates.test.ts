@@ -269,6 +269,71 @@ describe('update of a clone', { timeout: 120_000 }, () => {
   });
 });
 
+describe('an update that meets a rename', { timeout: 120_000 }, () => {
+  const pair = (version: string, top: string, member: string): string => `resources:
+${web(version)}
+  ${member}: { agent: process, with: { command: /opt/side } }
+groups:
+  both: { members: [web, ${member}] }
+clones:
+  ${top}: { of: both, ${quick} }`;
+  const webSteps = (): readonly string[] => steps().filter((step) => step.includes(' web '));
+  const renames = [
+    ['the clone', 'fronts', 'side'],
+    ['another member', 'webs', 'helper'],
+  ];
+
+  it.each(renames)(
+    'gives a new secret to all copies after a rename of %s',
+    async (_, top, member) => {
+      await begin(pair('"secret://key"', 'webs', 'side'), { observers: [] });
+      for (const id of ['first', 'second']) tell('set', { name: 'key', id });
+      for (const node of ['alpha', 'bravo', 'charlie']) tell('held', { node, ids: ['second'] });
+      untilTurn('alpha', 'settling');
+      await apply(pair('"secret://key"', top, member));
+      untilOver();
+      expect(webSteps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
+    },
+  );
+
+  it.each(renames)('completes a restart after a rename of %s', async (_, top, member) => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await type('resource restart webs');
+    untilTurn('alpha', 'settling');
+    await apply(pair('v1', top, member));
+    untilOver();
+    expect(webSteps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
+  });
+
+  it('completes the restart of a member that gets a clone of its own', async () => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await type('resource restart webs');
+    untilTurn('alpha', 'settling');
+    const rest = pair('v1', 'webs', 'side').replace('[web, side]', '[side]');
+    await apply(`${rest}\n  fronts: { of: web, ${quick} }`);
+    untilOver();
+    expect(webSteps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
+  });
+
+  it('does not try a failed version again under the new name of the clone', async () => {
+    await begin(pair('v1', 'webs', 'side'));
+    await apply(pair('fails', 'webs', 'side'), '--wait');
+    news();
+    await apply(pair('fails', 'fronts', 'side'));
+    served.cluster.run(10_000);
+    expect([steps(), versions()]).toEqual([[], ['v1', 'v1', 'v1']]);
+    expect(problems()[0]?.text).toContain('fronts');
+  });
+
+  it('does not give a failed version to all copies after a rename of another member', async () => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await apply(pair('fails', 'webs', 'side'), '--wait');
+    await apply(pair('fails', 'webs', 'helper'), '--wait');
+    served.cluster.run(10_000);
+    expect(versions()).toEqual(['v1', 'v1', 'v1']);
+  });
+});
+
 describe('update with a switchover', { timeout: 120_000 }, () => {
   it('restarts the holder of the address last, after the address has moved', async () => {
     await begin(warm('v1'));

@@ -15,7 +15,14 @@ import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { changeOf } from '../definition-on.ts';
 import { keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
-import { type Definition, removeUpdate } from '../updates/stored-update.ts';
+import {
+  CARRIED_UPDATES_LEVEL,
+  type Definition,
+  putUpdate,
+  removeUpdate,
+  type StoredUpdate,
+  withoutDefinitions,
+} from '../updates/stored-update.ts';
 import { hasFormerDefinition } from './run-notes.ts';
 
 /** A change that adds more resources with one agent is not taken for a rename with new parameters. */
@@ -28,11 +35,7 @@ export function followChange(state: State, before: ClusterConfig, config: Cluste
   const change = new Change(state, before, config);
   for (const id of runs.newcomers) if (!primitiveById(config, id)) runs.newcomers.delete(id);
   for (const { id, agent } of change.added) if (!kindOf(agent).seesOnlyOwn) runs.newcomers.add(id);
-  for (const { resource, definitions } of state.updates ?? []) {
-    // Until their turn its copies would start with a definition that belongs to another resource now.
-    const all = Object.values(definitions).flat();
-    if (all.some((it) => change.isPassedOn(it))) removeUpdate(state, resource);
-  }
+  for (const update of state.updates ?? []) dropPassedOn(state, update, change);
   for (const run of runs.ended) runs.end(change.applied(run));
   for (const known of runs.list) {
     const run = change.applied(known);
@@ -47,6 +50,20 @@ export function followChange(state: State, before: ClusterConfig, config: Cluste
     }
   }
   if (state.level >= UNCLONED_LEVEL) noteUncloned(state, before, config);
+}
+
+/**
+ * Until their turn, the copies of an update would start with a definition that belongs to another resource now. A renamed
+ * member starts no more, so the others keep their turns and their way back.
+ */
+function dropPassedOn(state: State, update: StoredUpdate, change: Change): void {
+  const all = Object.values(update.definitions).flat();
+  const passedOn = all.filter((it) => change.isPassedOn(it));
+  if (passedOn.length === 0) return;
+  const isRename = passedOn.every(({ id }) => !primitiveById(state.config, id));
+  if (isRename && state.level >= CARRIED_UPDATES_LEVEL)
+    putUpdate(state, withoutDefinitions(update, passedOn));
+  else removeUpdate(state, update.resource);
 }
 
 /** A resource that stops being cloned is new on a member that is behind and has never probed it. */

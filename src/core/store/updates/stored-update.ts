@@ -3,6 +3,9 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { revisionOf, type UpdateStatus } from '../../../model/updates/update-status.ts';
 import type { State } from '../state.ts';
 
+/** The feature level from which on an update outlasts a rename. */
+export const CARRIED_UPDATES_LEVEL = 25;
+
 /** The part of a primitive whose change needs a restart. All its other settings apply to all copies immediately. */
 export type Definition = Pick<PrimitiveConfig, 'id' | 'agent' | 'parameters' | 'variants'>;
 
@@ -43,6 +46,16 @@ export function asOfRevision(
   if (definition === undefined) return primitive;
   const { variants: _, ...rest } = primitive;
   return { ...rest, ...definition };
+}
+
+export function withoutDefinitions(
+  update: StoredUpdate,
+  gone: readonly Definition[],
+): StoredUpdate {
+  const definitions = Object.entries(update.definitions).map(
+    ([revision, all]) => [revision, all.filter((it) => !gone.includes(it))] as const,
+  );
+  return { ...update, definitions: Object.fromEntries(definitions) };
 }
 
 export function withRevision(update: StoredUpdate, copy: number, revision: number): StoredUpdate {

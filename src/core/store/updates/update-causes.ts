@@ -19,6 +19,7 @@ import { keepsRuns } from '../runs/run-notes.ts';
 import type { State } from '../state.ts';
 import { unprepared } from './preparations.ts';
 import {
+  CARRIED_UPDATES_LEVEL,
   type Definition,
   putUpdate,
   removeUpdate,
@@ -32,6 +33,7 @@ const SINGLES_MAX = 100;
 /** The configuration has changed; `before` is the state with the former one. */
 export function followConfiguration(state: State, before: State): void {
   const rules = rulesOf(state);
+  if (state.level >= CARRIED_UPDATES_LEVEL) followNames(state, before);
   for (const { resource } of state.updates ?? []) {
     const rule = rules.get(resource);
     const losesTurns = rule?.hasTurns === false && rulesOf(before).get(resource)?.hasTurns;
@@ -65,6 +67,35 @@ export function followConfiguration(state: State, before: State): void {
   const inTurns = changed.filter(({ hasTurns }) => hasTurns);
   for (const rule of changed.length - inTurns.length > SINGLES_MAX ? inTurns : changed) {
     putUpdate(state, aimedAt(state, rule, firstUpdate(before, rule)));
+  }
+}
+
+/** The copies of a clone or a group that gets another name keep running, so their update continues under that name. */
+function followNames(state: State, before: State): void {
+  const [rules, formerRules] = [rulesOf(state), rulesOf(before)];
+  for (const update of state.updates ?? []) {
+    const former = formerRules.get(update.resource);
+    if (former === undefined || rules.has(update.resource)) continue;
+    const heir = update.primitives
+      .flatMap((id) => ruleFor(state, id) ?? [])
+      .find(({ resource }) => !formerRules.has(resource) && !updateFor(state, resource));
+    if (heir?.isSingle !== former.isSingle || heir.hasTurns !== former.hasTurns) continue;
+    removeUpdate(state, update.resource);
+    putUpdate(state, { ...update, resource: heir.resource });
+  }
+}
+
+/** A restart is owed by primitives. It outlasts a change that ends their update, or moves them to another resource. */
+export function carryRestarts(state: State, before: State): void {
+  if (state.level < CARRIED_UPDATES_LEVEL) return;
+  for (const restart of (before.updates ?? []).flatMap(({ restarts }) => restarts)) {
+    for (const [rule, owed] of Map.groupBy(restart.primitives, (id) => ruleFor(state, id))) {
+      if (rule === undefined || (restart.kind === 'secret' && !rule.followsSecrets)) continue;
+      const { restarts = [] } = updateFor(state, rule.resource) ?? {};
+      const known = restarts.find((it) => nameOf(it) === nameOf(restart))?.primitives ?? [];
+      const lost = owed.filter((id) => !known.includes(id));
+      if (lost.length > 0) addRestart(state, rule, { ...restart, primitives: [...known, ...lost] });
+    }
   }
 }
 
