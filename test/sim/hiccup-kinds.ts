@@ -56,10 +56,12 @@ function cutAll({ hosts, queue }: Simulation, faults: Faults, prng: Prng): Undo 
   );
 }
 
-/** In a healthy cluster, a cut between all nodes ends no process. Returns whether that held. Of two nodes, one may take over. */
+/** In a healthy cluster, a cut between all nodes ends no process. Returns whether that held. Of two nodes one may take over, and so may a single voter. */
 export function hiccupDrill(simulation: Simulation): boolean {
   const { hosts, world } = simulation;
-  if (hosts.length < 3) return true;
+  const answer = simulation.host(0).agent?.peek({ kind: 'status' });
+  const hasOneVoter = answer?.kind === 'status' && answer.status.raft.voters.length === 1;
+  if (hosts.length < 3 || hasOneVoter) return true;
   const prng = forkPrng(simulation.seed, 'hiccup drill');
   const before = hosts.flatMap(({ index }) =>
     world
