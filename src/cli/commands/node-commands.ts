@@ -368,7 +368,7 @@ class NodeRemove extends NodeCommand {
 function stillNeeds({ raft, peers, self }: StatusReport, node: NodeId): boolean {
   const isHeard = (voter: NodeId): boolean =>
     voter === self || peers.some((peer) => peer.node === voter && peer.heard);
-  return isVoteNeeded(node, raft.voters, isHeard);
+  return isHeard(node) && isVoteNeeded(node, raft.voters, isHeard);
 }
 
 /** One that has left already may go, whatever else is wrong. */

@@ -68,6 +68,15 @@ const cases: readonly Case[] = [
     next: undefined,
   },
   {
+    what: 'a voter keeps its vote if the quorum would then need one that is about to end',
+    voters: 'a b c',
+    learners: '',
+    members: 'a b c',
+    roles: { b: 'learner' },
+    going: 'c',
+    next: undefined,
+  },
+  {
     what: 'a removed learner goes',
     voters: 'a',
     learners: 'b x',

@@ -28,6 +28,30 @@ function twoVoters(): { cluster: Cluster; leader: Host; voter: Host; third: Host
   return { cluster, leader, voter, third };
 }
 
+/** Of two voters one has left, and still has its vote. */
+function leaverWithVote() {
+  const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
+  const leader = cluster.leader();
+  const leaver = cluster.otherThan(leader);
+  const third = cluster.otherThan(leader, leaver);
+  const voters = (): readonly string[] => statusOf(cluster, leader).raft.voters;
+  // The next change of the voters has to wait until the grants of this one have ended.
+  expect(setRole(cluster, leader, third, 'learner')).toBe('done');
+  expect(cluster.simulation.waitFor(8000, () => voters().length === 2, 1)).toBe(true);
+  cluster.ask(leaver.index, { kind: 'leave', by: 'test' });
+  const hasLeft = (): boolean =>
+    statusOf(cluster, leader).facts.members.some(({ presence }) => presence === 'left');
+  expect(cluster.simulation.waitFor(5000, hasLeft, 1)).toBe(true);
+  expect(voters()).toContain(leaver.id);
+  const removal = {
+    kind: 'remove-node',
+    node: leaver.id,
+    newDatagramSecret: undefined,
+    by: 'test',
+  } as const;
+  return { cluster, leader, leaver, removal };
+}
+
 describe('voters', () => {
   it('a voter that becomes a learner and a voter again touches no service', () => {
     const cluster = new Cluster({ seed: 21 }).start();
@@ -71,31 +95,25 @@ describe('voters', () => {
   });
 
   it('a node that has left is not removed while the others need its vote', () => {
-    const cluster = new Cluster({ seed: 24, nodes: 3 }).start();
-    const leader = cluster.leader();
-    const leaver = cluster.otherThan(leader);
-    const third = cluster.otherThan(leader, leaver);
-    const voters = (): readonly string[] => statusOf(cluster, leader).raft.voters;
-    // The next change of the voters has to wait until the grants of this one have ended.
-    expect(setRole(cluster, leader, third, 'learner')).toBe('done');
-    expect(cluster.simulation.waitFor(8000, () => voters().length === 2, 1)).toBe(true);
-    cluster.ask(leaver.index, { kind: 'leave', by: 'test' });
-    const hasLeft = (): boolean =>
-      statusOf(cluster, leader).facts.members.some(({ presence }) => presence === 'left');
-    expect(cluster.simulation.waitFor(5000, hasLeft, 1)).toBe(true);
-    expect(voters()).toContain(leaver.id);
-    const removal = {
-      kind: 'remove-node',
-      node: leaver.id,
-      newDatagramSecret: undefined,
-      by: 'test',
-    } as const;
+    const { cluster, leader, removal } = leaverWithVote();
     const early = cluster.askAndWait(leader.index, removal, 2000);
     cluster.run(10_000);
     expect(statusOf(cluster, leader).raft.quorate).toBe(true);
     expect(early).toMatchObject({ kind: 'error', code: 'unavailable' });
     expect(cluster.askAndWait(leader.index, removal, 2000)?.kind).toBe('done');
     cluster.calmly(() => cluster.run(10_000));
+  });
+
+  it('such a node is not removed while it is silent either, because its return would commit that', () => {
+    const { cluster, leader, leaver, removal } = leaverWithVote();
+    leaver.powerOff();
+    cluster.run(700);
+    const answer = cluster.askAndWait(leader.index, removal, 2000);
+    expect(answer).toMatchObject({ kind: 'error', code: 'unavailable' });
+    cluster.run(5000);
+    leaver.powerOn();
+    cluster.run(15_000);
+    expect(statusOf(cluster, leader).raft.quorate).toBe(true);
   });
 
   it('a third node does not know what two voters run of which one does not hear the other', () => {

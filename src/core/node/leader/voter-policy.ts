@@ -66,7 +66,7 @@ function changedVoters(
   // While others are silent a voter keeps its vote: without it the change itself would find no majority.
   const isDispensable = (node: NodeId): boolean => {
     const others = withoutVote(present, node);
-    return !allGo(others) && isQuorate(others, isHeard) && hasNode(others, facts);
+    return !allGo(others) && keepsQuorum(present, others, facts) && hasNode(others, facts);
   };
   const demoted = voters.find((node) => roleOf(node, facts) === 'learner');
   if (demoted !== undefined && isDispensable(demoted)) return withoutVote(present, demoted);
@@ -202,7 +202,7 @@ function withoutEven(present: RaftConfiguration, facts: VoterFacts): RaftConfigu
   const surplus = surplusVoter(present, facts);
   if (surplus === undefined) return undefined;
   const next = withoutVote(present, surplus);
-  return isQuorate(next, facts.isHeard) ? next : undefined;
+  return keepsQuorum(present, next, facts) ? next : undefined;
 }
 
 function withVote({ voters, learners }: RaftConfiguration, node: NodeId): RaftConfiguration {
@@ -214,6 +214,16 @@ function withoutVote(present: RaftConfiguration, node: NodeId): RaftConfiguratio
     voters: present.voters.filter((voter) => voter !== node),
     learners: [...present.learners, node],
   };
+}
+
+/** A voter that leaves ends as soon as the others are a majority, and is still heard for a moment. No change may rely on it again. */
+function keepsQuorum(
+  present: RaftConfiguration,
+  next: RaftConfiguration,
+  facts: VoterFacts,
+): boolean {
+  const stays = (node: NodeId): boolean => isStaying(node, facts);
+  return isQuorate(next, isQuorate(present, stays) ? stays : facts.isHeard);
 }
 
 function isQuorate({ voters }: RaftConfiguration, isHeard: (node: NodeId) => boolean): boolean {
