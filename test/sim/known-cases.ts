@@ -3,39 +3,22 @@ import type { KnownCase } from './truth/wrong-screens.ts';
 /** `npm run sim` counts these wrong screens apart from the failures (docs/dev/simulator.md#known-cases). */
 export const knownCases: readonly KnownCase[] = [
   {
-    seed: 260526721,
-    profile: 'night',
-    says: 'but pg does not run on charlie',
-    cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
-  },
-  {
-    seed: 260526783,
-    profile: 'night',
-    says: 'but pg does not run on alpha',
-    cause: 'an agent that has restarted after a boot takes a copy without a probe for running',
-  },
-  {
-    seed: 1642016,
-    profile: 'night',
-    says: 'but cache runs on charlie',
-    cause: 'just after a new join, a node omits a copy that has outlived its membership',
-  },
-  {
     seed: 260526869,
     profile: 'night',
     says: 'but .task-dump does not run on bravo',
     cause: 'not known',
   },
   {
-    seed: 260526897,
+    seed: 270104003,
     profile: 'night',
-    says: 'but shop-balancer does not run on bravo',
-    cause: 'not known',
+    says: 'timeline web: down for',
+    cause:
+      'with --nodes 2: a new agent that is alone does not record that a service died before its start',
   },
   {
-    seed: 260526939,
+    seed: 270210002,
     profile: 'night',
-    says: 'timeline vip: down for 11161 ms',
-    cause: 'not known',
+    says: 'but db runs on alpha',
+    cause: 'the report of a restart waits for a slow disk, whose node is not yet marked as behind',
   },
 ];

@@ -227,3 +227,28 @@ it('an address stays away that is stopped while a node with the mark "behind" ta
   cluster.run(1000);
   expect(cluster.ownersOf('vip')).toEqual([]);
 });
+
+it('a node that returns to a disarmed cluster does not list a copy that its lease has ended', () => {
+  const clone = {
+    kind: 'clone',
+    id: 'stores',
+    of: primitive('store', { kind: 'ocf', provider: 'sim', type: 'daemon' }),
+    maxPerNode: 1,
+    meta: {},
+  };
+  const promotable = { max: 1, maxPerNode: 1 };
+  const cluster = new Disarmable().start();
+  cluster.configure(() => ({ resources: [{ ...clone, promotable }], rules: [] }));
+  cluster.until(() => cluster.places().length === 3);
+  const host = cluster.otherThan(cluster.leader());
+  const member = () => statusOf(cluster, cluster.leader()).facts.members[host.index];
+  const repair = grayFaults['write errors'](cluster.simulation, host);
+  cluster.request({ kind: 'cleanup' });
+  cluster.until(() => member()?.presence === 'down');
+  cluster.disarm();
+  repair();
+  cluster.until(() => member()?.presence === 'joined');
+  cluster.run(500);
+  expect(cluster.simulation.world.running(host.index)).toEqual([]);
+  expect(statusOf(cluster, host).own?.instances ?? []).toEqual([]);
+});

@@ -3,6 +3,7 @@ import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
@@ -54,9 +55,11 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   const unlisted =
     stopped === 'nothing' || runs.unlisted === 'everything' ? runs.unlisted : stopped;
   const logged = state.instancesOn(self).map(({ instance }) => instance);
-  // A copy outlives a membership, and the log forgets it until its next probe.
+  // A copy may outlive a membership. Until its next probe, only the record of its run says so.
+  const mayRun = (id: InstanceId): boolean =>
+    state.level < RUNS_LEVEL || state.runs.some((run) => run.node === self && run.instance === id);
   const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies())
-    .filter(({ node }) => node === self)
+    .filter(({ node, instance }) => node === self && mayRun(instance))
     .map(({ instance }) => instance);
   const instances = [...new Set([...logged, ...unprobed, ...runs.all.keys()])].flatMap((id) => {
     const item = stateOf(id).instance(id, self);
@@ -77,7 +80,7 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   const isUnreported = (item: InstanceStatus): boolean => {
     const known = state.instance(item.instance, self);
     if (known === undefined || known.role === 'stopped')
-      return item.role !== 'stopped' && answered.length === 0;
+      return item.role !== 'stopped' && (answered.length === 0 || unprobed.includes(item.instance));
     return (
       works(known) && item.role !== known.role && (runs.all.get(item.instance)?.isSwept ?? true)
     );
