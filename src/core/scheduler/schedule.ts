@@ -179,7 +179,7 @@ function judgeMove(
     wanted.includes(instance) || !partOf(situation, instance).settings.independent;
   const first = instances.find(counts) ?? instances[0];
   const verdict = first && verdicts[first.index];
-  if (verdict === undefined || verdict.reason.rule === 'waits-for-probe') return undefined;
+  if (verdict === undefined || considered.answer.waiting.has(span.unit.index)) return undefined;
   if (verdict.node === to) return undefined;
   const elsewhere = verdict.node === undefined ? undefined : nodeAt(situation, verdict.node).id;
   const bound =

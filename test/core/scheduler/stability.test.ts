@@ -13,7 +13,7 @@ import {
   type PlacementStrategy,
   type PrimitiveConfig,
 } from '../../../src/model/config.ts';
-import { isExclusive, nodeId, resourceId } from '../../../src/model/ids.ts';
+import { instanceId, isExclusive, nodeId, resourceId } from '../../../src/model/ids.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import type { Reason } from '../../../src/model/reason.ts';
 import { fc, runs } from '../../properties.ts';
@@ -320,6 +320,25 @@ describe('what once went to and fro', () => {
     expect(starts[2]).toMatch(/^start mail on/);
     expect(starts).toHaveLength(3);
   });
+});
+
+test('a resource that gives way before all probes have ended is stopped with that cause', () => {
+  const config = clusterOf({
+    placement: 'default',
+    memory: [],
+    resources: [using('db', 0), using('web', 0)],
+    rules: [{ ...together('web', 'db'), score: -INFINITY_SCORE }],
+  });
+  const world = newWorld(config);
+  carryOut(world, 20);
+  const ban = { kind: 'location', resource: resourceId('db'), score: -INFINITY_SCORE } as const;
+  const others = nodeNames.filter((node) => !world.placesOf(instanceId('web')).includes(node));
+  world.configure({
+    rules: [...config.rules, ...others.map((node) => ({ ...ban, id: node, node }))],
+  });
+  for (const former of world.placesOf(instanceId('db'))) world.join(former);
+  const stop = world.plan().actions.find(({ action }) => action === 'stop');
+  expect(stop).toMatchObject({ instance: 'web', reason: { rule: 'colocation' } });
 });
 
 interface Sketch {

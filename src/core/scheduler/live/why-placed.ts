@@ -4,7 +4,7 @@ import { placeKey } from '../desired-copies.ts';
 import { mayRun } from '../facts.ts';
 import { leadOf } from '../group-leads.ts';
 import { neededParts } from '../links.ts';
-import { currentPlaces } from '../places.ts';
+import { currentPlaces, placesOf } from '../places.ts';
 import type { PolicyPlacement } from '../policy/decision.ts';
 import { INFINITE } from '../policy/scores.ts';
 import { nodeAt, type Situation } from '../situation.ts';
@@ -35,7 +35,9 @@ export class WhyPlaced {
     const stays = staysReason(nodeAt(this.#situation, node));
     if (stays !== undefined && placement.places.length > 0) return stays;
     const nodes = this.#answer.waiting.get(unit.index);
-    if (nodes !== undefined) return { rule: 'waits-for-probe', resource, nodes };
+    // A unit that is held may still have to give way to another one.
+    if (nodes !== undefined && placesOf(instance).every((place) => place === node))
+      return { rule: 'waits-for-probe', resource, nodes };
     const from = formerNode(this.#situation, unit, instance);
     const isKnown = from === undefined || from === node || placement.places.length > 0;
     const reason = isKnown
