@@ -21,4 +21,10 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but db runs on alpha',
     cause: 'the report of a restart waits for a slow disk, whose node is not yet marked as behind',
   },
+  {
+    seed: 270210076,
+    profile: 'night',
+    says: 'but db runs on alpha',
+    cause: 'a fence device has reported a false success, and db is kept without a lease',
+  },
 ];
