@@ -27,4 +27,11 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but db runs on alpha',
     cause: 'a fence device has reported a false success, and db is kept without a lease',
   },
+  {
+    seed: 270220017,
+    profile: 'night',
+    says: 'timeline vip: down for',
+    cause:
+      'with --nodes 2: the end of a time alone is recorded after its slowest stop, and the address left earlier',
+  },
 ];

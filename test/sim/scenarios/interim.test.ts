@@ -275,6 +275,18 @@ describe('the screens of the node that continues alone', () => {
     expect(text).toMatch(/^bravo \(here\) .* {2}vip web +-$/m);
   });
 
+  it('do not list what its boot has ended, also after a restart of the agent', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, other);
+    for (const host of [voter, other]) host.powerOff();
+    other.powerOn();
+    cluster.untilActive(['vip', 'web'], BOOT_LIMIT_MS);
+    other.killAgent();
+    cluster.run(5000);
+    const running = statusOf(cluster, other).own?.instances.filter((it) => it.role !== 'stopped');
+    expect(running?.map(({ instance }) => instance)).toEqual(['vip', 'web']);
+  });
+
   it('ask for no confirmation about services that may overlap', () => {
     const resources = [frontGroup({ overlap: 'allowed' })];
     const cluster = new Cluster({ nodes: 2, resources }).start();

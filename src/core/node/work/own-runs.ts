@@ -76,6 +76,9 @@ export class OwnRuns implements NodePart {
       if (message.shut.pause === 'begins') this.#shutAt = message.shut.at;
       else this.#unlisted = 'gate';
     }
+    // A node that continues alone without a membership has nothing in its normal gate.
+    if (message.kind === 'hello' && message.alone !== undefined && this.#unlisted === 'nothing')
+      this.#unlisted = 'gate';
     if (message.kind === 'gate' && !message.open && message.pause !== 'ends')
       this.#shutAt = message.at ?? context.now;
     if (message.kind === 'gate' && message.open) this.#shutAt = undefined;
