@@ -34,4 +34,10 @@ export const knownCases: readonly KnownCase[] = [
     cause:
       'with --nodes 2: the end of a time alone is recorded after its slowest stop, and the address left earlier',
   },
+  {
+    seed: 270201294,
+    profile: 'storm',
+    says: 'but web does not run on bravo',
+    cause: 'while its log is being repaired, a node lists copies from before its boot',
+  },
 ];

@@ -113,7 +113,14 @@ export class RestChecker extends Observer {
 
   check(simulation: Simulation): void {
     const stillMs = forkPrng(simulation.seed, 'rest').chance(0.1) ? LONG_STILL_MS : STILL_MS;
-    const isStill = (): boolean => simulation.now - this.#last.atMs >= stillMs;
+    const isStill = (): boolean => {
+      // The probes that clear the records of such a node wait for the end of its mark.
+      const marked = newestState(simulation)
+        ?.members()
+        .find(({ behind }) => behind);
+      if (marked !== undefined) this.#moved(`${marked.node} is marked as behind`);
+      return simulation.now - this.#last.atMs >= stillMs;
+    };
     const isAtRest = simulation.waitFor(TIMES_MS + stillMs, isStill, 1000);
     if (simulation.failure !== undefined) return;
     const wakes = (1000 * Math.max(0, ...this.#wakes.flat())) / (simulation.now - this.#last.atMs);
