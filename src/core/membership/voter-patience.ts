@@ -15,7 +15,8 @@ export class VoterPatience {
   readonly #waits = new Map<NodeId, { readonly until: Instant; readonly ms: number }>();
   /** Since when this voter hears no majority. */
   #cutOffSince: Instant | undefined;
-  #hearsNone = false;
+  /** Since when it hears no other voter. */
+  #aloneSince: Instant | undefined;
   /** Until then the other nodes may be returning from the same fault as this one. */
   #returnUntil: Instant = longAgo;
 
@@ -27,14 +28,23 @@ export class VoterPatience {
 
   /** This voter hears that many of the other voters. */
   hears(heard: number, others: number, now: Instant): void {
-    this.#hearsNone = heard === 0 && others > 0;
+    if (heard === 0 && others > 0) this.#aloneSince ??= now;
+    else if (this.#aloneSince !== undefined) {
+      // The streams may return before the heartbeats, so a new leader can ask while this voter still hears a minority.
+      this.#awaitOthers(msBetween(this.#aloneSince, now), now);
+      this.#aloneSince = undefined;
+    }
     if (2 * heard < others) this.#cutOffSince ??= now;
     else if (this.#cutOffSince !== undefined) {
       const cutOffMs = msBetween(this.#cutOffSince, now);
       this.#cutOffSince = undefined;
-      this.#returnUntil = addMs(now, Math.min(RETURN_MAX_MS, 2 * cutOffMs));
+      this.#awaitOthers(cutOffMs, now);
       this.missed(cutOffMs, now);
     }
+  }
+
+  #awaitOthers(cutMs: number, now: Instant): void {
+    this.#returnUntil = addMs(now, Math.min(RETURN_MAX_MS, 2 * cutMs));
   }
 
   /** This voter could not have heard any node for this long. */
@@ -47,7 +57,7 @@ export class VoterPatience {
   }
 
   until(node: NodeId): Instant {
-    if (this.#hearsNone) return never;
+    if (this.#aloneSince !== undefined) return never;
     return latest(this.#returnUntil, this.#waits.get(node)?.until ?? longAgo);
   }
 }
