@@ -40,4 +40,11 @@ export const knownCases: readonly KnownCase[] = [
     says: 'but web does not run on bravo',
     cause: 'while its log is being repaired, a node lists copies from before its boot',
   },
+  {
+    seed: 270202128,
+    profile: 'storm',
+    says: 'but web does not run on alpha',
+    cause:
+      'just after its return, a node lists a start that the log has ordered while it was cut off',
+  },
 ];
