@@ -103,6 +103,8 @@ export interface SectionEntry {
   stateOf<State>(section: Pick<Section<State>, 'name' | 'empty'>): State;
   /** Adds a line to the history of the cluster. */
   record(what: Happening): void;
+  /** The definitions that copies still have during an update, or may go back to. */
+  keptDefinitions?(): readonly Pick<PrimitiveConfig, 'id' | 'parameters' | 'variants'>[];
   /** A secret of these primitives has a new value. Their copies restart in turn, each when its node holds the value. */
   secretChanged?(secret: string, users: readonly ResourceId[]): void;
   secretHeld?(secret: string, node: NodeId): void;

@@ -30,6 +30,11 @@ export const levelChanges: readonly LevelChanges[] = [
           'After `--finish`, an update continues when its clone or a member is renamed. A rename has ended it, so copies may still run with a former secret',
         remedy: 'after such a rename: `holdfast resource restart NAME`',
       },
+      {
+        change:
+          'After `--finish`, `secret remove` is refused until the update that drops the secret has ended',
+        remedy: 'in scripts, make that change with `--wait`',
+      },
     ],
   },
   {

@@ -1,7 +1,6 @@
-import type { ClusterConfig } from '../../model/config.ts';
+import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { isName } from '../../model/ids.ts';
-import { allPrimitives } from '../../model/resources/resources.ts';
 import { secretOfEntry, secretOfParameter } from '../../model/security/secret-names.ts';
 
 export const SECRETS_LEVEL = 12;
@@ -66,8 +65,11 @@ export function usesIn(data: unknown): readonly SecretUse[] {
 }
 
 /** The primitives that get a secret, or its file, in their parameters. */
-export function primitivesUsing(config: ClusterConfig, name: string): readonly ResourceId[] {
-  return allPrimitives(config)
+export function primitivesUsing(
+  definitions: readonly Pick<PrimitiveConfig, 'id' | 'parameters' | 'variants'>[],
+  name: string,
+): readonly ResourceId[] {
+  return definitions
     .filter(({ parameters, variants }) =>
       usesIn([parameters, variants]).some((it) => it.name === name),
     )

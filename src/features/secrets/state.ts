@@ -1,6 +1,7 @@
 import type { NodeId } from '../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
+import { allPrimitives } from '../../model/resources/resources.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import {
@@ -73,22 +74,30 @@ export const secrets: Section<Secrets, Command, Secret> = {
 function set(
   state: Secrets,
   { name, id }: Pick<Secret, 'name' | 'id'>,
-  { atMs, config, secretChanged }: SectionEntry,
+  { atMs, config, keptDefinitions, secretChanged }: SectionEntry,
 ): Outcome {
   if (state.get(name)?.id === id) return unchanged;
   if (!state.has(name) && state.size >= SECRETS_MAX) {
     return refused('conflict', `a cluster has at most ${SECRETS_MAX} secrets`);
   }
-  if (state.has(name) && config !== undefined) secretChanged?.(name, primitivesUsing(config, name));
+  if (state.has(name) && config !== undefined) {
+    const definitions = [...allPrimitives(config), ...(keptDefinitions?.() ?? [])];
+    secretChanged?.(name, primitivesUsing(definitions, name));
+  }
   state.set(name, { name, id, setAtMs: atMs, nodes: [] });
   return applied;
 }
 
-function remove(state: Secrets, name: string, { config }: SectionEntry): Outcome {
+function remove(state: Secrets, name: string, { config, keptDefinitions }: SectionEntry): Outcome {
   if (!state.has(name)) return unchanged;
   const users = usersOf(secretUses(config), name);
   if (users.length > 0)
     return refused('unsafe', `the secret ${name} is used by ${listText(users)}`);
+  const [former] = primitivesUsing(keptDefinitions?.() ?? [], name);
+  if (former !== undefined) {
+    const text = `the secret ${name} is used by the former definition of ${former} until its update has ended`;
+    return refused('unsafe', text);
+  }
   state.delete(name);
   return applied;
 }

@@ -269,6 +269,32 @@ describe('update of a clone', { timeout: 120_000 }, () => {
   });
 });
 
+describe('the secret of a definition to which copies have gone back', { timeout: 120_000 }, () => {
+  async function goBack(): Promise<void> {
+    await begin(clone('"secret://key"'));
+    tell('set', { name: 'key', id: 'first' });
+    await apply(clone('fails'));
+    until(() => updates()[0]?.halt !== undefined && updates()[0]?.turns.length === 0);
+    news();
+  }
+
+  it('restarts them with a new value', async () => {
+    await goBack();
+    tell('set', { name: 'key', id: 'second' });
+    for (const node of ['alpha', 'bravo', 'charlie']) tell('held', { node, ids: ['second'] });
+    served.cluster.run(10_000);
+    expect(steps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
+  });
+
+  it('is removed only when no copy needs it for its next start', async () => {
+    await goBack();
+    expect((await type('secret remove key')).error).toContain('former definition of web');
+    await apply(clone('v2'));
+    untilOver();
+    expect(await type('secret remove key')).toMatchObject({ exitCode: 0 });
+  });
+});
+
 describe('an update that meets a rename', { timeout: 120_000 }, () => {
   const pair = (version: string, top: string, member: string): string => `resources:
 ${web(version)}

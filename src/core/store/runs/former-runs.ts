@@ -18,6 +18,7 @@ import type { State } from '../state.ts';
 import {
   CARRIED_UPDATES_LEVEL,
   type Definition,
+  definitionsIn,
   putUpdate,
   removeUpdate,
   type StoredUpdate,
@@ -57,8 +58,7 @@ export function followChange(state: State, before: ClusterConfig, config: Cluste
  * member starts no more, so the others keep their turns and their way back.
  */
 function dropPassedOn(state: State, update: StoredUpdate, change: Change): void {
-  const all = Object.values(update.definitions).flat();
-  const passedOn = all.filter((it) => change.isPassedOn(it));
+  const passedOn = definitionsIn(update).filter((it) => change.isPassedOn(it));
   if (passedOn.length === 0) return;
   const isRename = passedOn.every(({ id }) => !primitiveById(state.config, id));
   if (isRename && state.level >= CARRIED_UPDATES_LEVEL)

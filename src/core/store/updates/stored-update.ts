@@ -3,7 +3,7 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { revisionOf, type UpdateStatus } from '../../../model/updates/update-status.ts';
 import type { State } from '../state.ts';
 
-/** The feature level from which on an update outlasts a rename. */
+/** The feature level from which on an update outlasts a rename, and its former definitions count as users of their secrets. */
 export const CARRIED_UPDATES_LEVEL = 25;
 
 /** The part of a primitive whose change needs a restart. All its other settings apply to all copies immediately. */
@@ -46,6 +46,11 @@ export function asOfRevision(
   if (definition === undefined) return primitive;
   const { variants: _, ...rest } = primitive;
   return { ...rest, ...definition };
+}
+
+/** The definitions of all its revisions. */
+export function definitionsIn({ definitions }: StoredUpdate): readonly Definition[] {
+  return Object.values(definitions).flat();
 }
 
 export function withoutDefinitions(
