@@ -570,9 +570,13 @@ export class LeaseGuard {
     const { incarnation } = this.lease;
     const gate = this.#names.opened(incarnation, false);
     this.#isThawing = false;
-    this.#resumed = undefined;
     this.#out.push({ kind: 'thaw-gate', ...gate, controlGroups: groupsOf(this.#plan(false)) });
     this.#out.toAgent({ kind: 'gate', incarnation, open: true });
+    if (this.#resumed === undefined) return;
+    // H7 has killed all others. The next end of the lease must not stop a unit that is no longer this node's.
+    this.#stopPlan.emptied(false, this.#resumed);
+    this.#resumed = undefined;
+    this.remember();
   }
 
   #pause(now: Instant): void {

@@ -51,9 +51,11 @@ export class StopPlan {
     });
   }
 
-  /** Nothing is left in a gate. */
-  emptied(keeps: boolean): void {
-    this.#inherited = this.#inherited.filter((entry) => (entry.keeps ?? false) !== keeps);
+  /** Nothing is left in a gate, except these instances. */
+  emptied(keeps: boolean, except: readonly InstanceId[] = []): void {
+    this.#inherited = this.#inherited.filter(
+      (entry) => (entry.keeps ?? false) !== keeps || except.includes(entry.instance),
+    );
   }
 }
 

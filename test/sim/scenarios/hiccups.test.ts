@@ -123,6 +123,16 @@ describe('a cut between all nodes', () => {
   });
 });
 
+it('a unit that has moved during a pause is no longer stopped with the lease of its former node', () => {
+  const { cluster, owner, survivors, cut, history } = start();
+  const bans = hostNames.slice(0, 2).map((node) => place('front', node, -1_000_000));
+  cluster.configure(() => ({ rules: bans }));
+  cut([owner], 8000);
+  history();
+  expect(survivors()).toEqual(['web']);
+  expect(owner.memory.guards.map(({ instance }) => instance)).not.toContain('db');
+});
+
 describe('a node with a costly resource', () => {
   it.each([{}, { protection: 'fencing' }, { nodes: 2 }, { nodes: 2, protection: 'pair' }])(
     'may be cut off or frozen for 4 s (%j)',
