@@ -47,4 +47,11 @@ export const knownCases: readonly KnownCase[] = [
     cause:
       'just after its return, a node lists a start that the log has ordered while it was cut off',
   },
+  {
+    seed: 270202265,
+    profile: 'storm',
+    says: 'but app does not run on charlie',
+    cause:
+      'a slow disk delays the disarming on a node, and the log ignores its report under the former assignment',
+  },
 ];
