@@ -50,8 +50,9 @@ export function moveByHand(client: Client): void {
   for (const definition of prng.shuffle(allPrimitives(config))) {
     const { id, agent, parameters } = definition;
     const instance = instanceId(id);
-    const [from] = world.activeOn(instance);
-    if (from === undefined || from === to.index || familyOf(id) === TICKETED) continue;
+    const places = world.activeOn(instance);
+    const [from] = places;
+    if (from === undefined || places.includes(to.index) || familyOf(id) === TICKETED) continue;
     if (!kinds.includes(agent.kind) || parameters.key !== undefined) continue;
     if (world.kernel(from).item(instance)?.service !== serviceOf(definition)) continue;
     simulation.tell(`user: move ${id} to ${to.id} by hand`);

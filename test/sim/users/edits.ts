@@ -305,7 +305,9 @@ export const endModes = ({ draft }: Pick<Editing, 'draft'>): string | undefined 
       delete body[key];
     if (flawOf(versionOf(body.with ?? {})) !== undefined) setVersion(body, 'repaired');
   }
-  for (const node of nodes) if (node.role === 'witness') delete node.role;
+  // The fault "voters change" bypasses the reader, which refuses a learner in the two-node mode.
+  const roles = draft.section('options')['two-node'] ? ['witness', 'learner'] : ['witness'];
+  for (const node of nodes) if (roles.includes(String(node.role))) delete node.role;
   for (const name of draft.names()) if (draft.parentOf(name)) delete draft.body(name).stopped;
   draft.file.rules = rules.filter((it) => it.prefer ?? it.ticket?.name === TICKET);
   return text() === before ? undefined : 'end all modes and broken versions';
