@@ -16,6 +16,7 @@ import { forgetChangedChecks, trustNode } from './health.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
 import { pruneData } from './local-data.ts';
+import { probeAfterMaintenance } from './maintenance-ends.ts';
 import { noteKeepers } from './members.ts';
 import { forgetOutdatedFailures } from './outdated-failures.ts';
 import { followResources } from './resumable.ts';
@@ -86,6 +87,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetChangedChecks(state, before);
   followResources(state, before);
   forgetChangedCosts(state, before);
+  probeAfterMaintenance(state, before);
   pruneInterrupted(state);
   pruneData(state);
   forgetChecks(state, before);

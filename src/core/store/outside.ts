@@ -81,7 +81,7 @@ export function awaitingAdoption(state: State): ReadonlySet<ResourceId> {
   return reachedFrom(ids, influencesOf(config).dependents);
 }
 
-function isWorking({ members }: State, node: NodeId): boolean {
+export function isWorking({ members }: State, node: NodeId): boolean {
   const member = members.get(node);
   return member?.presence === 'joined' && member.behind === undefined;
 }
@@ -144,7 +144,7 @@ export function noteSighting(
   return true;
 }
 
-function hasOrder({ orders }: State, instance: InstanceId, node: NodeId): boolean {
+export function hasOrder({ orders }: State, instance: InstanceId, node: NodeId): boolean {
   return [...orders.values()].some(
     (order) => order.instance === instance && (order.node === node || order.peer === node),
   );

@@ -1,8 +1,9 @@
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
-import { type InstanceId, type NodeId, primitiveOf } from '../ids.ts';
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import type { OperationResult } from '../operation.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
+import { allPrimitives } from '../resources/resources.ts';
 import {
   type InstanceRole,
   type InstanceStatus,
@@ -85,7 +86,7 @@ export function isInMaintenance(
   return (
     config.options.maintenance ||
     config.nodes[node]?.maintenance === true ||
-    settingsOf(config, primitiveOf(instance)).maintenance
+    maintainedIn(config).has(primitiveOf(instance))
   );
 }
 
@@ -95,4 +96,22 @@ export function staysInGate({
   parameters,
 }: Pick<PrimitiveConfig, 'agent' | 'parameters'>): boolean {
   return kindOf(agent).staysInGate?.(parameters, agent) === true;
+}
+
+export function hasMaintenance(config: ClusterConfig): boolean {
+  const hasNode = Object.values(config.nodes).some((node) => node.maintenance);
+  return config.options.maintenance || hasNode || maintainedIn(config).size > 0;
+}
+
+const maintained = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
+
+/** The primitives with a maintenance of their own. Computed once for each configuration: there may be thousands. */
+function maintainedIn(config: ClusterConfig): ReadonlySet<ResourceId> {
+  const found =
+    maintained.get(config) ??
+    new Set(
+      allPrimitives(config).flatMap(({ id }) => (settingsOf(config, id).maintenance ? [id] : [])),
+    );
+  maintained.set(config, found);
+  return found;
 }

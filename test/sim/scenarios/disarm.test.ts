@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { instanceId } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { grayFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
@@ -251,4 +252,45 @@ it('a node that returns to a disarmed cluster does not list a copy that its leas
   cluster.run(500);
   expect(cluster.simulation.world.running(host.index)).toEqual([]);
   expect(statusOf(cluster, host).own?.instances ?? []).toEqual([]);
+});
+
+describe('the end of plain maintenance', () => {
+  function inMaintenance() {
+    const web = resources.flatMap(primitivesOf).filter(({ id }) => id === 'web');
+    const cluster = new Disarmable().start();
+    const set = (maintenance: boolean) =>
+      cluster.configure(({ options }) => ({ options: { ...options, maintenance } }));
+    cluster.configure(() => ({ resources: web, rules: [] }));
+    cluster.until(() => cluster.places().length === 1);
+    set(true);
+    cluster.run(2500);
+    return { cluster, end: () => set(false) };
+  }
+
+  it.each([true, false])(
+    'finds a service that has just been moved by hand (its end was noticed: %s)',
+    (isNoticed) => {
+      const { cluster, end } = inMaintenance();
+      const from = cluster.ownerOf('web');
+      cluster.simulation.world.kill(from.index, instanceId('web'), isNoticed);
+      cluster.run(200);
+      cluster.startByHand(cluster.otherThan(from), ['web']);
+      end();
+      const isTwice = cluster.simulation.waitFor(
+        15_000,
+        () => cluster.ownersOf('web').length > 1,
+        5,
+      );
+      expect([isTwice, cluster.simulation.failure]).toEqual([false, undefined]);
+      expect([cluster.ownersOf('web').length, cluster.outside()]).toEqual([1, []]);
+    },
+  );
+
+  it('touches no service that has stayed', () => {
+    const { cluster, end } = inMaintenance();
+    cluster.changes.clear();
+    end();
+    cluster.run(10_000);
+    expect(cluster.changes.byCluster).toEqual([]);
+  });
 });

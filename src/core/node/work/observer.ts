@@ -1,11 +1,11 @@
 import { Basis } from '../../../base/basis.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import type { ClusterConfig } from '../../../model/config.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import {
+  hasMaintenance,
   isInMaintenance,
   isNews,
   isUnwatched,
@@ -13,8 +13,6 @@ import {
   sightingOf,
 } from '../../../model/lease/outside.ts';
 import type { OperationResult } from '../../../model/operation.ts';
-import { settingsOf } from '../../../model/resources/resource-settings.ts';
-import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { probeOperation } from '../../executor/operations.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
@@ -175,17 +173,4 @@ function observedOn(state: ClusterState, self: NodeContext['self']): readonly In
   const isLeftAlone = ({ instance, outside, failed }: InstanceStatus): boolean =>
     isInMaintenance(config, instance, self) || (outside !== undefined && failed === undefined);
   return state.instancesOn(self).filter((it) => isUnwatched(it) && isLeftAlone(it) && !isBusy(it));
-}
-
-const maintained = new WeakMap<ClusterConfig, boolean>();
-
-/** Computed once for each configuration: there may be thousands of resources. */
-function hasMaintenance(config: ClusterConfig): boolean {
-  const found =
-    maintained.get(config) ??
-    (config.options.maintenance ||
-      Object.values(config.nodes).some((node) => node.maintenance) ||
-      allPrimitives(config).some(({ id }) => settingsOf(config, id).maintenance));
-  maintained.set(config, found);
-  return found;
 }
