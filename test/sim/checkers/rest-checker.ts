@@ -35,8 +35,9 @@ const lasting: readonly string[] = [
   // A removed node may return at any time.
   'removed',
 ];
-/** The same by their paths: where the newest push came from and did harm, where an incident began, and who has seen it. */
-const history = /\.push\.(?:from|stoppedAt)$|\.incidents\.(?:firstNode|askedBy)$/;
+/** The same by their paths: where the newest push came from and did harm, where an incident began, who has seen it, and what was patched. */
+const history =
+  /\.push\.(?:from|stoppedAt)$|\.incidents\.(?:firstNode|askedBy)$|\.patch\.items\.done$/;
 const idleEffects: readonly string[] = [
   'renew-addresses',
   'feed-watchdog',
