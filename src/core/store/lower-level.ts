@@ -9,6 +9,7 @@ import type { MemberStatus } from '../../model/status.ts';
 import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { State } from './state.ts';
+import { CARRIED_UPDATES_LEVEL } from './updates/stored-update.ts';
 
 /** Why the cluster cannot return to that level now. An objection without a hint passes by itself. */
 export function againstLowering(state: ClusterState, level: number): Objection | undefined {
@@ -67,8 +68,14 @@ export function lowerLevel(
   state.health = state.health?.map(formerHealth);
   for (const { hiccups: _, ...member } of state.members.list)
     state.members.set(member.node, member);
+  if (level < CARRIED_UPDATES_LEVEL) forgetMissedRestarts(state);
   if (level < RUNS_LEVEL) state.runs.forgetRecords();
   return applied;
+}
+
+function forgetMissedRestarts({ runs }: State): void {
+  for (const { hasMissedRestart, ...run } of runs.list) if (hasMissedRestart) runs.set(run);
+  for (const { hasMissedRestart, ...run } of runs.ended) if (hasMissedRestart) runs.end(run);
 }
 
 function formerHealth({ standbys: _, incidents, avoided, ...rest }: HealthStatus): HealthStatus {

@@ -262,7 +262,10 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
     return outside?.obstacle ?? failed?.reason;
   }
   const id = primitiveOf(instance);
-  const isForeign = state.runs.get(instanceKey(instance, node))?.custody === 'foreign';
+  const own = state.runs.get(instanceKey(instance, node));
+  if (own?.hasMissedRestart)
+    return 'it has missed a restart or a new secret while its node was away';
+  const isForeign = own?.custody === 'foreign';
   const [former] = state.runs
     .concerning(id)
     .filter((run) => isForeign && run.node === node && run.successors?.includes(id));
@@ -282,7 +285,7 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
     ),
     ...orders.filter((order) => order.action === 'promote' && primitiveOf(order.instance) === id),
   ]);
-  const isRemoved = state.runs.get(instanceKey(instance, node))?.former !== undefined;
+  const isRemoved = own?.former !== undefined;
   const isTooMany = holders.length > (isRemoved ? 1 : promotedMaxOf(state.config, id));
   return isTooMany ? `it is promoted on ${listText(holders)}` : undefined;
 }

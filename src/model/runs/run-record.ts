@@ -34,6 +34,8 @@ export interface RunRecord {
   readonly isUnprobed?: true | undefined;
   /** As in its status. */
   readonly isGivenUp?: true | undefined;
+  /** An update has ended without it, although it was due for a restart. So it is not taken over. */
+  readonly hasMissedRestart?: true | undefined;
   /** Resources of a later configuration that may be the same service, such as its new name. */
   readonly successors?: readonly ResourceId[] | undefined;
   /** Set while the configuration has no such instance. */

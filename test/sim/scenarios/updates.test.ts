@@ -255,6 +255,26 @@ describe('update of a clone', { timeout: 120_000 }, () => {
     expect(steps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
   });
 
+  it('restarts a copy that has missed a secret also if it returns to a disarmed cluster, and only once', async () => {
+    await begin(clone('"secret://key"'));
+    const { cluster } = served;
+    const ask = (kind: 'disarm' | 'arm'): void => {
+      expect(cluster.askAndWait(0, { kind, by: 'test' }, 2000)?.kind).toBe('done');
+      cluster.run(5000);
+    };
+    const heal = cluster.faults.isolate(2);
+    cluster.run(7000);
+    for (const id of ['first', 'second']) tell('set', { name: 'key', id });
+    for (const node of ['alpha', 'bravo']) tell('held', { node, ids: ['second'] });
+    untilOver();
+    news();
+    ask('disarm');
+    heal();
+    cluster.run(5000);
+    for (const kind of ['arm', 'disarm', 'arm'] as const) ask(kind);
+    expect(steps()).toEqual(restarts('charlie'));
+  });
+
   it('restarts a copy for a secret only when its node has the new value', async () => {
     await begin(clone('"secret://key"'));
     tell('set', { name: 'key', id: 'first' });

@@ -13,9 +13,9 @@ import {
   updateOf,
 } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
-import { instanceKey } from '../instance-key.ts';
+import { instanceKey, keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
-import type { StoredUpdate } from './stored-update.ts';
+import { CARRIED_UPDATES_LEVEL, type StoredUpdate } from './stored-update.ts';
 
 /** One start of an instance. */
 export type Run = Pick<InstanceStatus, 'instance' | 'node' | 'assignment' | 'reloadable'>;
@@ -69,6 +69,17 @@ export function revisionOfRun(state: State, update: StoredUpdate, run: Run): Ins
   return { ...place, ...(due && { due }), ...(isReload && { isReload }), ...(lacks && { lacks }) };
 }
 
+/** The update ends. A copy that was cut off restarts when it is found again, but a disarmed time in between would hide that. */
+export function noteMissedRestarts(state: State, { restarts }: StoredUpdate): void {
+  if (state.level < CARRIED_UPDATES_LEVEL) return;
+  for (const run of state.runs.list) {
+    if (run.custody !== 'copy' || !restarts.some((it) => isDue(it, run, run.began))) continue;
+    const isJoined = state.members.get(run.node)?.presence === 'joined';
+    const isOwned = isJoined && state.instances.get(keyOf(run))?.assignment !== undefined;
+    if (!isOwned) state.runs.set({ ...run, hasMissedRestart: true });
+  }
+}
+
 /** The order that started it, which a take-over or a return does not repeat; undefined: the cluster does not run it. */
 function beginOf({ runs }: State, { instance, node, assignment }: Run): number | undefined {
   const run = runs.get(instanceKey(instance, node));
@@ -85,7 +96,7 @@ function startedWith(
 
 function isDue(
   restart: UpdateRestart,
-  { instance, node }: Run,
+  { instance, node }: Pick<Run, 'instance' | 'node'>,
   began: number | undefined,
 ): boolean {
   if (began === undefined || !restart.primitives.includes(primitiveOf(instance))) return false;

@@ -24,7 +24,7 @@ import { instanceKey } from '../instance-key.ts';
 import { forgetOutdatedFailures } from '../outdated-failures.ts';
 import { entryOf } from '../section-entry.ts';
 import type { State } from '../state.ts';
-import { type Run, revisionOfRun } from './instance-revisions.ts';
+import { noteMissedRestarts, type Run, revisionOfRun } from './instance-revisions.ts';
 import { unprepared } from './preparations.ts';
 import {
   putUpdate,
@@ -142,6 +142,7 @@ function afterStep(state: State, update: StoredUpdate, step: UpdateStep): Stored
   const { lastMs: atMs } = state;
   if (step.kind === 'end') {
     if (!update.isReleased) record(state, atMs, { kind: 'update-ended', resource });
+    noteMissedRestarts(state, update);
     return undefined;
   }
   if (step.kind === 'release')
