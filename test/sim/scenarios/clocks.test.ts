@@ -48,6 +48,19 @@ it('hosts that boot into the past and then get the time count how long they were
   expect(Math.abs((createdMs() ?? 0) - beforeMs)).toBeLessThan(60_000);
 });
 
+it('the time in which they were off does not end a disarming that began after their boot', () => {
+  const cluster = new Cluster({ nodes: 1, hasNtp: true }).start();
+  const host = cluster.host(0);
+  host.powerOff();
+  host.powerOn();
+  host.stepWallClock(-30 * YEAR_MS);
+  cluster.untilWhole(20_000);
+  cluster.askAndWait(0, { kind: 'disarm', forMs: 3_600_000, by: 'test' }, 2000);
+  host.stepWallClock(31 * YEAR_MS);
+  cluster.run(5000);
+  expect(statusOf(cluster, host).facts.disarmed?.phase).toBe('on');
+});
+
 it('the restarted agent of a leader does not spread its wrong clock', () => {
   const cluster = new Cluster({ nodes: 3, hasNtp: true }).start();
   const leader = cluster.leader();

@@ -119,6 +119,9 @@ export class ClusterClock implements NodePart {
     if (this.#underWay !== undefined && entry.index >= this.#underWay.index) {
       this.#underWay = undefined;
     }
+    // The time in which the hosts were off must not shorten a duration that has begun since.
+    if (done !== undefined && entry.index > (this.#asOf ?? 0) && beginsDuration(done.command))
+      this.#guessedMs = 0;
     if (done?.command.kind !== 'clock-set' || done.outcome.kind !== 'applied') return;
     this.#lastStep = entry.index;
     if (this.#asOf !== undefined && entry.index > this.#asOf) this.#stateMs += done.command.byMs;
@@ -187,6 +190,11 @@ export class ClusterClock implements NodePart {
       context.send(node, { kind: 'clock', wallMs, stateMs, isKnown, index });
     }
   }
+}
+
+function beginsDuration(command: Command): boolean {
+  if (command.kind === 'configure') return command.isTimed === true;
+  return command.kind === 'disarm' ? command.forMs !== undefined : command.kind === 'token';
 }
 
 /** The cluster's clock after the last command in the log of this node, applied or not. */
