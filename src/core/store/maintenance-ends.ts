@@ -3,6 +3,7 @@ import { isExclusive, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { hasMaintenance, isInMaintenance } from '../../model/lease/outside.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
+import type { InstanceStatus } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
 import { hasOrder, isWorking } from './outside.ts';
 import type { State } from './state.ts';
@@ -17,15 +18,17 @@ export function probeAfterMaintenance(state: State, before: ClusterConfig | unde
   const { config, level, disarmed, instances } = state;
   if (level < LAST_PROBES_LEVEL || disarmed !== undefined || config === undefined) return;
   if (before === undefined || !hasMaintenance(before)) return;
-  const maintained = [...instances.values()].filter(
-    ({ instance, node }) => isExclusive(instance) && isInMaintenance(before, instance, node),
+  const singles = [...instances.values()].filter(({ instance }) => isExclusive(instance));
+  const wasIn = ({ instance, node }: InstanceStatus): boolean =>
+    isInMaintenance(before, instance, node);
+  const ends = singles.filter((it) => wasIn(it) && !isInMaintenance(config, it.instance, it.node));
+  const ended = new Set(ends.map(({ instance }) => instance));
+  // What ran on a node in maintenance may have been moved to any other one.
+  const movable = new Set(ends.flatMap((it) => (it.role === 'stopped' ? [] : [it.instance])));
+  const doubted = singles.filter(
+    (it) => movable.has(it.instance) || (ended.has(it.instance) && wasIn(it)),
   );
-  const ended = new Set(
-    maintained.flatMap(({ instance, node }) =>
-      isInMaintenance(config, instance, node) ? [] : [instance],
-    ),
-  );
-  for (const status of maintained.filter(({ instance }) => ended.has(instance))) {
+  for (const status of doubted) {
     const { instance, node, role, assignment, failed } = status;
     const agent = primitiveById(config, primitiveOf(instance))?.agent;
     if (agent === undefined || kindOf(agent).seesOnlyOwn || !isWorking(state, node)) continue;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { grayFaults } from '../gray-faults.ts';
@@ -255,11 +256,16 @@ it('a node that returns to a disarmed cluster does not list a copy that its leas
 });
 
 describe('the end of plain maintenance', () => {
-  function inMaintenance() {
+  function inMaintenance(scope = 'cluster') {
     const web = resources.flatMap(primitivesOf).filter(({ id }) => id === 'web');
     const cluster = new Disarmable().start();
+    const { id } = cluster.ownerOf('web');
     const set = (maintenance: boolean) =>
-      cluster.configure(({ options }) => ({ options: { ...options, maintenance } }));
+      cluster.configure(({ options }) =>
+        scope === 'node'
+          ? { nodes: { [id]: { ...defaultNode, maintenance } } }
+          : { options: { ...options, maintenance } },
+      );
     cluster.configure(() => ({ resources: web, rules: [] }));
     cluster.until(() => cluster.places().length === 1);
     set(true);
@@ -267,10 +273,15 @@ describe('the end of plain maintenance', () => {
     return { cluster, end: () => set(false) };
   }
 
-  it.each([true, false])(
-    'finds a service that has just been moved by hand (its end was noticed: %s)',
-    (isNoticed) => {
-      const { cluster, end } = inMaintenance();
+  it.each([
+    ['cluster', true],
+    ['cluster', false],
+    ['node', true],
+    ['node', false],
+  ])(
+    'finds a service that has just been moved by hand (%s; its end was noticed: %s)',
+    (scope, isNoticed) => {
+      const { cluster, end } = inMaintenance(scope);
       const from = cluster.ownerOf('web');
       cluster.simulation.world.kill(from.index, instanceId('web'), isNoticed);
       cluster.run(200);
