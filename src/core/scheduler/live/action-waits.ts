@@ -4,7 +4,7 @@ import { isActive, localAt } from '../facts.ts';
 import { firstsOf, type Link } from '../links.ts';
 import type { NodeView } from '../nodes.ts';
 import { partOf, type Situation } from '../situation.ts';
-import type { Instance } from '../units.ts';
+import type { Instance, Part } from '../units.ts';
 import type { Draft } from './draft.ts';
 import { type ActionInput, type DraftBook, isHere } from './draft-book.ts';
 import { mustWaitFor, waitForLost } from './lost-owners.ts';
@@ -262,7 +262,10 @@ class WaitFinder {
     }
   }
 
-  /** `first` does not stop while a `then` that needs it may run, and must not be touched or is not probed yet. */
+  /**
+   * `first` does not stop while a `then` that needs it may run, and must not be touched, is not probed yet, or is starting. A
+   * recovery does not wait for such a start, which may be waiting for `first`.
+   */
   #guardStop(link: Link, first: Instance): void {
     if (!link.symmetrical) return;
     const stops = this.#book.ofInstance[first.index]?.filter(
@@ -276,8 +279,26 @@ class WaitFinder {
         if (!isHere(then, node) || node.presence !== 'joined') continue;
         if (link.scope === 'node' && first.home !== node.index && hasCopy(link, node)) continue;
         for (const stop of stops) this.#guardOne(stop, then, node);
+        const start = this.#book.find(then, 'start', node);
+        if (start?.inFlight && this.#isSound(link.first))
+          for (const stop of stops) this.#wait(stop, start);
       }
     }
+  }
+
+  /** Whether a part and all that it needs run on working nodes, without a failure. */
+  #isSound(part: Part): boolean {
+    const { situation, links } = this.#input;
+    const nodes = situation.nodes.filter(({ presence }) => presence === 'joined');
+    const needed = new Set([part]);
+    for (const { index, instances } of needed) {
+      const states = instances.flatMap(({ locals }) =>
+        nodes.map((node) => localAt(locals, node.index).state),
+      );
+      if (states.includes('failed') || !states.includes('started')) return false;
+      for (const { first } of links.ofThen.get(index) ?? []) needed.add(first);
+    }
+    return true;
   }
 
   #guardOne(stop: Draft, then: Instance, node: NodeView): void {
