@@ -12,6 +12,7 @@ import type { ClusterEvent } from '../../model/event.ts';
 import type { FencingStatus } from '../../model/fencing/fencing.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import { actingConfig, type Disarmed } from '../../model/lease/disarmed.ts';
+import type { Objection } from '../../model/outcome.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
 import { type Digest, shownConfig } from '../../model/quorum/witness-view.ts';
@@ -80,6 +81,7 @@ import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
 import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
+import { againstFailedDefinition } from './updates/failed-definitions.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
 import { needsOfJobs, preparationsOn, prepared } from './updates/preparations.ts';
 import { followDoubts, restartTurnTimes, updateSteps } from './updates/update-turns.ts';
@@ -315,6 +317,10 @@ export class ClusterState {
   /** Whether the node of an instance that dies at this wall-clock time restarts it without waiting for orders. */
   mayRestartLocally(instance: InstanceId, node: NodeId, wallMs: number): boolean {
     return mayRestartLocally(this.#state, { instance, node }, wallMs);
+  }
+
+  againstFailedDefinition(next: ClusterConfig): Objection | undefined {
+    return againstFailedDefinition(this.#state, next);
   }
 
   preparationsOn(node: NodeId): readonly PreparationJob[] {

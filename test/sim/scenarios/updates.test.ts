@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it, type MockInstance, vi } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { Happening } from '../../../src/model/event.ts';
-import { primitiveOf } from '../../../src/model/ids.ts';
+import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import type { CommandEnd } from '../../cli/support/run-command.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
 import { HealthHost } from '../features/health.ts';
@@ -371,12 +371,63 @@ clones:
     expect(problems()[0]?.text).toContain('fronts');
   });
 
+  it.each([
+    ['a new name', (text: string) => text.replace(/\bweb\b/g, 'www')],
+    ['no clone', (text: string) => text.replace(/clones:.*/s, '')],
+    [
+      'a clone of its own',
+      (text: string) => `${text.replace('[web, side]', '[side]')}\n  fronts: { of: web, ${quick} }`,
+    ],
+  ])('refuses %s for a version that has failed, unless that is undone', async (_, edit) => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await apply(pair('fails', 'webs', 'side'), '--wait');
+    const refusal = await apply(edit(pair('fails', 'webs', 'side')));
+    served.cluster.run(10_000);
+    expect(versions()).toEqual(['v1', 'v1', 'v1']);
+    expect(refusal.exitCode).toBe(107);
+    expect(await apply(edit(pair('v1', 'webs', 'side')), '--wait')).toMatchObject({ exitCode: 0 });
+  });
+
   it('does not give a failed version to all copies after a rename of another member', async () => {
     await begin(pair('v1', 'webs', 'side'), { observers: [] });
     await apply(pair('fails', 'webs', 'side'), '--wait');
     await apply(pair('fails', 'webs', 'helper'), '--wait');
     served.cluster.run(10_000);
     expect(versions()).toEqual(['v1', 'v1', 'v1']);
+  });
+});
+
+describe('a member of a group that is still starting', { timeout: 120_000 }, () => {
+  const group = (version: string): string => `resources:
+${web(version)}
+  middle: { agent: process, with: { command: /opt/middle } }
+  last: { agent: process, with: { command: /opt/last } }
+groups:
+  all: { members: [web, middle, last] }`;
+
+  async function untilStarting(text: (version: string) => string): Promise<void> {
+    await begin(text('v1'), { observers: [] });
+    for (const host of served.cluster.simulation.hosts)
+      host.quality = { ...goodAgents, startMs: 3000 };
+    await apply(text('v2'));
+    until(() => steps().includes('start last alpha'));
+  }
+
+  it.each([
+    ['a group', group],
+    ['a copy', (version: string) => `${group(version)}\nclones:\n  alls: { of: all, ${quick} }`],
+  ])('stops before the others when %s gets another change', async (_, text) => {
+    await untilStarting(text);
+    await apply(text('v3'));
+    served.cluster.run(6000);
+    expect(steps().slice(0, 3)).toEqual(['stop last alpha', 'stop middle alpha', 'stop web alpha']);
+  });
+
+  it('does not delay the recovery of a member that it needs', async () => {
+    await untilStarting(group);
+    served.cluster.simulation.world.kill(0, instanceId('web'), true);
+    served.cluster.run(1500);
+    expect(steps()).toContain('start web alpha');
   });
 });
 

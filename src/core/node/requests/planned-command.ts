@@ -211,6 +211,8 @@ function configureCommand(
   }
   const trouble = linkTrouble(request.config, context) ?? objected(state, request);
   if (trouble !== undefined) return trouble;
+  const failed = state.againstFailedDefinition(request.config);
+  if (failed !== undefined) return refuse('unsafe', failed.text, failed.hint);
   if (request.dryRun) {
     const plan = planWith(context, request.config)?.actions;
     const response: ApiResponse = { kind: 'done', changed: false, index: state.index, plan };

@@ -174,7 +174,7 @@ export function tryUpdateAgain(state: State, resource: ResourceId | undefined): 
   return true;
 }
 
-function isLacking({ preparation }: StoredUpdate): boolean {
+export function isLacking({ preparation }: StoredUpdate): boolean {
   return preparation?.reports.some(({ lack }) => lack !== undefined) === true;
 }
 
