@@ -141,6 +141,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/log-key.test.ts',
   'test/e2e/many-nodes.test.ts',
   'test/e2e/mirrors.test.ts',
+  'test/e2e/moved-address.test.ts',
   'test/e2e/notices.test.ts',
   'test/e2e/other-name.test.ts',
   'test/e2e/pacemaker-commands.test.ts',

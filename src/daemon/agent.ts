@@ -7,7 +7,6 @@ import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protoc
 import type { NodeEffect, NodeInput, PeerAddress } from '../core/node/node-io.ts';
 import { NodeMachine } from '../core/node/node-machine.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
-import { seekingOf } from '../core/node/work/seeking.ts';
 import { Driver } from '../driver/driver.ts';
 import type { ClusterSecrets } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -506,8 +505,7 @@ export class Agent {
         return this.#heart.send(effect.message);
       case 'operate': {
         const { operation } = effect;
-        const { state } = this.#machine;
-        const seeks = seekingOf(state, this.#options.node.node, operation);
+        const seeks = this.#machine.seekingOf(operation);
         const done = (result: OperationResult): void => {
           this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
           this.#ports.finished(operation, result);

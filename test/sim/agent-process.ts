@@ -4,7 +4,6 @@ import { unreachable } from '../../src/base/assert.ts';
 import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
 import type { DiskWrite, NodeEffect, NodeInput, PeerAddress } from '../../src/core/node/node-io.ts';
 import type { PeerMessage } from '../../src/core/node/peer-message.ts';
-import { seekingOf } from '../../src/core/node/work/seeking.ts';
 import { setResourceSwitch } from '../../src/model/config-file/edits/edit-config.ts';
 import type { FenceRun } from '../../src/model/fencing/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
@@ -96,8 +95,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
         this.#outlets.toHeart(effect.message);
         break;
       case 'operate': {
-        const { state } = this;
-        const seeks = state && seekingOf(state, this.#outlets.self, effect.operation);
+        const seeks = this.#machine.seekingOf?.(effect.operation);
         this.#outlets.runner.operate({ ...effect.operation, seeks });
         break;
       }

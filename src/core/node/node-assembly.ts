@@ -57,6 +57,7 @@ import { Connections } from './work/connections.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
 import { ManualStarts } from './work/manual-starts.ts';
+import { MovedAddresses } from './work/moved-addresses.ts';
 import { Observer } from './work/observer.ts';
 import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
@@ -115,6 +116,7 @@ export class NodeAssembly {
   readonly history: LocalHistory;
   readonly expected: ExpectedStarts = new ExpectedStarts();
   readonly manualStarts: ManualStarts = new ManualStarts(this.reports, () => this.interim.state);
+  readonly movedAddresses: MovedAddresses;
   readonly loss: LossController;
   readonly fencing: FenceController;
   readonly pair: PairController;
@@ -226,6 +228,7 @@ export class NodeAssembly {
     );
     const troubles = new Troubles(now);
     const observer = new Observer(start, this.proposals);
+    this.movedAddresses = new MovedAddresses(start, this.work);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
@@ -245,6 +248,7 @@ export class NodeAssembly {
       this.preparations,
       this.expected,
       this.manualStarts,
+      this.movedAddresses,
       new ShorterSelfStop(this.heartLink, this.gates, this.proposals),
       this.proposals,
       this.currentReads,

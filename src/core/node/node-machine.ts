@@ -4,6 +4,8 @@ import { earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
+import type { Seeking } from '../../model/lease/outside.ts';
+import type { Operation } from '../../model/operation.ts';
 import type { RaftEffect, RaftInput } from '../raft/contract.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -19,6 +21,7 @@ import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import type { PeerMessage } from './peer-message.ts';
 import { takeHeartMessage, takePeerMessage } from './take-message.ts';
+import { seekingOf } from './work/seeking.ts';
 import { mayWrite } from './work/shared-witness-work.ts';
 
 /**
@@ -117,6 +120,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return this.#parts.log.state;
   }
 
+  /** How the host treats what the cluster has not started, in an operation that a step has returned. */
+  seekingOf(operation: Operation): Seeking | undefined {
+    return seekingOf(this.state, this.#context.self, operation, this.#parts.movedAddresses.movable);
+  }
+
   get raft(): Raft {
     return this.#raft;
   }
@@ -194,6 +202,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'appeared':
         return this.#parts.manualStarts.appeared(input.resource, this.#context);
       case 'restored':
+        this.#parts.movedAddresses.restored(input.instance);
         return this.#parts.reports.restored(input.instance, input.detail, this.#context);
       case 'possible':
         return this.#parts.reports.possible(input.instance, this.#context);

@@ -73,6 +73,7 @@ export function installBug(bug: Bug): { readonly machines: Machines; remove(): v
         return {
           ...changed,
           peek: (request, now) => machine.peek?.(request, now),
+          seekingOf: (operation) => machine.seekingOf?.(operation),
           get state() {
             return machine.state;
           },

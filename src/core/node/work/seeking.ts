@@ -1,4 +1,4 @@
-import { isExclusive, type NodeId } from '../../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/lease/outside.ts';
@@ -6,14 +6,18 @@ import type { Operation } from '../../../model/operation.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 
-/** How an operation on this node treats what the cluster has not started; undefined: it knows nothing of that. */
+/**
+ * How an operation on this node treats what the cluster has not started; undefined: it knows nothing of that.
+ * @param movable the addresses that a person may have set here
+ */
 export function seekingOf(
   state: ClusterState,
   self: NodeId,
   operation: Operation,
+  movable: ReadonlySet<InstanceId>,
 ): Seeking | undefined {
   const { config, level, disarmed } = state;
-  if (config === undefined || level < DISARM_LEVEL || !seeks(state, self, operation)) {
+  if (config === undefined || level < DISARM_LEVEL || !seeks(state, self, operation, movable)) {
     return undefined;
   }
   const status = state.instance(operation.instance, self);
@@ -29,14 +33,19 @@ function wasOutside(state: ClusterState, self: NodeId, { instance }: Operation):
   return !!state.instance(instance, self)?.outside || isOutside(state.lastRun(instance, self));
 }
 
-function seeks(state: ClusterState, self: NodeId, operation: Operation): boolean {
+function seeks(
+  state: ClusterState,
+  self: NodeId,
+  operation: Operation,
+  movable: ReadonlySet<InstanceId>,
+): boolean {
   const { instance, action, meta, agent } = operation;
   const status = state.instance(instance, self);
   if (['adopt', 'stop', 'kill'].includes(action)) return wasOutside(state, self, operation);
   if (action !== 'monitor' || meta.interval !== '0') return false;
   if (status?.assignment !== undefined && !status.outside && !isUnwatched(status)) return false;
   if (!kindOf(agent).setsAddresses || !isExclusive(instance)) return true;
-  if (state.lastRun(instance, self)?.custody === 'released') return true;
+  if (movable.has(instance) || state.lastRun(instance, self)?.custody === 'released') return true;
   // Beside an owner, an address that the host has set itself is not the cluster's to remove.
   return !state
     .members()
