@@ -47,7 +47,7 @@ export function planOf(considered: Considered, snapshot: Snapshot): Plan {
   return {
     assignments: situation.instances.map((instance) => assignmentOf(considered, instance)),
     actions,
-    wishesDone: written(wishesDone(considered)),
+    wishesDone: written(wishesDone(considered, actions)),
     bans: situation.limits.flatMap(({ kind, reason }) =>
       kind === 'ban' && isFailureBan(reason) ? [reason] : [],
     ),
@@ -148,14 +148,37 @@ function byUrgency(drafts: readonly Draft[]): readonly Draft[] {
 }
 
 /** Requests of users that are fulfilled, and those that are impossible, with the reason. */
-function wishesDone(considered: Considered): readonly WishDone[] {
+function wishesDone(
+  considered: Considered,
+  actions: readonly PlannedAction[],
+): readonly WishDone[] {
   const { situation, verdicts } = considered;
   return situation.wishes.flatMap((wish): readonly WishDone[] => {
     const span = situation.spans.get(wish.resource);
     if (span === undefined) return [hopeless(wish, { rule: 'removed', resource: wish.resource })];
     const done =
       wish.kind === 'move' ? judgeMove(considered, wish, span) : judgeRestart(verdicts, wish, span);
-    return done === undefined ? [] : [done];
+    const isEarly =
+      wish.kind === 'move' && done?.fulfilled && areTiedOnTheWay(considered, span, actions);
+    return done === undefined || isEarly ? [] : [done];
+  });
+}
+
+/** Whether resources that a move has taken along or displaced have yet to start. Without the request they would return, and undo it. */
+function areTiedOnTheWay(
+  { situation, ties }: Considered,
+  { unit }: Span,
+  actions: readonly PlannedAction[],
+): boolean {
+  const tied = new Set([unit]);
+  for (const { index } of tied) {
+    for (const { primary } of ties.ofDependent.get(index) ?? []) tied.add(primary.unit);
+    for (const { dependent } of ties.ofPrimary.get(index) ?? []) tied.add(dependent.unit);
+  }
+  return actions.some(({ action, instance, inFlight, blockedBy }) => {
+    if (action !== 'start' || inFlight || blockedBy !== undefined) return false;
+    const other = situation.spans.get(primitiveOf(instance))?.unit;
+    return other !== undefined && other !== unit && other.clone === undefined && tied.has(other);
   });
 }
 
