@@ -209,6 +209,11 @@ describe('writing verbs', () => {
     }
   });
 
+  test('manage names a maintenance that still holds the resource', async () => {
+    await run('resource', 'maintenance', 'site');
+    expect((await run('resource', 'manage', 'web')).out).toContain('maintenance site --off');
+  });
+
   test('an attribute may be set as NAME=VALUE', async () => {
     expect((await run('node', 'attribute', 'alpha', 'rack=r1')).out).toBe('rack of alpha is r1\n');
     expect((await run('node', 'attribute', 'alpha', 'rack', 'r1')).out).toMatch(/^unchanged/);

@@ -7,7 +7,7 @@ import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
 import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
-import { moveTarget } from '../../model/rules/move-target.ts';
+import { movesWith, moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
 import { resourceViews } from '../../screen/resource-view.ts';
@@ -144,12 +144,14 @@ class ResourceMove extends ChangeCommand {
   }
 
   /** The node that the cluster would choose: the candidates of its first part are in that order. */
-  async #bestOther(name: string): Promise<string | undefined> {
+  async #bestOther(name: string, asked: readonly string[] = []): Promise<string | undefined> {
     const { resources } = await this.client.status();
     const resource = movedWhole(resources, resourceId(name))?.id ?? name;
     const { placements } = await this.client.ask('why', { resource });
     const [first] = placements;
-    return first && moveTarget(first);
+    if (first === undefined || asked.includes(name)) return undefined;
+    const primary = movesWith(first);
+    return moveTarget(first) ?? (primary && this.#bestOther(primary, [...asked, name]));
   }
 }
 
@@ -255,7 +257,12 @@ class ResourceManage extends ResourceCommand {
     const { resource } = args;
     const options = changeOptions(flags);
     const result = await switchManagement(this.client, resource, 'managed', true, options);
-    return this.report(result, `${resource} is managed by the cluster`);
+    const { resources } = (await this.client.config()).config;
+    const held = chainTo(resources, resourceId(resource)).find(({ meta }) => meta.maintenance);
+    const rest = held
+      ? ` after its maintenance: holdfast resource maintenance ${held.id} --off`
+      : '';
+    return this.report(result, `${resource} is managed by the cluster${rest}`);
   }
 }
 

@@ -14,7 +14,7 @@ import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
 import { placedMembers } from '../../../model/resources/warm-standby.ts';
-import { moveTarget } from '../../../model/rules/move-target.ts';
+import { movesWith, moveTarget } from '../../../model/rules/move-target.ts';
 import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
 import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
@@ -273,7 +273,11 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
 }
 
 /** The best node for a resource, other than the one where it runs. */
-function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefined {
+function otherNode(
+  resource: ResourceId,
+  context: NodeContext,
+  asked: readonly ResourceId[] = [],
+): NodeId | undefined {
   const { config } = context.state;
   const found = config && movedWhole(config.resources, resource);
   const members =
@@ -287,7 +291,9 @@ function otherNode(resource: ResourceId, context: NodeContext): NodeId | undefin
   const placement = explainPlacement(input, assignment.resource).find(
     (item) => item.instance === assignment.instance,
   );
-  return placement && moveTarget(placement);
+  if (placement === undefined || asked.includes(resource)) return undefined;
+  const primary = movesWith(placement);
+  return moveTarget(placement) ?? (primary && otherNode(primary, context, [...asked, resource]));
 }
 
 /** A user or a program asks to fence a node now. */
