@@ -95,7 +95,7 @@ function remove(state: Secrets, name: string, { config, keptDefinitions }: Secti
     return refused('unsafe', `the secret ${name} is used by ${listText(users)}`);
   const [former] = primitivesUsing(keptDefinitions?.() ?? [], name);
   if (former !== undefined) {
-    const text = `the secret ${name} is used by the former definition of ${former} until its update has ended`;
+    const text = `the secret ${name} is used by the former definition of ${former} until its update has ended; see "holdfast status"`;
     return refused('unsafe', text);
   }
   state.delete(name);

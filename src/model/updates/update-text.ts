@@ -53,10 +53,11 @@ export function progressText(update: UpdateStatus, { copies, wait }: UpdateProgr
   const done = copies.filter(
     ({ copy, isDue }) => !isDue && update.turns.every((turn) => turn.copy !== copy),
   );
-  // On the way back, copies that the update has never reached would count as done.
-  const count = update.halt?.isBack
-    ? `${counted(copies.length - done.length, 'copy', 'copies')} still to go back`
-    : `${done.length} of ${copies.length} copies done`;
+  // On the way back, copies that the update has never reached would count as done. A restart reaches all.
+  const count =
+    update.halt?.isBack && update.restarts.length === 0
+      ? `${counted(copies.length - done.length, 'copy', 'copies')} still to go back`
+      : `${done.length} of ${copies.length} copies done`;
   const turns = [...Map.groupBy(update.turns, ({ phase }) => phase)].map(
     ([phase, list]) => `${phaseWords[phase]} ${nodesText(list)}`,
   );
