@@ -65,10 +65,15 @@ export class SimUser {
   }
 
   #connected(isNew: boolean): void {
+    if (isNew) this.#watched.clear();
+    this.#renewWatches();
     this.client.request(op.create, createRecord(this.#own, '', 0), () => {});
     for (const path of registers)
       this.client.request(op.create, createRecord(path, '', 0), () => {});
-    if (isNew) this.#watched.clear();
+  }
+
+  /** ZooKeeper's client sends this first: an earlier answer would raise the zxid past changes that no watch has reported. */
+  #renewWatches(): void {
     if (this.#watched.size === 0) return;
     const paths = [...this.#watched.keys()];
     const zxid = this.client.lastZxid;
