@@ -255,6 +255,23 @@ it('a node that returns to a disarmed cluster does not list a copy that its leas
   expect(statusOf(cluster, host).own?.instances ?? []).toEqual([]);
 });
 
+it('ends the watch of a service whose adoption has never reached the log', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.ownerOf('db');
+  const isWatched = () => owner.agent?.runner.watched.includes(instanceId('db')) === true;
+  cluster.disarm();
+  cluster.arm();
+  const isAdopting = () => cluster.changes.byCluster.includes(`adopt on ${owner.index}`);
+  expect(cluster.simulation.waitFor(10_000, isAdopting, 0.1)).toBe(true);
+  const heal = cluster.faults.isolate(owner.index);
+  cluster.until(isWatched);
+  cluster.simulation.world.kill(owner.index, instanceId('db'), false);
+  cluster.run(15_000);
+  heal();
+  cluster.until(() => cluster.ownersOf('db').length === 1 && cluster.outside().length === 0);
+  cluster.until(() => isWatched() === cluster.ownersOf('db').includes(owner.index));
+});
+
 describe('the end of plain maintenance', () => {
   function inMaintenance(scope = 'cluster') {
     const web = resources.flatMap(primitivesOf).filter(({ id }) => id === 'web');

@@ -35,6 +35,8 @@ export class OwnArming implements NodePart {
   readonly #underWay = new Map<number, InstanceId>();
   /** This part's own, each with the assignment that it adopts. */
   readonly #own = new Map<number, number | undefined>();
+  /** The host watches these since their adoption, of which the log does not know yet. */
+  readonly #unconfirmed = new Set<InstanceId>();
   #nextId: number;
   /** Undefined: the heart has not said it, or has yet to answer. */
   #isHeartDisarmed: boolean | undefined;
@@ -77,6 +79,7 @@ export class OwnArming implements NodePart {
     if (instance === undefined || !this.#own.delete(id)) return;
     const isDone = result.status === 'done' && result.exitCode === 0;
     if (assignment !== undefined) {
+      if (isDone) this.#unconfirmed.add(instance);
       this.#adopted(instance, assignment, isDone ? undefined : result.reason, context);
     } else if (!isDone) {
       this.#release?.unreleased.push({ instance, node: context.self, reason: result.reason });
@@ -93,12 +96,26 @@ export class OwnArming implements NodePart {
   }
 
   advance(context: NodeContext): void {
+    this.#endWatches(context);
     const { disarmed, hasOutside } = context.state;
     if (disarmed?.phase === 'on') return this.#disarm(disarmed, context);
     if (this.#isHeartDisarmed === true) this.#askHeart(false, context);
     if (this.#isHeartDisarmed !== false) return;
     if (disarmed !== undefined) this.#reportArmed(disarmed, context);
     if (hasOutside) this.#adopt(context);
+  }
+
+  /** The executor only ends the watches of instances that it has owned. */
+  #endWatches(context: NodeContext): void {
+    const { state, self } = context;
+    for (const instance of this.#unconfirmed) {
+      const { assignment, outside } = state.instance(instance, self) ?? {};
+      const isOwned = outside === undefined && state.member(self)?.presence === 'joined';
+      if (assignment !== undefined && !isOwned) continue;
+      this.#unconfirmed.delete(instance);
+      if (assignment === undefined)
+        context.emit({ kind: 'watch', instance, primitive: undefined, on: false });
+    }
   }
 
   #askHeart(on: boolean, context: NodeContext): void {
