@@ -54,4 +54,11 @@ export const knownCases: readonly KnownCase[] = [
     cause:
       'a slow disk delays the disarming on a node, and the log ignores its report under the former assignment',
   },
+  {
+    seed: 270212083,
+    profile: 'night',
+    says: 'but shop-10.0.0.101 runs on alpha',
+    cause:
+      'an address that has expired counts as failed until its restart, although the heart has set it again',
+  },
 ];
