@@ -35,6 +35,15 @@ export const levelChanges: readonly LevelChanges[] = [
           'After `--finish`, `secret remove` is refused until the update that drops the secret has ended',
         remedy: 'in scripts, make that change with `--wait`',
       },
+      {
+        change: 'A new name, group or clone is refused for a resource whose last change has failed',
+        remedy: 'correct or undo that change',
+      },
+      {
+        change:
+          'If a second node has a floating address at the end of maintenance, the cluster removes it there and restarts the resource',
+        remedy: 'delete it there before `maintenance off`',
+      },
     ],
   },
   {
