@@ -11,7 +11,7 @@ import {
   chaosCluster,
   takeDown,
 } from './chaos-cluster.ts';
-import { addressesOf, ledgerPath, singlesOf } from './chaos-config.ts';
+import { addressesOf, ledgerPath, singlesOf, sleepers } from './chaos-config.ts';
 import { monotonicMs } from './freezes.ts';
 import { heartLateMs } from './heart-starts.ts';
 import { lateWrites, readLedger } from './ledger.ts';
@@ -172,7 +172,7 @@ class ChaosRun {
     await this.#violations.begin(round.number);
     this.#liedAbout.clear();
     this.#chaos.hearts.forget();
-    const before = round.isHarmless ? this.#identities() : undefined;
+    const before = round.isHarmless ? this.#untouchable(round) : undefined;
     for (const step of round.steps) {
       const text = stepText(this.#chaos, step);
       const host = this.#chaos.cluster.lab.hosts[step.host]?.name ?? '';
@@ -292,6 +292,14 @@ class ChaosRun {
     } else if (touched.length > 0) {
       await this.#violations.add('untouched', `gone: ${touched.join(', ')}${how}`);
     }
+  }
+
+  /** The group `pile` has its addresses on the second path, so it rightly leaves a host that loses that. */
+  #untouchable({ steps: [step] }: Round): readonly string[] {
+    const cut =
+      step?.kind === 'cut-one-path' ? this.#chaos.cluster.lab.hosts[step.host] : undefined;
+    const inPile = sleepers.find(({ resource }) => resource === 'single-3');
+    return this.#identities().filter((it) => !it.startsWith(`${inPile?.argument} ${cut?.name} `));
   }
 
   /** Every program that the cluster keeps, with its process: none may end for a fault that touches nothing. */
