@@ -432,6 +432,16 @@ groups:
 });
 
 describe('update with a switchover', { timeout: 120_000 }, () => {
+  it('continues when the clone has its number of copies without the first one', async () => {
+    await begin(database('v1').replace('settle: 1s', 'settle: 5s'), { observers: [] });
+    await type('resource set web with.version=v2');
+    until(() => updates()[0]?.turns[0]?.phase === 'settling');
+    await type(`rule never webs ${updates()[0]?.turns[0]?.node}`);
+    await type('resource set webs max=2');
+    untilOver();
+    expect(versions().toSorted()).toEqual(['v2', 'v2', undefined]);
+  });
+
   it('restarts the holder of the address last, after the address has moved', async () => {
     await begin(warm('v1'));
     expect(served.cluster.ownerOf('vip').id).toBe('alpha');

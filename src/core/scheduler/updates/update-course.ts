@@ -164,10 +164,19 @@ export class UpdateCourse {
     const { situation, rule } = this.#input;
     const { isNew, passed, halt, revision } = this.#update;
     const isUnproven = isNew && passed.length === 0 && !halt?.isBack && !rule.goesBack;
-    const isMember = situation.nodeIndex.has(turn.node);
-    if (isUnproven && isMember && revisionOf(this.#update, turn.copy) === revision)
+    const mayReturn = situation.nodeIndex.has(turn.node) && !this.#isSurplus(turn);
+    if (isUnproven && mayReturn && revisionOf(this.#update, turn.copy) === revision)
       this.#wait = { kind: 'first-copy', node: turn.node };
     else this.#step(kind, turn);
+  }
+
+  /** Whether a copy without a failure is gone from a working node, and the clone has its `max` without it. */
+  #isSurplus({ copy, node }: Turn): boolean {
+    const { situation, copies } = this.#input;
+    const max = situation.spans.get(this.#update.resource)?.unit.clone?.max;
+    if (typeof max !== 'number' || copies.some(({ number }) => number === copy)) return false;
+    const isWorking = situation.nodes.some((it) => it.id === node && it.worker);
+    return isWorking && copies.filter(({ serves }) => serves).length >= max;
   }
 
   /** The phases before the restart. */
