@@ -28,7 +28,7 @@ export function againstFailedDefinition(state: State, next: ClusterConfig): Obje
     if (loose === undefined) continue;
     return {
       text: `the last change of ${loose.id} has failed; with another name, group or clone it would restart with that change, and could not go back`,
-      hint: `correct or undo it in this change, or first: holdfast resource stop ${update.resource} --wait`,
+      hint: `undo it, or correct it in a change of its own; or accept the outage: holdfast resource stop ${update.resource} --wait`,
     };
   }
   return undefined;
