@@ -228,7 +228,7 @@ export class NodeAssembly {
     );
     const troubles = new Troubles(now);
     const observer = new Observer(start, this.proposals);
-    this.movedAddresses = new MovedAddresses(start, this.work);
+    this.movedAddresses = new MovedAddresses(start, this.work, this.currentReads);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,

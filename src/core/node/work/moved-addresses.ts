@@ -1,4 +1,5 @@
 import { Basis } from '../../../base/basis.ts';
+import { addMs, type Instant } from '../../../base/instant.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { hasMaintenance, isInMaintenance } from '../../../model/lease/outside.ts';
@@ -7,6 +8,7 @@ import { primitiveById } from '../../../model/resources/resources.ts';
 import { restartOperation } from '../../executor/operations.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
+import type { CurrentReads } from '../log/current-reads.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import { workOf } from './instance-work.ts';
@@ -14,23 +16,34 @@ import type { OwnWork } from './own-work.ts';
 
 /** Ids of operations differ from those of other parts. */
 const FIRST_ID = 2 ** 44;
+/** A maintenance that a new agent sees begin within this time may be older than the agent. */
+const CATCH_UP_MS = 2000;
 
 /**
  * Lets a person move an address in maintenance. Its owner restores it also then, because a program that configures the network may
- * have deleted it. The owner takes that back once the log shows that the address is set on another node.
+ * have deleted it. The owner gives it up once the log shows it on another node, unless this agent knows that it was never away.
  */
 export class MovedAddresses implements NodePart {
   readonly #work: Pick<OwnWork, 'take'>;
+  readonly #reads: CurrentReads;
   readonly #basis = new Basis();
-  /** The addresses that this node has restored in the present maintenance. */
-  readonly #restored = new Set<InstanceId>();
+  /** The assignments that need no stop: their addresses were set throughout the maintenance, or have had one. */
+  readonly #kept = new Map<InstanceId, number | undefined>();
+  readonly #currentAt: Instant;
   readonly #stops = new Map<number, InstanceId>();
   #movable: ReadonlySet<InstanceId> = new Set();
+  #isAsking = false;
   #nextId: number;
 
-  constructor({ firstOperation }: NodeStart, work: Pick<OwnWork, 'take'>) {
+  constructor(
+    { firstOperation, now }: NodeStart,
+    work: Pick<OwnWork, 'take'>,
+    reads: CurrentReads,
+  ) {
+    this.#reads = reads;
     this.#nextId = FIRST_ID + firstOperation;
     this.#work = work;
+    this.#currentAt = addMs(now, CATCH_UP_MS);
   }
 
   /** The addresses that a person may have set on this node: in their maintenance, and until the probe that follows its end. */
@@ -39,27 +52,49 @@ export class MovedAddresses implements NodePart {
   }
 
   restored(instance: InstanceId): void {
-    this.#restored.add(instance);
+    this.#kept.delete(instance);
   }
 
   advance(context: NodeContext): void {
-    const { state, self } = context;
-    if (this.#basis.isNew(state, state.changed, state.config)) {
-      const unprobed = [...this.#movable].filter(
-        (it) => isAddress(state, it) && state.instance(it, self) === undefined,
-      );
-      this.#movable = new Set([...unprobed, ...maintainedAddresses(context)]);
-    }
-    for (const instance of this.#restored) {
-      const isOwned = state.instance(instance, self)?.assignment !== undefined;
-      if (!isOwned || !this.#movable.has(instance)) this.#restored.delete(instance);
-      else if (isSetByHand(state, instance)) this.#giveUp(instance, context);
-    }
+    const { state, isPaused, raft } = context;
+    if (this.#basis.isNew(state, state.changed, state.config)) this.#follow(context);
+    if (isPaused) this.#kept.clear();
+    if (this.#isAsking || raft.leader === undefined || this.#moved(context).length === 0) return;
+    // After a start or a pause, the log may show an address that the person has removed since.
+    this.#isAsking = true;
+    this.#reads.ask((isCurrent) => {
+      this.#isAsking = false;
+      if (!isCurrent) return;
+      this.#follow(context);
+      for (const instance of this.#moved(context)) this.#giveUp(instance, context);
+    }, context);
+  }
+
+  #moved({ state, self, isPaused }: NodeContext): readonly InstanceId[] {
+    return [...this.#movable].filter((instance) => {
+      const { assignment, failed, outside } = state.instance(instance, self) ?? {};
+      if (isPaused || assignment === undefined || (failed ?? outside) !== undefined) return false;
+      if (this.#kept.get(instance) === assignment || !isSetByHand(state, instance)) return false;
+      return !state.facts().orders.some((it) => it.instance === instance && it.node === self);
+    });
+  }
+
+  #follow(context: NodeContext): void {
+    const { state, self, now } = context;
+    const before = this.#movable;
+    const unprobed = [...before].filter(
+      (it) => isAddress(state, it) && state.instance(it, self) === undefined,
+    );
+    this.#movable = new Set([...unprobed, ...maintainedAddresses(context)]);
+    for (const instance of before.difference(this.#movable)) this.#kept.delete(instance);
+    if (now < this.#currentAt) return;
+    for (const instance of this.#movable.difference(before))
+      this.#kept.set(instance, state.instance(instance, self)?.assignment);
   }
 
   #giveUp(instance: InstanceId, context: NodeContext): void {
     const { state, self, incarnation } = context;
-    this.#restored.delete(instance);
+    this.#kept.set(instance, state.instance(instance, self)?.assignment);
     const work = workOf(state, instance, self);
     if (work === undefined) return;
     const id = this.#nextId++;
