@@ -31,6 +31,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [23, '0.2.2383'],
   [24, '0.2.2411'],
   [25, '0.2.2435'],
+  [26, '0.2.2475'],
 ];
 
 export function firstVersionOf(level: number): string {

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
+import { agentPid } from '../bench/bench-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { floatingIp, holdfast, TestCluster } from './cluster.ts';
 
@@ -59,11 +60,26 @@ describe('an address that a person changes in maintenance', () => {
       await change(from, 'del');
     }
     await untilOn(to);
+    const problems = async () => problemsOf((await cluster.status(from)) ?? expect.fail());
+    await expect
+      .poll(problems, { timeout: 5000 })
+      .not.toContainEqual(expect.objectContaining({ about: 'ip' }));
     expect(await holders()).toEqual([to.name]);
     await end(to);
     expect(await holders()).toEqual([to.name]);
     const events = JSON.stringify(await cluster.events(undefined, since));
     expect(events).not.toMatch(/"action":"(start|stop)"/);
+  });
+
+  it('stays on the other node if its agent restarts in between', async () => {
+    const { from, to } = await begin();
+    await change(from, 'del');
+    await from.execOrThrow(['kill', '-KILL', await agentPid(from)]);
+    await change(to, 'add');
+    await expect.poll(holders, { timeout: 20_000 }).toEqual([to.name]);
+    await untilOn(to);
+    await end(to);
+    expect(await holders()).toEqual([to.name]);
   });
 
   it('is restored if no other node gets it', async () => {

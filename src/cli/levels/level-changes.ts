@@ -22,6 +22,23 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 26,
+    after: '0.2.2474',
+    changes: [
+      {
+        change:
+          'A resource whose last change has failed can neither be renamed nor leave its clone or group',
+        remedy: 'correct or undo that change',
+      },
+      {
+        change:
+          'If a second node has a floating address at the end of maintenance, the cluster removes it there and restarts the resource',
+        remedy:
+          'delete it there before `maintenance off`. Until all nodes are upgraded, move addresses by hand only with `--disarm`',
+      },
+    ],
+  },
+  {
     level: 25,
     after: '0.2.2434',
     changes: [
@@ -34,15 +51,6 @@ export const levelChanges: readonly LevelChanges[] = [
         change:
           'After `--finish`, `secret remove` is refused until the update that drops the secret has ended',
         remedy: 'in scripts, make that change with `--wait`',
-      },
-      {
-        change: 'A new name, group or clone is refused for a resource whose last change has failed',
-        remedy: 'correct or undo that change',
-      },
-      {
-        change:
-          'If a second node has a floating address at the end of maintenance, the cluster removes it there and restarts the resource',
-        remedy: 'delete it there before `maintenance off`',
       },
     ],
   },

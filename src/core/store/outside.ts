@@ -37,6 +37,9 @@ import { followPresence } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
 import { lackingProbes } from './unconfirmed.ts';
 
+/** The feature level from which on a move by hand does not count towards a ban. */
+const HAND_MOVES_LEVEL = 26;
+
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
 function outsideOf({ outside = [], instances }: State): readonly InstanceStatus[] {
@@ -226,8 +229,13 @@ function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): voi
   for (const other of othersOf(state, instance, node)) {
     const isDead = other.assignment !== undefined && other.blocked === undefined && !isAlive(other);
     const isOrdered = keepsRuns(state) && hasOrder(state, instance, other.node);
-    if (isDead && !isOrdered)
-      put(state, stoppedStatus(instance, other.node, other.failed?.atMs ?? state.lastMs));
+    if (!isDead || isOrdered) continue;
+    const endedMs = other.failed?.atMs;
+    put(state, stoppedStatus(instance, other.node, endedMs ?? state.lastMs));
+    if (state.level < HAND_MOVES_LEVEL) continue;
+    state.failures = state.failures.filter(
+      (it) => keyOf(it) !== keyOf(other) || it.atMs !== endedMs,
+    );
   }
 }
 

@@ -314,6 +314,16 @@ describe('the end of plain maintenance', () => {
     },
   );
 
+  it('does not count a move by hand as a failure', () => {
+    const { cluster } = inMaintenance();
+    const from = cluster.ownerOf('web');
+    cluster.stopByHand(from, ['web']);
+    cluster.startByHand(cluster.otherThan(from), ['web']);
+    cluster.run(6000);
+    expect(statusOf(cluster, from).facts.failures).toEqual([]);
+    expect(codesOn(cluster, from)).not.toContain('resource-failed');
+  });
+
   it('touches no service that has stayed', () => {
     const { cluster, end } = inMaintenance();
     cluster.changes.clear();

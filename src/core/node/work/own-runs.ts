@@ -9,7 +9,7 @@ import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import { FIRST_OUTSIDE } from '../alone/interim-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { Stopped } from '../members/gate-watch.ts';
-import type { NodePart } from '../node-part.ts';
+import type { Applied, NodePart } from '../node-part.ts';
 import { isPausedNow, roleAfter } from './instance-work.ts';
 
 /** One instance on this node, as this agent has last seen it. */
@@ -69,6 +69,16 @@ export class OwnRuns implements NodePart {
         primitiveById(config, primitiveOf(instance)) ?? state.instance(instance, self);
       if (role === 'stopped' && isKnown === undefined) this.#runs.delete(instance);
     }
+  }
+
+  /** No stop follows the end of what a person has moved in maintenance, so its failure would be shown until the next start. */
+  applied({ done }: Applied, { state, self }: NodeContext): void {
+    const command = done?.command;
+    if (command?.kind !== 'seen' && command?.kind !== 'failure') return;
+    const { instance } = command.kind === 'seen' ? command.sighting : command;
+    const { failure, ...run } = this.#runs.get(instance) ?? { role: 'stopped' };
+    const isOver = run.role === 'stopped' && state.instance(instance, self)?.role === 'stopped';
+    if (failure && isOver && state.hasOutside) this.#runs.set(instance, run);
   }
 
   fromHeart(message: HeartToAgent, context: NodeContext): void {
