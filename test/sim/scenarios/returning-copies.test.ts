@@ -152,6 +152,25 @@ describe('a copy that kept running while its node was cut off', () => {
     ]);
   });
 
+  it('continues beside the promotion score of another clone', () => {
+    const dbs = brokers(
+      { ...byAgent, id: db.id },
+      { id: resourceId('dbs'), promotable: { max: 1, maxPerNode: 1 } },
+    );
+    const run = trial({ resources: [brokers(byAgent), dbs] });
+    const { id: node, index } = run.host;
+    const score = {
+      scope: 'incarnation',
+      node,
+      name: 'promotion-db',
+      value: '5',
+      by: 'agent',
+    } as const;
+    run.cluster.ask(index, { kind: 'set-attribute', ...score });
+    run.cluster.run(1000);
+    expect(endsAfterCut(run)).toBe(false);
+  });
+
   it('restarts if its agent may have set an attribute that ended with the membership', () => {
     const run = trial({ resources: [brokers(byAgent)] });
     const { id: node, index } = run.host;

@@ -26,11 +26,11 @@ import { lacksAttribute, listensAttribute } from '../../../model/readiness/lacks
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { fitResources } from '../../../model/resources/fitness.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
-import { primitiveById, resourceById } from '../../../model/resources/resources.ts';
+import { primitiveById, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { checksByAttribute } from '../../../model/rules/check-attribute.ts';
 import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
 import { ruleNames } from '../../../model/rules/rule-names.ts';
-import type { Order } from '../../../model/status.ts';
+import { type Order, promotionAttribute } from '../../../model/status.ts';
 import { updateOf } from '../../../model/updates/update-status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
@@ -114,6 +114,10 @@ function hasAgentAttributes(config: ClusterConfig, attributes: Attributes): bool
     ...[lacksAttribute, listensAttribute, weaknessAttribute, ...loadKinds.map(loadAttribute)],
     ...Object.keys(connectionAttributes(missingConnections(attributes))),
     ...checksByAttribute(config).keys(),
+    // A promotable copy restarts anyway, and then sets its own score.
+    ...config.resources
+      .flatMap((it) => (it.kind === 'clone' && it.promotable ? primitivesOf(it) : []))
+      .map(({ id }) => promotionAttribute(id)),
     ...[...fileResources(config).keys()].map(filesAttribute),
   ]);
   return Object.keys(attributes).some(
