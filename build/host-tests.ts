@@ -140,6 +140,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/kept.test.ts',
   'test/e2e/log-key.test.ts',
   'test/e2e/many-nodes.test.ts',
+  'test/e2e/maintenance-faults.test.ts',
   'test/e2e/mirrors.test.ts',
   'test/e2e/moved-address.test.ts',
   'test/e2e/notices.test.ts',

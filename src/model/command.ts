@@ -89,6 +89,8 @@ type CoreCommand =
       readonly previous: number;
       /** The incarnation whose resources the heart has stopped on this boot; undefined: the host was off since. */
       readonly putDown?: number;
+      /** The previous incarnation has ended on this boot, before the start of this agent. Since feature level 26. */
+      readonly isAfterCrash?: true | undefined;
       /** The gate of that incarnation is only paused (H7). Since feature level 18. */
       readonly isPaused?: true | undefined;
       /** The node runs these resources alone, in the kept gate of that name. Since feature level 20. */

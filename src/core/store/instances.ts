@@ -3,7 +3,7 @@ import { defaultSettings, type PrimitiveConfig } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/fencing/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { ENDED_WITH_LEASE, PAUSE_LEVEL } from '../../model/lease/hiccup.ts';
-import { sightingOf } from '../../model/lease/outside.ts';
+import { MAINTENANCE_LEVEL, sightingOf } from '../../model/lease/outside.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { cloneShapeOf } from '../../model/resources/clone-shape.ts';
@@ -161,7 +161,9 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   if (answered.action === 'reload' && succeeded(command)) noteReloaded(state, answered);
   if (answered.action === 'migrate-to') noteTarget(state, answered, command, after);
   const hasFailed = after.failed !== undefined || after.blocked !== undefined;
-  noteRestored(state, answered, hasFailed || command.status === 'not-installed');
+  // A stop follows the demotion, whatever its result.
+  if (answered.action !== 'demote' || state.level < MAINTENANCE_LEVEL)
+    noteRestored(state, answered, hasFailed || command.status === 'not-installed');
   const failure =
     after.role === 'stopped' && answered.action !== 'probe' && neverBegan(command)
       ? failureOf(answered, command)

@@ -4,6 +4,7 @@ import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease/lease-lost.ts';
 import { outlasting } from '../../model/lease/outlasting.ts';
+import { MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
 import { isConnectionAttribute } from '../../model/network/connections.ts';
 import { numberLinks } from '../../model/network/member-links.ts';
 import { LOSSES_KEPT } from '../../model/nodes/unsteady.ts';
@@ -148,7 +149,8 @@ export function join(state: State, command: Of<'join'>): Outcome {
   const isPutDown = command.putDown === member.incarnation;
   const resumed = isPutDown && command.isPaused ? resumedOn(state, known) : [];
   for (const status of resumed) state.instances.delete(keyOf(status));
-  if (isPutDown) noteAllInterrupted(state, command.node);
+  if (isPutDown || (command.isAfterCrash && state.level >= MAINTENANCE_LEVEL))
+    noteAllInterrupted(state, command.node);
   noteJoin(state, known, command.isAfterBoot === true);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
   doubtPeer(state, command.node);

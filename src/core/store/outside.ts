@@ -14,7 +14,12 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
-import { isNews, type Sighting, staysInGate } from '../../model/lease/outside.ts';
+import {
+  isNews,
+  MAINTENANCE_LEVEL,
+  type Sighting,
+  staysInGate,
+} from '../../model/lease/outside.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
 import { primitiveById, promotedMaxOf } from '../../model/resources/resources.ts';
@@ -36,9 +41,6 @@ import { hasFormerDefinition, keepsRuns, noteAdopted, noteStatus } from './runs/
 import { followPresence } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
 import { lackingProbes } from './unconfirmed.ts';
-
-/** The feature level from which on a move by hand does not count towards a ban. */
-const HAND_MOVES_LEVEL = 26;
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -232,7 +234,7 @@ function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): voi
     if (!isDead || isOrdered) continue;
     const endedMs = other.failed?.atMs;
     put(state, stoppedStatus(instance, other.node, endedMs ?? state.lastMs));
-    if (state.level < HAND_MOVES_LEVEL) continue;
+    if (state.level < MAINTENANCE_LEVEL) continue;
     state.failures = state.failures.filter(
       (it) => keyOf(it) !== keyOf(other) || it.atMs !== endedMs,
     );

@@ -52,6 +52,7 @@ const shapes = new Map<unknown, Check>([
     previous: isNumber,
     putDown: optional(isNumber),
     isAfterBoot: optional(isFlag),
+    isAfterCrash: optional(isFlag),
     alone: (value) => value === undefined,
     isPaused: optional(isFlag),
     addresses: listOf(isAddress),

@@ -47,6 +47,17 @@ describe('in maintenance', () => {
     expect(cluster.ownerOf('db')).toBe(owner);
   });
 
+  it('what a crash of holdfast has stopped runs there again', () => {
+    const cluster = new Cluster({ seed: 45 }).start();
+    cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));
+    const owner = cluster.ownerOf('web');
+    owner.killHeart(8000);
+    cluster.run(7000);
+    expect(cluster.ownersOf('vip')).toEqual([]);
+    cluster.untilActive(services, 15_000);
+    expect(cluster.ownerOf('web')).toBe(owner);
+  });
+
   it('nothing is started after a power-off of its node', () => {
     const cluster = new Cluster({ seed: 44 }).start();
     cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));

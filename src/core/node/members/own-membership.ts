@@ -7,6 +7,7 @@ import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing/fencing.ts';
 import { TRIAL_LEVEL } from '../../../model/fencing/watchdog-trial.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
 import { EQUALS_LEVEL } from '../../../model/quorum/equal-pair.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import { type MemberStatus, works } from '../../../model/status.ts';
@@ -82,6 +83,8 @@ export class OwnMembership {
   #sparesPause = false;
   /** No incarnation has ended on this boot. */
   #isAfterBoot = false;
+  /** The heart also knows this of an incarnation that has ended before its own start. */
+  #retired = 0;
   #joinedAt: Instant | undefined;
   /** Delay before the next join; 0 while joins last. */
   #waitMs = 0;
@@ -202,6 +205,7 @@ export class OwnMembership {
   allDown(retired: number, context: NodeContext): void {
     if (this.#phase.kind !== 'putting-down' || retired < this.#phase.former) return;
     this.#isAfterBoot = retired === 0;
+    this.#retired = retired;
     if (this.#phase.then === 'leave') {
       this.#phase = { kind: 'asking-leave' };
       this.#askLeave(context);
@@ -470,6 +474,7 @@ export class OwnMembership {
 
   #askJoin(member: MemberStatus, alone: Alone | undefined, context: NodeContext): void {
     const previous = member.incarnation;
+    const isAfterCrash = this.#putDownLast === 0 && previous !== 0 && this.#retired === previous;
     const watchdogResetMs = context.state.level >= TRIAL_LEVEL ? this.#watchdogResetMs : undefined;
     this.#phase = { kind: 'joining', previous, alone };
     context.emit({ kind: 'note', note: { kind: 'join-asked', previous } });
@@ -481,6 +486,7 @@ export class OwnMembership {
         previous,
         ...(this.#putDownLast === 0 ? {} : { putDown: this.#putDownLast }),
         ...(this.#isAfterBoot && context.state.level >= RUNS_LEVEL && { isAfterBoot: true }),
+        ...(isAfterCrash && context.state.level >= MAINTENANCE_LEVEL && { isAfterCrash }),
         ...(this.#sparesPause && { isPaused: true }),
         ...(alone && { alone }),
         addresses: this.#links.addresses,

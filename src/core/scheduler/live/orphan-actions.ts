@@ -42,7 +42,7 @@ export function orphanDrafts(
 }
 
 /** Agents refuse to stop a promoted copy. After a failed demotion the stop is tried all the same. */
-function needsDemotion({ isPromoted, failure, order }: Local): boolean {
+export function needsDemotion({ isPromoted, failure, order }: Local): boolean {
   return isPromoted && failure?.action !== 'demote' && order?.action !== 'demote';
 }
 

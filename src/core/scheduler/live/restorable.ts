@@ -1,15 +1,19 @@
+import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
 import type { Interrupted } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
+import { needsDemotion } from './orphan-actions.ts';
+
+type Step = 'demote' | 'stop' | 'start' | 'promote';
 
 /** An instance that a lost lease has stopped, and the next step to restore it. */
 interface Restorable {
   readonly instance: Instance;
   readonly node: NodeView;
   /** Undefined: it runs, or must wait. */
-  readonly action: 'stop' | 'start' | 'promote' | undefined;
+  readonly action: Step | undefined;
   /** An order is in progress, or the instance is not probed yet. */
   readonly isAwaited: boolean;
 }
@@ -17,11 +21,11 @@ interface Restorable {
 /** The one step that is possible now. Failed instances are stopped first, in reverse order. */
 export function nextRestored(
   situation: Situation,
-): (Restorable & { readonly action: 'stop' | 'start' | 'promote' }) | undefined {
+): (Restorable & { readonly action: Step }) | undefined {
   const items = situation.interrupted.flatMap((item) => restorable(situation, item) ?? []);
   if (items.some(({ isAwaited }) => isAwaited)) return undefined;
   const next =
-    items.findLast(({ action }) => action === 'stop') ??
+    items.findLast(({ action }) => action === 'demote' || action === 'stop') ??
     items.find(({ action }) => action !== undefined);
   return next?.action === undefined ? undefined : { ...next, action: next.action };
 }
@@ -41,12 +45,13 @@ function restorable(situation: Situation, item: Interrupted): Restorable | undef
   if (node.presence !== 'joined' || node.leaving) return undefined;
   const local = localAt(instance.locals, index);
   const isAwaited = local.order !== undefined || local.state === 'unknown';
-  const action = isAwaited ? undefined : nextStep(local, item.isPromoted);
+  const action = isAwaited ? undefined : nextStep(local, item.isPromoted, situation.facts.level);
   return { instance, node, action, isAwaited };
 }
 
-function nextStep(local: Local, isPromoted: boolean): Restorable['action'] {
-  if (local.state === 'failed') return 'stop';
+function nextStep(local: Local, isPromoted: boolean, level = 1): Restorable['action'] {
+  if (local.state === 'failed')
+    return level >= MAINTENANCE_LEVEL && needsDemotion(local) ? 'demote' : 'stop';
   if (local.state === 'stopped') return 'start';
   return local.state === 'started' && isPromoted && !local.isPromoted ? 'promote' : undefined;
 }
