@@ -332,3 +332,25 @@ describe('the end of plain maintenance', () => {
     expect(cluster.changes.byCluster).toEqual([]);
   });
 });
+
+it('does not take an address for stopped that is paused during its last probe', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.ownerOf('vip');
+  const other = cluster.otherThan(owner);
+  cluster.request({ kind: 'transfer-leadership', to: other.id });
+  cluster.run(2000);
+  // Its agent learns of both phases at once, so it releases nothing.
+  owner.stallAgent(2000);
+  cluster.request({ kind: 'disarm' }, other);
+  cluster.request({ kind: 'arm' }, other);
+  cluster.run(300);
+  const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+  cluster.run(3000);
+  expect(cluster.ownersOf('vip')).toEqual([]);
+  cluster.changes.clear();
+  for (const heal of heals) heal();
+  cluster.until(() => cluster.disarmed() === undefined);
+  cluster.run(3000);
+  expect(cluster.changes.byCluster.filter((it) => /^(start|stop)/.test(it))).toEqual([]);
+  expectProtected(cluster);
+});

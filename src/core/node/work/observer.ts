@@ -45,6 +45,8 @@ interface Probe {
   readonly isInstant: boolean;
   readonly round: number | undefined;
   readonly begunAt: Instant;
+  /** The gate was paused for some of its time. */
+  wasPaused?: boolean;
 }
 
 /**
@@ -110,6 +112,7 @@ export class Observer implements NodePart {
       const operation = probeOperation(id, { instance, incarnation }, work);
       context.emit({ kind: 'operate', operation });
     }
+    for (const probe of this.#probes.values()) probe.wasPaused ||= context.isPaused;
   }
 
   #follow({ state, self, incarnation, now }: NodeContext): void {
@@ -140,8 +143,11 @@ export class Observer implements NodePart {
     const restMs = Math.min(PROBE_MS, REST_FACTOR * msBetween(probe.begunAt, now));
     if (!probe.isInstant) this.#restUntil = addMs(now, restMs);
     if (result.status === 'cancelled') return;
+    const found = sightingOf(probe.instance, result);
+    // A3: what is missing or frozen in a pause returns with the lease.
+    if (probe.wasPaused && (found.role === 'stopped' || found.failedWith !== undefined)) return;
     const { sighting: before } = observed;
-    observed.sighting = sightingOf(probe.instance, result);
+    observed.sighting = found;
     // A report that waits keeps its age, by which other nodes know that the log lacks something.
     const isSame =
       before !== undefined && canonicalJson(before) === canonicalJson(observed.sighting);
