@@ -1,9 +1,9 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import { isExclusive, primitiveOf } from '../../model/ids.ts';
+import { isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
-import { hasMaintenance, isInMaintenance } from '../../model/lease/outside.ts';
+import { hasMaintenance, isInMaintenance, MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
-import type { InstanceStatus } from '../../model/status.ts';
+import { type InstanceStatus, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
 import { hasOrder, isWorking } from './outside.ts';
 import type { State } from './state.ts';
@@ -28,6 +28,28 @@ export function probeAfterMaintenance(state: State, before: ClusterConfig | unde
   const doubted = singles.filter(
     (it) => movable.has(it.instance) || (ended.has(it.instance) && wasIn(it)),
   );
+  forgetStopped(state, doubted);
+}
+
+/** A person may have started or promoted elsewhere what this node is about to restore, also on a node that is not in maintenance. */
+export function probeBeforeRestoring(state: State, node: NodeId): void {
+  const own = state.interrupted.filter((it) => it.node === node);
+  if (state.level < MAINTENANCE_LEVEL || own.length === 0) return;
+  const ids = new Set(own.map(({ instance }) => primitiveOf(instance)));
+  const others = [...state.instances.values()].filter((it) => ids.has(primitiveOf(it.instance)));
+  forgetStopped(
+    state,
+    others.filter(({ instance }) => isExclusive(instance)),
+  );
+  for (const copy of others.filter((it) => !isExclusive(it.instance) && works(it))) {
+    const isIdle = isWorking(state, copy.node) && !hasOrder(state, copy.instance, copy.node);
+    if (isIdle && copy.assignment !== undefined)
+      state.instances.set(keyOf(copy), { ...copy, lookAgain: true });
+  }
+}
+
+function forgetStopped(state: State, doubted: readonly InstanceStatus[]): void {
+  const { config, instances } = state;
   for (const status of doubted) {
     const { instance, node, role, assignment, failed } = status;
     const agent = primitiveById(config, primitiveOf(instance))?.agent;

@@ -28,6 +28,7 @@ import { instanceKey, keyOf } from './instance-key.ts';
 import { isCopyConfigured } from './instances.ts';
 import { noteAllInterrupted } from './interrupted.ts';
 import { noteNodeRemoved } from './local-data.ts';
+import { probeBeforeRestoring } from './maintenance-ends.ts';
 import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
 import { whyStillPresent } from './objections.ts';
@@ -153,6 +154,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
     noteAllInterrupted(state, command.node);
   noteJoin(state, known, command.isAfterBoot === true);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
+  probeBeforeRestoring(state, command.node);
   doubtPeer(state, command.node);
   dropListener(state, command.node, command.atMs);
   endFencing(state, command.node, storedTexts.joinedAgain, command.atMs);

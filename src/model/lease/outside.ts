@@ -42,7 +42,7 @@ export interface Sighting extends Pick<Outside, 'obstacle'> {
   readonly reloadable?: readonly string[] | undefined;
 }
 
-const PROMOTED: readonly number[] = [8, 191];
+export const PROMOTED: readonly number[] = [8, 191];
 const NOT_INSTALLED = 5;
 
 type Probed = Pick<OperationResult, 'status' | 'exitCode' | 'reason' | 'outside' | 'reloadable'>;

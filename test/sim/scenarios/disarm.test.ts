@@ -314,6 +314,21 @@ describe('the end of plain maintenance', () => {
     },
   );
 
+  it.each(['crash', 'cut'])(
+    'restores nothing after a %s that a person has started elsewhere',
+    (fault) => {
+      const { cluster } = inMaintenance('node');
+      const from = cluster.ownerOf('web');
+      const to = cluster.otherThan(from);
+      const heal = fault === 'cut' ? cluster.faults.isolate(from.index) : from.killHeart(10_000);
+      cluster.run(8000);
+      cluster.startByHand(to, ['web']);
+      heal?.();
+      cluster.run(15_000);
+      expect(cluster.ownersOf('web')).toEqual([to.index]);
+    },
+  );
+
   it('does not count a move by hand as a failure', () => {
     const { cluster } = inMaintenance();
     const from = cluster.ownerOf('web');

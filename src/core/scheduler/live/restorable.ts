@@ -1,4 +1,4 @@
-import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
+import { MAINTENANCE_LEVEL, PROMOTED } from '../../../model/lease/outside.ts';
 import type { Interrupted } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
@@ -46,7 +46,14 @@ function restorable(situation: Situation, item: Interrupted): Restorable | undef
   const local = localAt(instance.locals, index);
   const isAwaited = local.order !== undefined || local.state === 'unknown';
   const action = isAwaited ? undefined : nextStep(local, item.isPromoted, situation.facts.level);
-  return { instance, node, action, isAwaited };
+  if (action !== 'promote') return { instance, node, action, isAwaited };
+  const copies = partOf(situation, instance).instances.flatMap(({ locals, home }) =>
+    home !== undefined && nodeAt(situation, home).worker ? [localAt(locals, home)] : [],
+  );
+  // A copy that a person has promoted fails its probe, and keeps its former role in the log.
+  if (copies.some(({ failure }) => failure && PROMOTED.includes(failure.exitCode)))
+    return undefined;
+  return { instance, node, action, isAwaited: copies.some(({ lookAgain }) => lookAgain) };
 }
 
 function nextStep(local: Local, isPromoted: boolean, level = 1): Restorable['action'] {
