@@ -32,6 +32,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [24, '0.2.2411'],
   [25, '0.2.2435'],
   [26, '0.2.2475'],
+  [27, '0.2.2482'],
 ];
 
 export function firstVersionOf(level: number): string {

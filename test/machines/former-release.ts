@@ -15,7 +15,7 @@ export const firstRelease = 'cb7a3c4';
 /** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
 export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '41eb275a';
+export const lastRelease = '8c302bbd';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -40,6 +40,7 @@ const releases: readonly string[] = [
   '0f65c0ac',
   '3a5f6b18',
   '6ab6c2ab',
+  '41eb275a',
   lastRelease,
 ];
 

@@ -82,7 +82,10 @@ export class TestPackages {
     const programs = join(tree, 'usr/lib/holdfast/dist');
     for (const name of readdirSync(programs).filter((it) => it.endsWith('.js'))) {
       const program = readFileSync(join(programs, name), 'utf8');
-      writeFileSync(join(programs, name), program.replaceAll(`"${built}"`, `"${version}"`));
+      writeFileSync(
+        join(programs, name),
+        program.replaceAll(`VERSION="${built}"`, `VERSION="${version}"`),
+      );
     }
     await runOrThrow(['dpkg-deb', '--root-owner-group', '-Zzstd', '-z1', '--build', tree, file]);
     return file;

@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 27,
+    after: '0.2.2481',
+    changes: [
+      {
+        change:
+          'In maintenance, or if it is unmanaged, a resource does not return with the lease of its node once you have started or promoted it elsewhere',
+        remedy: 'until all nodes are upgraded, switch its node off before such a start',
+      },
+    ],
+  },
+  {
     level: 26,
     after: '0.2.2474',
     changes: [

@@ -49,6 +49,7 @@ import { halt } from './halt.ts';
 import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
 import { degraded, finished, found, order, restored, result, unprobedCopies } from './instances.ts';
+import { forgetReplaced, isLeftAlone } from './interrupted.ts';
 import { assertInvariants } from './invariants.ts';
 import { lowerLevel } from './lower-level.ts';
 import type { MemberMarks } from './member-table.ts';
@@ -165,6 +166,14 @@ export class ClusterState {
   /** Whether any instance runs outside the lease. */
   get hasOutside(): boolean {
     return this.#state.outside !== undefined;
+  }
+
+  /** The instances that may be paused on a lost node, and that only a person would start on this one. */
+  strandedFor(node: NodeId): readonly InstanceId[] {
+    const { config, instances } = this.#state;
+    return instances.resumable
+      .map((it) => it.instance)
+      .filter((it) => isLeftAlone(config, it, node));
   }
 
   /** The primitives that get no orders except probes, because they wait for a take-over. */
@@ -477,6 +486,7 @@ export class ClusterState {
     const outcome = this.#applyCore(command);
     if (command.kind === 'configure' || command.kind === 'remove-node') keepEarlier(state, []);
     if (state.disarmed !== undefined || state.outside !== undefined) followDisarmed(state);
+    forgetReplaced(state);
     return outcome;
   }
 

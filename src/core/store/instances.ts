@@ -21,6 +21,7 @@ import { noteReprieve } from './health.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import { noteInterrupted, noteRestored } from './interrupted.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
+import { probeBeforeRestoring } from './maintenance-ends.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
 import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
@@ -270,6 +271,7 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const found = marked(state, what, command);
   if (command.byLease === true) noteInterrupted(state, status);
   amend(state, { ...status, failed: found });
+  if (command.byLease === true) probeBeforeRestoring(state, node, instance);
   recordFailure(state, found, command);
   if (command.byLease !== true) noteUpdateFailure(state, found, status.assignment);
   // The cluster's own kill does not count against the service.

@@ -1,9 +1,15 @@
 import { sortedBy } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { isFoundPromoted } from '../../model/lease/outside.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
-import type { InstanceStatus, Interrupted, Order } from '../../model/status.ts';
+import { promotedMaxOf } from '../../model/resources/resources.ts';
+import { type InstanceStatus, type Interrupted, type Order, works } from '../../model/status.ts';
+import { keyOf } from './instance-key.ts';
 import type { State } from './state.ts';
+
+/** From this feature level on, each restoration begins with probes, and ends when another node has replaced its instance. */
+export const REPLACED_LEVEL = 27;
 
 /**
  * In maintenance, or if a resource is unmanaged, the cluster starts nothing. But the end of a lease has stopped
@@ -45,6 +51,29 @@ export function pruneInterrupted(state: State): void {
   state.interrupted = state.interrupted.filter(({ instance, node }) =>
     isLeftAlone(state.config, instance, node),
   );
+}
+
+/** The data of an interrupted instance may be outdated once another node has served, so it must not return when that one stops. */
+export function forgetReplaced(state: State): void {
+  if (state.level < REPLACED_LEVEL || state.interrupted.length === 0) return;
+  const all = [...state.instances.values()].filter(
+    ({ node }) => state.members.get(node)?.presence === 'joined',
+  );
+  const started = all.filter((it) => it.outside !== undefined && works(it));
+  const promoted = all.filter((it) => isFoundPromoted(it.failed) || it.role === 'promoted');
+  const isReplaced = (item: Interrupted): boolean => {
+    const { instance, node, isPromoted } = item;
+    if (!isPromoted) return started.some((it) => it.instance === instance && it.node !== node);
+    // A copy must first lose the role that it may still have.
+    const own = state.instances.get(keyOf(item));
+    if (own?.role !== 'started' || !works(own)) return false;
+    const id = primitiveOf(instance);
+    return (
+      promoted.filter((it) => primitiveOf(it.instance) === id).length >=
+      promotedMaxOf(state.config, id)
+    );
+  };
+  state.interrupted = state.interrupted.filter((item) => !isReplaced(item));
 }
 
 /** Whether the cluster must change nothing about an instance on a node. */

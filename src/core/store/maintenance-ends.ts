@@ -1,10 +1,11 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import { isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { hasMaintenance, isInMaintenance, MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import { type InstanceStatus, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
+import { REPLACED_LEVEL } from './interrupted.ts';
 import { hasOrder, isWorking } from './outside.ts';
 import type { State } from './state.ts';
 
@@ -31,10 +32,16 @@ export function probeAfterMaintenance(state: State, before: ClusterConfig | unde
   forgetStopped(state, doubted);
 }
 
-/** A person may have started or promoted elsewhere what this node is about to restore, also on a node that is not in maintenance. */
-export function probeBeforeRestoring(state: State, node: NodeId): void {
-  const own = state.interrupted.filter((it) => it.node === node);
-  if (state.level < MAINTENANCE_LEVEL || own.length === 0) return;
+/**
+ * A person may have started or promoted elsewhere what this node is about to restore, also on a node that is not in maintenance.
+ * @param only the instance that was interrupted, if the node has stayed a member
+ */
+export function probeBeforeRestoring(state: State, node: NodeId, only?: InstanceId): void {
+  const own = state.interrupted.filter(
+    (it) => it.node === node && (only === undefined || it.instance === only),
+  );
+  if (state.level < (only === undefined ? MAINTENANCE_LEVEL : REPLACED_LEVEL) || own.length === 0)
+    return;
   const ids = new Set(own.map(({ instance }) => primitiveOf(instance)));
   const others = [...state.instances.values()].filter((it) => ids.has(primitiveOf(it.instance)));
   forgetStopped(

@@ -5,6 +5,7 @@ import type { OperationResult } from '../operation.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
 import {
+  type Failure,
   type InstanceRole,
   type InstanceStatus,
   isAlive,
@@ -42,7 +43,7 @@ export interface Sighting extends Pick<Outside, 'obstacle'> {
   readonly reloadable?: readonly string[] | undefined;
 }
 
-export const PROMOTED: readonly number[] = [8, 191];
+const PROMOTED: readonly number[] = [8, 191];
 const NOT_INSTALLED = 5;
 
 type Probed = Pick<OperationResult, 'status' | 'exitCode' | 'reason' | 'outside' | 'reloadable'>;
@@ -59,6 +60,11 @@ export function sightingOf(instance: InstanceId, result: Probed): Sighting {
   const role = PROMOTED.includes(exitCode) ? 'promoted' : 'started';
   const found = outside ?? { obstacle: 'its agent cannot take over what runs' };
   return { instance, role, ...found, ...(reloadable && { reloadable }) };
+}
+
+/** A copy that a person has promoted fails its monitor, and keeps its former role in the log. */
+export function isFoundPromoted(failure: Failure | undefined): boolean {
+  return failure !== undefined && PROMOTED.includes(failure.exitCode);
 }
 
 /** Whether no monitor of an owner says how the instance is. */

@@ -348,6 +348,73 @@ describe('the end of plain maintenance', () => {
   });
 });
 
+describe.each(['web', 'vip'])('%s, left alone and started by hand beside its node', (name) => {
+  function leftAlone(scope: string, pauseMaxMs: number) {
+    const one = resources.flatMap(primitivesOf).filter(({ id }) => id === name);
+    const cluster = new Disarmable().start();
+    cluster.configure(({ options }) => ({
+      resources: one,
+      rules: [],
+      options: { ...options, pauseMaxMs },
+    }));
+    cluster.until(() => cluster.places().length === 1);
+    const from = cluster.ownerOf(name);
+    cluster.configure(({ options }) => {
+      if (scope === 'node') return { nodes: { [from.id]: { ...defaultNode, maintenance: true } } };
+      if (scope === 'cluster') return { options: { ...options, maintenance: true } };
+      return { resources: one.map((it) => ({ ...it, meta: { managed: false } })) };
+    });
+    cluster.run(2500);
+    return { cluster, from, to: cluster.otherThan(from) };
+  }
+
+  it.each(['cluster', 'unmanaged'])('does not continue after its pause: %s', (scope) => {
+    const { cluster, from, to } = leftAlone(scope, 120_000);
+    const heal = cluster.faults.isolate(from.index);
+    cluster.run(10_000);
+    expect(cluster.ownersOf(name)).toEqual([]);
+    cluster.startByHand(to, [name]);
+    cluster.run(3000);
+    heal();
+    cluster.run(10_000);
+    expect(cluster.ownersOf(name)).toEqual([to.index]);
+  });
+
+  it.each(['cluster', 'node', 'unmanaged'])(
+    'is not restored when the quorum returns: %s',
+    (scope) => {
+      const { cluster, to } = leftAlone(scope, 3000);
+      const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+      cluster.run(15_000);
+      expect(cluster.ownersOf(name)).toEqual([]);
+      cluster.startByHand(to, [name]);
+      for (const heal of heals) heal();
+      cluster.run(10_000);
+      expect(cluster.ownersOf(name)).toEqual([to.index]);
+    },
+  );
+
+  it.each(['cluster', 'node', 'unmanaged'])('runs again if nobody has started it: %s', (scope) => {
+    const { cluster } = leftAlone(scope, 3000);
+    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+    cluster.run(15_000);
+    for (const heal of heals) heal();
+    cluster.until(() => cluster.ownersOf(name).length === 1);
+  });
+
+  it('is still observed there', () => {
+    const { cluster, from, to } = leftAlone('cluster', 3000);
+    const heal = cluster.faults.isolate(from.index);
+    cluster.run(15_000);
+    cluster.startByHand(to, [name]);
+    heal();
+    cluster.run(10_000);
+    cluster.stopByHand(to, [name]);
+    cluster.run(5000);
+    expect([cluster.places(), cluster.ownersOf(name)]).toEqual([[], []]);
+  });
+});
+
 it('does not take an address for stopped that is paused during its last probe', () => {
   const cluster = new Disarmable().start();
   const owner = cluster.ownerOf('vip');

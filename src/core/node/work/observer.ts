@@ -50,8 +50,8 @@ interface Probe {
 }
 
 /**
- * Probes the instances that no monitor watches, while a person or another manager may start and stop them: in maintenance, and
- * while the cluster is disarmed. That also goes on without a quorum.
+ * Probes the instances that no monitor watches, while a person or another manager may start and stop them: in maintenance,
+ * while the cluster is disarmed, and while an unmanaged one is paused on a lost node. That also goes on without a quorum.
  */
 export class Observer implements NodePart {
   readonly #proposals: PendingProposals;
@@ -170,13 +170,16 @@ export class Observer implements NodePart {
 function observedOn(state: ClusterState, self: NodeContext['self']): readonly InstanceStatus[] {
   const { actingConfig: config, level, hasOutside } = state;
   if (config === undefined || level < DISARM_LEVEL) return [];
-  if (!hasOutside && !hasMaintenance(config)) return [];
+  const stranded = new Set(state.strandedFor(self));
+  if (!hasOutside && !hasMaintenance(config) && stranded.size === 0) return [];
   const { orders, interrupted = [] } = state.facts();
   const isBusy = ({ instance }: InstanceStatus): boolean =>
     orders.some(
       (order) => order.instance === instance && [order.node, order.peer].includes(self),
-    ) || interrupted.some((item) => item.instance === instance);
+    ) || interrupted.some((item) => item.instance === instance && item.node === self);
   const isLeftAlone = ({ instance, outside, failed }: InstanceStatus): boolean =>
-    isInMaintenance(config, instance, self) || (outside !== undefined && failed === undefined);
+    isInMaintenance(config, instance, self) ||
+    stranded.has(instance) ||
+    (outside !== undefined && failed === undefined);
   return state.instancesOn(self).filter((it) => isUnwatched(it) && isLeftAlone(it) && !isBusy(it));
 }

@@ -1,10 +1,11 @@
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
-import { isInMaintenance, isUnwatched, type Seeking } from '../../../model/lease/outside.ts';
+import { isUnwatched, type Seeking } from '../../../model/lease/outside.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
+import { isLeftAlone } from '../../store/interrupted.ts';
 
 /**
  * How an operation on this node treats what the cluster has not started; undefined: it knows nothing of that.
@@ -21,7 +22,7 @@ export function seekingOf(
     return undefined;
   }
   const status = state.instance(operation.instance, self);
-  const isObserved = status !== undefined && isInMaintenance(config, operation.instance, self);
+  const isObserved = status !== undefined && isLeftAlone(config, operation.instance, self);
   return {
     isDisarmed: disarmed !== undefined || wasOutside(state, self, operation),
     isReadOnly: disarmed === undefined ? isObserved : disarmed.phase === 'on',
@@ -46,6 +47,8 @@ function seeks(
   if (status?.assignment !== undefined && !status.outside && !isUnwatched(status)) return false;
   if (!kindOf(agent).setsAddresses || !isExclusive(instance)) return true;
   if (movable.has(instance) || state.lastRun(instance, self)?.custody === 'released') return true;
+  const isInterrupted = state.facts().interrupted?.some((it) => it.instance === instance);
+  if (isInterrupted || state.strandedFor(self).includes(instance)) return true;
   // Beside an owner, an address that the host has set itself is not the cluster's to remove.
   return !state
     .members()

@@ -137,7 +137,7 @@ class Collector {
    */
   #addRestored(): void {
     const { situation } = this.#input;
-    const next = nextRestored(situation);
+    const next = nextRestored(situation, this.#book);
     if (next === undefined) return;
     const { action, instance, node } = next;
     const reason: Reason = {

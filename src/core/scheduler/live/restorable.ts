@@ -1,9 +1,10 @@
-import { MAINTENANCE_LEVEL, PROMOTED } from '../../../model/lease/outside.ts';
+import { isFoundPromoted, MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
 import type { Interrupted } from '../../../model/status.ts';
 import { isActive, type Local, localAt } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
+import type { DraftBook } from './draft-book.ts';
 import { needsDemotion } from './orphan-actions.ts';
 
 type Step = 'demote' | 'stop' | 'start' | 'promote';
@@ -21,13 +22,24 @@ interface Restorable {
 /** The one step that is possible now. Failed instances are stopped first, in reverse order. */
 export function nextRestored(
   situation: Situation,
+  book: DraftBook,
 ): (Restorable & { readonly action: Step }) | undefined {
-  const items = situation.interrupted.flatMap((item) => restorable(situation, item) ?? []);
+  const items = situation.interrupted
+    .flatMap((item) => restorable(situation, item) ?? [])
+    .filter((item) => !isTakenOver(item, book));
   if (items.some(({ isAwaited }) => isAwaited)) return undefined;
   const next =
     items.findLast(({ action }) => action === 'demote' || action === 'stop') ??
     items.find(({ action }) => action !== undefined);
   return next?.action === undefined ? undefined : { ...next, action: next.action };
+}
+
+/** If only its node is in maintenance, the policy may give an instance or its role to another node. */
+function isTakenOver({ instance, action }: Restorable, book: DraftBook): boolean {
+  if (action === 'promote') return book.promoting.has(instance.part);
+  return (
+    action === 'start' && !!book.ofInstance[instance.index]?.some((it) => it.action === action)
+  );
 }
 
 /** Undefined if it must not or cannot be started again now. */
@@ -48,12 +60,12 @@ function restorable(situation: Situation, item: Interrupted): Restorable | undef
   const action = isAwaited ? undefined : nextStep(local, item.isPromoted, situation.facts.level);
   if (action !== 'promote') return { instance, node, action, isAwaited };
   const copies = partOf(situation, instance).instances.flatMap(({ locals, home }) =>
-    home !== undefined && nodeAt(situation, home).worker ? [localAt(locals, home)] : [],
+    home === undefined ? [] : [{ ...localAt(locals, home), at: nodeAt(situation, home) }],
   );
-  // A copy that a person has promoted fails its probe, and keeps its former role in the log.
-  if (copies.some(({ failure }) => failure && PROMOTED.includes(failure.exitCode)))
-    return undefined;
-  return { instance, node, action, isAwaited: copies.some(({ lookAgain }) => lookAgain) };
+  if (copies.some(({ at, failure }) => at.worker && isFoundPromoted(failure))) return undefined;
+  // A node that is behind gets no probe, so a wait for it would not end.
+  const isAsked = copies.some(({ at, lookAgain }) => lookAgain && at.worker && !at.behind);
+  return { instance, node, action, isAwaited: isAsked };
 }
 
 function nextStep(local: Local, isPromoted: boolean, level = 1): Restorable['action'] {
