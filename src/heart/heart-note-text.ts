@@ -26,6 +26,10 @@ export function heartNoteText(
         text: 'has a lease: a majority of the voters receives the heartbeats of this node',
       };
     case 'lease-ended':
+      if (note.isDisarmed) {
+        const text = 'lost the lease: the cluster is disarmed, so released resources keep running';
+        return { urgency: 'warning', text };
+      }
       if (note.keeps === true) {
         const until = 'until this node is fenced or learns that it is lost';
         return {
@@ -59,7 +63,7 @@ export function heartNoteText(
     case 'promise-released':
       return { urgency: 'info', text: `accepts heartbeats from ${note.peer} again` };
     case 'put-down':
-      return putDownText(note);
+      return note.isDisarmed ? undefined : putDownText(note);
     case 'stalled':
       return {
         urgency: 'warning',

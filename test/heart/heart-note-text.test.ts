@@ -18,4 +18,5 @@ test('the end of a lease announces a stop only if there is one', () => {
   const note = { kind: 'lease-ended', incarnation: 5 } as const;
   expect(heartNoteText(note, true)?.text).toContain('stopping all resources');
   expect(heartNoteText({ ...note, keeps: true }, true)?.text).toContain('resources continue');
+  expect(heartNoteText({ ...note, isDisarmed: true }, true)?.text).toContain('keep running');
 });

@@ -1,5 +1,6 @@
 import type { ControlClient } from '../../client/control-client.ts';
 import { listText } from '../../model/reason-text.ts';
+import { spanText } from '../../model/text/duration.ts';
 import type { ChangeOptions, ChangeResult } from '../changes/change.ts';
 import { UpdateWatch } from '../waiting/update-watch.ts';
 import { untilArmed, untilReleased } from '../waiting/wait-for-arming.ts';
@@ -34,7 +35,7 @@ export async function disarm(
   const names = listText(bound.map(({ instance, node }) => `${instance} on ${node}`));
   const notes = [
     ...(bound.length === 0 ? [] : [`these still end with the lease: ${names}`]),
-    ...(forMs === undefined ? ['nothing is protected until `holdfast maintenance off`'] : []),
+    `nothing is protected ${forMs === undefined ? '' : `for ${spanText(forMs)}, or `}until \`holdfast maintenance off\``,
   ];
   return { result: { changed, dryRun, index, plan: [], status }, notes };
 }

@@ -188,6 +188,7 @@ export type HeartNote =
       readonly incarnation: Incarnation;
       readonly keeps?: true;
       readonly pauses?: true;
+      readonly isDisarmed?: boolean;
     }
   | { readonly kind: 'paused'; readonly tookMs: number }
   | { readonly kind: 'pause-too-long' }
@@ -203,6 +204,7 @@ export type HeartNote =
       readonly tookMs: number;
       /** Instances that this node cannot stop. */
       readonly except: readonly InstanceId[];
+      readonly isDisarmed?: boolean;
     }
   | { readonly kind: 'voters-adopted'; readonly configuration: ConfigurationIndex }
   | { readonly kind: 'deadline-passed'; readonly ticket: string }

@@ -545,6 +545,7 @@ export class LeaseGuard {
       incarnation,
       ...(keeps && { keeps }),
       ...(pauses && { pauses }),
+      ...(this.isDisarmed && { isDisarmed: true }),
     });
     this.#out.toAgent({ kind: 'lease', incarnation, standing: false });
   }
@@ -659,7 +660,8 @@ export class LeaseGuard {
         this.remember();
         // R12: an incarnation that is over is down with both of its gates.
         if (incarnation <= this.#gate.retired && !this.#isAllQuiet) break;
-        if (!this.#gate.isPaused) this.#out.note({ kind: 'put-down', incarnation, tookMs, except });
+        const note = { incarnation, tookMs, except, ...(this.isDisarmed && { isDisarmed: true }) };
+        if (!this.#gate.isPaused) this.#out.note({ kind: 'put-down', ...note });
         this.#reportAllDown(incarnation);
         this.#tryOpen(now); // R10: the lease may be back.
         break;
