@@ -22,7 +22,8 @@ const texts: Texts = {
   'new-member': ({ node }) => `${node} has no probe results yet`,
   'not-probed': ({ resource, node }) => `${resource} has not been probed on ${node} yet`,
   'probe-again': ({ resource, node }) => `a new probe of ${resource} on ${node} was requested`,
-  'should-run': ({ resource }) => `${resource} should run`,
+  'should-run': ({ resource, isRestored }) =>
+    isRestored ? `${resource} was interrupted by the end of a lease` : `${resource} should run`,
   'intended-stop': ({ resource }) => `${resource} is set to stopped`,
   'intended-role': ({ resource }) => `${resource} is set to run unpromoted`,
   'stop-all': () => 'all resources are set to stopped (stop-all)',

@@ -19,7 +19,8 @@ interface FailedOperation {
 /** Why something was decided. One renderer (`reason-text.ts`) makes the sentence. */
 export type Reason =
   | { readonly rule: 'new-member'; readonly node: NodeId }
-  | { readonly rule: 'should-run'; readonly resource: ResourceId }
+  /** `isRestored`: it is in maintenance or unmanaged, and the end of a lease has stopped it. */
+  | { readonly rule: 'should-run'; readonly resource: ResourceId; readonly isRestored?: true }
   | { readonly rule: 'intended-stop'; readonly resource: ResourceId }
   | { readonly rule: 'removed'; readonly resource: ResourceId }
   /** A server of a group with a warm standby does not work on the node, so the addresses do not belong there. */

@@ -202,6 +202,8 @@ export interface InstanceStatus {
   readonly isResumable?: true | undefined;
   /** It may overlap, and does not wait for its silent node: it may start on another one. Since feature level 18. */
   readonly isGivenUp?: true | undefined;
+  /** Another copy has been given the promoted role since its node was lost, so its data may be old. Since feature level 27. */
+  readonly hasSuccessor?: true | undefined;
   /** A probe was requested; the instance stays owned by this node until its result. */
   readonly lookAgain?: true;
   /** Where a live migration has taken it: it runs here no more, and is to be stopped here once it runs there. */

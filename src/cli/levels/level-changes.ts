@@ -30,6 +30,11 @@ export const levelChanges: readonly LevelChanges[] = [
           'In maintenance, or if it is unmanaged, a resource does not return with the lease of its node once you have started or promoted it elsewhere',
         remedy: 'until all nodes are upgraded, switch its node off before such a start',
       },
+      {
+        change:
+          'Replicas that the end of a lease kills in maintenance start again, like their primary',
+        remedy: 'to keep one down, stop it by hand before the work on the network',
+      },
     ],
   },
   {

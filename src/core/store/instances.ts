@@ -19,7 +19,7 @@ import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteReprieve } from './health.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
-import { noteInterrupted, noteRestored } from './interrupted.ts';
+import { noteInterrupted, noteRestored, noteSuccessor } from './interrupted.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
 import { probeBeforeRestoring } from './maintenance-ends.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
@@ -94,6 +94,7 @@ export function order(state: State, command: Of<'order'>, agoMs?: number): Outco
     if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
     noteOrder(state, given);
     noteNewStart(state, given);
+    noteSuccessor(state, given);
     const times = { atMs: command.atMs, agoMs };
     recordEarlier(state, times, {
       kind: 'ordered',

@@ -18,15 +18,28 @@ export const REPLACED_LEVEL = 27;
 export function noteInterrupted(state: State, status: InstanceStatus): void {
   const { instance, node, assignment, role } = status;
   if (status.blocked !== undefined || role === 'stopped' || assignment === undefined) return;
-  // Other copies of a clone need no lease.
-  if (!isExclusive(instance) && role !== 'promoted') return;
+  if (status.hasSuccessor) return;
+  const isInGate =
+    state.level >= REPLACED_LEVEL && state.runs.last(keyOf(status))?.custody === 'gate';
+  if (!isExclusive(instance) && role !== 'promoted' && !isInGate) return;
   if (state.disarmed !== undefined || !isLeftAlone(state.config, instance, node)) return;
+  // A primary that is interrupted again during its restoration is still to be promoted.
+  if (
+    role !== 'promoted' &&
+    state.interrupted.some((it) => it.isPromoted && keyOf(it) === keyOf(status))
+  )
+    return;
   const others = state.interrupted.filter((item) => item.instance !== instance);
   const item: Interrupted = { instance, node, assignment, isPromoted: role === 'promoted' };
-  // Sorted by the order of their starts, so that each finds what it needs.
-  state.interrupted = sortedBy([...others, item], ({ assignment: order }) =>
-    String(order).padStart(16, '0'),
+  // Sorted by the order of their starts, so that each finds what it needs. A replica may need the address of its primary.
+  state.interrupted = sortedBy(
+    [...others, item],
+    (it) => `${Number(isReplica(state, it))}${String(it.assignment).padStart(16, '0')}`,
   );
+}
+
+export function isReplica({ config }: State, { instance, isPromoted }: Interrupted): boolean {
+  return !isPromoted && !isExclusive(instance) && promotedMaxOf(config, primitiveOf(instance)) > 0;
 }
 
 /** The same for everything that ran on a node whose heart has stopped it. */
@@ -53,17 +66,31 @@ export function pruneInterrupted(state: State): void {
   );
 }
 
+/** A promotion is ordered: a former primary on a node that is away is never restored, whatever becomes of the new one. */
+export function noteSuccessor(state: State, { action, instance }: Order): void {
+  const id = primitiveOf(instance);
+  if (action !== 'promote' || state.level < REPLACED_LEVEL || promotedMaxOf(state.config, id) > 1)
+    return;
+  const isAway = (it: Interrupted | InstanceStatus): boolean =>
+    primitiveOf(it.instance) === id && state.members.get(it.node)?.presence !== 'joined';
+  state.interrupted = state.interrupted.filter((it) => !it.isPromoted || !isAway(it));
+  for (const status of [...state.instances.values()].filter(
+    (it) => it.role === 'promoted' && isAway(it),
+  ))
+    state.instances.set(keyOf(status), { ...status, hasSuccessor: true });
+}
+
 /** The data of an interrupted instance may be outdated once another node has served, so it must not return when that one stops. */
 export function forgetReplaced(state: State): void {
   if (state.level < REPLACED_LEVEL || state.interrupted.length === 0) return;
   const all = [...state.instances.values()].filter(
     ({ node }) => state.members.get(node)?.presence === 'joined',
   );
-  const started = all.filter((it) => it.outside !== undefined && works(it));
+  const started = all.filter(works);
   const promoted = all.filter((it) => isFoundPromoted(it.failed) || it.role === 'promoted');
   const isReplaced = (item: Interrupted): boolean => {
-    const { instance, node, isPromoted } = item;
-    if (!isPromoted) return started.some((it) => it.instance === instance && it.node !== node);
+    const { instance, isPromoted } = item;
+    if (!isPromoted) return started.some((it) => it.instance === instance);
     // A copy must first lose the role that it may still have.
     const own = state.instances.get(keyOf(item));
     if (own?.role !== 'started' || !works(own)) return false;

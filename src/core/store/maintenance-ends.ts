@@ -5,7 +5,7 @@ import { hasMaintenance, isInMaintenance, MAINTENANCE_LEVEL } from '../../model/
 import { primitiveById } from '../../model/resources/resources.ts';
 import { type InstanceStatus, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
-import { REPLACED_LEVEL } from './interrupted.ts';
+import { isReplica, REPLACED_LEVEL } from './interrupted.ts';
 import { hasOrder, isWorking } from './outside.ts';
 import type { State } from './state.ts';
 
@@ -37,16 +37,17 @@ export function probeAfterMaintenance(state: State, before: ClusterConfig | unde
  * @param only the instance that was interrupted, if the node has stayed a member
  */
 export function probeBeforeRestoring(state: State, node: NodeId, only?: InstanceId): void {
+  if (state.level < (only === undefined ? MAINTENANCE_LEVEL : REPLACED_LEVEL)) return;
   const own = state.interrupted.filter(
-    (it) => it.node === node && (only === undefined || it.instance === only),
+    (it) => it.node === node && (only ?? it.instance) === it.instance && !isReplica(state, it),
   );
-  if (state.level < (only === undefined ? MAINTENANCE_LEVEL : REPLACED_LEVEL) || own.length === 0)
-    return;
+  if (own.length === 0) return;
   const ids = new Set(own.map(({ instance }) => primitiveOf(instance)));
+  const started = new Set(own.flatMap((it) => (it.isPromoted ? [] : it.instance)));
   const others = [...state.instances.values()].filter((it) => ids.has(primitiveOf(it.instance)));
   forgetStopped(
     state,
-    others.filter(({ instance }) => isExclusive(instance)),
+    others.filter(({ instance }) => isExclusive(instance) || started.has(instance)),
   );
   for (const copy of others.filter((it) => !isExclusive(it.instance) && works(it))) {
     const isIdle = isWorking(state, copy.node) && !hasOrder(state, copy.instance, copy.node);

@@ -11,6 +11,7 @@ import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
 import { beginnings, type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
+import { REPLACED_LEVEL } from './interrupted.ts';
 import type { State } from './state.ts';
 
 /** Call it when a member is lost. */
@@ -25,7 +26,15 @@ export function markResumable(state: State, { node, keeps, evicted }: MemberStat
   const ofTickets = config.rules.flatMap((rule) =>
     rule.kind === 'ticket' ? [...usersOf(config, rule.ticket).keys()] : [],
   );
-  const excluded = reachedFrom([...ofTickets, ...(keeps ?? [])], influencesOf(config).dependents);
+  // Another node may get the role of a primary, and what depends on it could not leave a node in maintenance.
+  const isHeld = level >= REPLACED_LEVEL && config.nodes[node]?.maintenance === true;
+  const primaries = instances
+    .on(node)
+    .flatMap(({ instance, role }) => (isHeld && role === 'promoted' ? primitiveOf(instance) : []));
+  const excluded = reachedFrom(
+    [...ofTickets, ...primaries, ...(keeps ?? [])],
+    influencesOf(config).dependents,
+  );
   for (const status of instances.on(node)) {
     const [key, id] = [keyOf(status), primitiveOf(status.instance)];
     const run = runs.get(key);

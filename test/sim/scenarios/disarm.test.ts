@@ -394,14 +394,6 @@ describe.each(['web', 'vip'])('%s, left alone and started by hand beside its nod
     },
   );
 
-  it.each(['cluster', 'node', 'unmanaged'])('runs again if nobody has started it: %s', (scope) => {
-    const { cluster } = leftAlone(scope, 3000);
-    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
-    cluster.run(15_000);
-    for (const heal of heals) heal();
-    cluster.until(() => cluster.ownersOf(name).length === 1);
-  });
-
   it('is still observed there', () => {
     const { cluster, from, to } = leftAlone('cluster', 3000);
     const heal = cluster.faults.isolate(from.index);

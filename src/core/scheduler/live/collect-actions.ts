@@ -142,6 +142,7 @@ class Collector {
     const { action, instance, node } = next;
     const reason: Reason = {
       rule: 'should-run',
+      isRestored: true,
       resource: partOf(situation, instance).primitive.id,
     };
     this.#book.add(instance, this.#book.pad.write(action, instance.id, node, reason));

@@ -54,7 +54,7 @@ function restorable(situation: Situation, item: Interrupted): Restorable | undef
     (other) => other !== index && isActive(localAt(instance.locals, other)),
   );
   if (!isLeftAlone || isElsewhere || intended !== undefined) return undefined;
-  if (node.presence !== 'joined' || node.leaving) return undefined;
+  if (node.presence !== 'joined' || node.leaving || node.behind) return undefined;
   const local = localAt(instance.locals, index);
   const isAwaited = local.order !== undefined || local.state === 'unknown';
   const action = isAwaited ? undefined : nextStep(local, item.isPromoted, situation.facts.level);

@@ -1,0 +1,139 @@
+/** Whatever the cluster itself has stopped while it was told to leave it alone must serve again without a person. */
+
+import { describe, expect, it } from 'vitest';
+import { defaultNode } from '../../../src/model/config.ts';
+import { configOf } from '../../cli/support/status-fixture.ts';
+import type { Host } from '../host.ts';
+import { statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
+
+const address = 'vip: { agent: address, with: { ip: 10.0.0.100/24 } }';
+const server = 'web: { agent: "ocf:heartbeat:nginx" }';
+const layouts = {
+  group: `resources: { ${address}, ${server} }\ngroups: { front: { members: [web, vip] } }`,
+  'group that may overlap': `resources: { ${address}, ${server} }\ngroups: { front: { members: [web, vip], overlap: allowed } }`,
+  'warm standby': `resources: { ${address}, ${server} }\ngroups: { front: { members: [vip, web], overlap: allowed, warm-standby: true } }`,
+  primary: `resources: { ${address}, pg: { agent: "ocf:pacemaker:Stateful" } }
+clones: { pgs: { of: pg, promotable: true } }
+rules:
+  - together: { dependent: vip, with: promoted pgs }
+  - order: { first: promote pgs, then: start vip }`,
+};
+
+const faults: Record<string, (cluster: Disarmable, owner: Host) => readonly (() => void)[]> = {
+  'a cut of its node': ({ faults }, { index }) => [faults.isolate(index)],
+  'the loss of all links': ({ faults }) => [0, 1].map((link) => faults.cutLink(link)),
+  'a crash of holdfast': (_, owner) => {
+    owner.killHeart(15_000);
+    return [];
+  },
+};
+
+/** The hosts whose address leads to a server. */
+function serving(cluster: Disarmable): readonly number[] {
+  const { world } = cluster.simulation;
+  const isPrimary = (host: number) =>
+    world
+      .kernel(host)
+      .things.values()
+      .some((it) => it.isPromoted);
+  return cluster
+    .ownersOf('vip')
+    .filter((it) => world.running(it).some((id) => id.startsWith('web')) || isPrimary(it));
+}
+
+function leftAlone(layout: string, scope: string, pauseMaxMs = 3000): Disarmable {
+  const { resources, rules } = configOf(`cluster: demo\n${layout}`);
+  const cluster = new Disarmable({ resources: [], seed: 3 }).start();
+  const node = { ...defaultNode, attributes: { 'promotion-pg': '10' } };
+  const all = Object.fromEntries(cluster.simulation.hosts.map(({ id }) => [id, node]));
+  cluster.configure(({ options }) => ({
+    resources,
+    rules,
+    nodes: all,
+    options: { ...options, pauseMaxMs },
+  }));
+  cluster.until(() => serving(cluster).length === 1);
+  cluster.run(1000);
+  const { id } = cluster.ownerOf('vip');
+  cluster.configure(({ options }) => {
+    if (scope === 'node') return { nodes: { ...all, [id]: { ...node, maintenance: true } } };
+    if (scope === 'cluster') return { options: { ...options, maintenance: true } };
+    return { resources: resources.map((it) => ({ ...it, meta: { ...it.meta, managed: false } })) };
+  });
+  cluster.run(2500);
+  return cluster;
+}
+
+describe.each(Object.entries(layouts))('a %s', (_, layout) => {
+  describe.each(['cluster', 'node', 'unmanaged'])('left alone (%s)', (scope) => {
+    it.each(Object.entries(faults))('serves again after %s, twice', (_, fault) => {
+      const cluster = leftAlone(layout, scope);
+      const count = cluster.places().length;
+      for (const round of [1, 2]) {
+        const heals = fault(cluster, cluster.ownerOf('vip'));
+        cluster.run(15_000);
+        for (const heal of heals) heal();
+        cluster.run(5000);
+        const { facts, actions } = statusOf(cluster, cluster.leader());
+        expect(serving(cluster), `round ${round}`).toHaveLength(1);
+        expect([facts.interrupted ?? [], actions]).toEqual([[], []]);
+        if (layout === layouts.primary && scope !== 'node')
+          expect(cluster.places()).toHaveLength(count);
+      }
+    });
+  });
+});
+
+it('restores a server below an address that has only paused', () => {
+  const layout = layouts.group.replace('nginx"', 'nginx", on-lease-lost: stop');
+  const cluster = leftAlone(layout, 'cluster', 120_000);
+  const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+  cluster.run(5000);
+  for (const heal of heals) heal();
+  cluster.until(() => serving(cluster).length === 1);
+});
+
+it('keeps the address with the primary if its node in maintenance returns right after its loss', () => {
+  const cluster = leftAlone(layouts.primary, 'node');
+  const owner = cluster.ownerOf('vip');
+  const other = cluster.otherThan(owner);
+  const heal = cluster.faults.isolate(owner.index);
+  const isLost = () => statusOf(cluster, other).facts.members[owner.index]?.presence === 'lost';
+  expect(cluster.simulation.waitFor(10_000, isLost, 20)).toBe(true);
+  heal();
+  cluster.run(5000);
+  expect(serving(cluster)).toHaveLength(1);
+});
+
+it('promotes a primary whose node is cut off again between its start and its promotion', () => {
+  const cluster = leftAlone(layouts.primary, 'cluster');
+  const owner = cluster.ownerOf('vip');
+  const other = cluster.otherThan(owner);
+  const isPromoting = () =>
+    statusOf(cluster, other).facts.orders.some((it) => it.action === 'promote');
+  for (const round of [1, 2]) {
+    const heal = cluster.faults.isolate(owner.index);
+    cluster.run(15_000);
+    heal();
+    expect(cluster.simulation.waitFor(5000, isPromoting, 1), `round ${round}`).toBe(true);
+  }
+  cluster.until(() => serving(cluster).length === 1);
+});
+
+it('does not promote a former primary that has missed the writes of its successor', () => {
+  const cluster = leftAlone(layouts.primary, 'node');
+  const former = cluster.ownerOf('vip');
+  const heal = cluster.faults.isolate(former.index);
+  cluster.until(() => serving(cluster).some((it) => it !== former.index));
+  cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+  const successor = cluster.ownerOf('vip');
+  successor.powerOff();
+  successor.powerOn();
+  cluster.run(15_000);
+  heal();
+  cluster.run(20_000);
+  expect(cluster.changes.inWorld.findLast((it) => it.endsWith('promoted'))).not.toContain(
+    `on ${former.index}`,
+  );
+});
