@@ -328,6 +328,7 @@ function failsByItself(status: StatusReport, primitive: ResourceId): boolean {
 /** Causes of a wait for a start that no problem of a node names together with the resource. */
 const pauses: ReadonlySet<Reason['rule'] | undefined> = new Set([
   'backs-off',
+  'order-cycle',
   'waits-for-behind-node',
   'waits-for-former-name',
 ] as const);

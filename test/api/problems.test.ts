@@ -130,6 +130,11 @@ describe('problems', () => {
       item.instance === 'web' ? { ...item, role: 'stopped' as const } : item,
     );
     const facts = { ...base.facts, instances: stopped };
+    const inCycle = { ...start, blockedBy: { rule: 'order-cycle', resource: 'web' } };
+    expect(problemsOf({ ...base, facts, actions: [inCycle] })[0]).toMatchObject({
+      code: 'resource-not-running',
+      text: expect.stringMatching(/cycle|circle/),
+    });
     const [first] = problemsOf({ ...base, facts, actions: [start], settled: false });
     expect(first).toMatchObject({
       severity: 'critical',
