@@ -61,4 +61,11 @@ export const knownCases: readonly KnownCase[] = [
     cause:
       'an address that has expired counts as failed until its restart, although the heart has set it again',
   },
+  {
+    seed: 270313105,
+    profile: 'storm',
+    says: 'cache does not run on bravo',
+    cause:
+      'a copy has died in maintenance, and its node shows it as running from a new join until the probe',
+  },
 ];

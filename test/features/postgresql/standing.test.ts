@@ -4,7 +4,7 @@ import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { exampleFile } from '../../e2e/services/example.ts';
 
-function isLastPrimary(
+function standing(
   own: string | undefined,
   other: string,
   more = {},
@@ -15,9 +15,10 @@ function isLastPrimary(
   const members = ['alpha', 'bravo'].map((node) => ({ node, presence: 'joined' }));
   const kept = { alpha: { 'postgres-data-status': own }, bravo: { 'postgres-data-status': other } };
   const facts = { members, kept, instances: [], orders: [], ...more };
-  return standingOf(read.config, facts as never, resourceId('postgres'), nodeId('alpha'))
-    .isLastPrimary;
+  return standingOf(read.config, facts as never, resourceId('postgres'), nodeId('alpha'));
 }
+
+const isLastPrimary = (...facts: Parameters<typeof standing>) => standing(...facts).isLastPrimary;
 
 test.each([
   ['LATEST', 'STREAMING|SYNC', true],
@@ -36,4 +37,22 @@ test('it is not while another copy is promoted or about to be, or if another sit
   expect(isLastPrimary('LATEST', '', {}, exampleFile('postgresql-two-sites', 'paris.yaml'))).toBe(
     false,
   );
+});
+
+test('it is not beside a copy that a person has promoted', () => {
+  const copy = { instance: 'postgres:1', node: 'bravo', role: 'started', failed: { exitCode: 8 } };
+  expect(isLastPrimary('LATEST', 'STREAMING|SYNC', { instances: [copy] })).toBe(false);
+});
+
+test('a primary that is restored in maintenance does not wait for the promotion of a replica', () => {
+  const members = [
+    { node: 'bravo', presence: 'joined', attributes: { 'promotion-postgres': '1000' } },
+  ];
+  const facts = {
+    members,
+    instances: [{ instance: 'postgres:1', node: 'bravo', role: 'started' }],
+  };
+  const interrupted = [{ instance: 'postgres:0', node: 'alpha', isPromoted: true }];
+  expect(standing('LATEST', 'STREAMING|SYNC', facts).hasSuccessor).toBe(true);
+  expect(standing('LATEST', 'STREAMING|SYNC', { ...facts, interrupted }).hasSuccessor).toBe(false);
 });

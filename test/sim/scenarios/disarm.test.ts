@@ -375,6 +375,7 @@ describe.each(['web', 'vip'])('%s, left alone and started by hand beside its nod
     expect(cluster.ownersOf(name)).toEqual([]);
     cluster.startByHand(to, [name]);
     cluster.run(3000);
+    expect(cluster.places()).toContain(`${name} ${to.id}`);
     heal();
     cluster.run(10_000);
     expect(cluster.ownersOf(name)).toEqual([to.index]);

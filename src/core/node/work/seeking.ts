@@ -48,7 +48,7 @@ function seeks(
   if (!kindOf(agent).setsAddresses || !isExclusive(instance)) return true;
   if (movable.has(instance) || state.lastRun(instance, self)?.custody === 'released') return true;
   const isInterrupted = state.facts().interrupted?.some((it) => it.instance === instance);
-  if (isInterrupted || state.strandedFor(self).includes(instance)) return true;
+  if (isInterrupted || status?.outside || state.strandedFor(self).includes(instance)) return true;
   // Beside an owner, an address that the host has set itself is not the cluster's to remove.
   return !state
     .members()

@@ -58,11 +58,13 @@ function restorable(situation: Situation, item: Interrupted): Restorable | undef
   const local = localAt(instance.locals, index);
   const isAwaited = local.order !== undefined || local.state === 'unknown';
   const action = isAwaited ? undefined : nextStep(local, item.isPromoted, situation.facts.level);
-  if (action !== 'promote') return { instance, node, action, isAwaited };
+  if (!item.isPromoted || (action !== 'start' && action !== 'promote'))
+    return { instance, node, action, isAwaited };
   const copies = partOf(situation, instance).instances.flatMap(({ locals, home }) =>
     home === undefined ? [] : [{ ...localAt(locals, home), at: nodeAt(situation, home) }],
   );
-  if (copies.some(({ at, failure }) => at.worker && isFoundPromoted(failure))) return undefined;
+  const isReplaced = copies.some(({ at, failure }) => at.worker && isFoundPromoted(failure));
+  if (isReplaced && action === 'promote') return undefined;
   // A node that is behind gets no probe, so a wait for it would not end.
   const isAsked = copies.some(({ at, lookAgain }) => lookAgain && at.worker && !at.behind);
   return { instance, node, action, isAwaited: isAsked };

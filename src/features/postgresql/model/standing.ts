@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { isFoundPromoted } from '../../../model/lease/outside.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { type ClusterStatus, promotionAttribute } from '../../../model/status.ts';
@@ -12,7 +13,7 @@ export interface Standing {
   readonly hasOtherSites: boolean;
   /** No promotion of another copy has begun since that of this one. */
   readonly isLastPrimary: boolean;
-  /** Another copy runs and may be promoted now. */
+  /** Another copy runs and may be promoted now. In maintenance only this one is, if it was interrupted. */
   readonly hasSuccessor: boolean;
   /** The primary reports that this copy does not replicate from it. */
   readonly isDisconnected: boolean;
@@ -27,7 +28,7 @@ const ofLastPrimary: readonly (string | undefined)[] = ['LATEST', 'STREAMING|SYN
 
 export function standingOf(
   config: ClusterConfig,
-  facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'kept'>,
+  facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'kept' | 'interrupted'>,
   resource: ResourceId,
   self: NodeId,
 ): Standing {
@@ -42,15 +43,24 @@ export function standingOf(
   const hasOtherSites = config.rules.some(
     (rule) => rule.kind === 'ticket' && usersOf(config, rule.ticket).has(resource),
   );
+  const isMember = (node: NodeId) =>
+    others.some((it) => it.node === node && it.presence === 'joined');
   const isReplaced =
     hasPrimary ||
+    facts.instances.some(
+      (it) =>
+        isMember(it.node) && primitiveOf(it.instance) === resource && isFoundPromoted(it.failed),
+    ) ||
     others.some(({ node }) => dataStatus(node) === 'LATEST') ||
     facts.orders.some((it) => it.action === 'promote' && primitiveOf(it.instance) === resource);
+  const isRestored = facts.interrupted?.some(
+    (it) => it.isPromoted && it.node === self && primitiveOf(it.instance) === resource,
+  );
   return {
     hasPrimary,
     hasOtherSites,
     isLastPrimary: ofLastPrimary.includes(dataStatus(self)) && !isReplaced && !hasOtherSites,
-    hasSuccessor: running.some(({ score }) => score > 0),
+    hasSuccessor: !isRestored && running.some(({ score }) => score > 0),
     isDisconnected: hasPrimary && dataStatus(self) === 'DISCONNECT',
     mayReinit: settingsOf(config, resource).reinit === 'auto',
   };
