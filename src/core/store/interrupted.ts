@@ -24,11 +24,8 @@ export function noteInterrupted(state: State, status: InstanceStatus): void {
   if (!isExclusive(instance) && role !== 'promoted' && !isInGate) return;
   if (state.disarmed !== undefined || !isLeftAlone(state.config, instance, node)) return;
   // A primary that is interrupted again during its restoration is still to be promoted.
-  if (
-    role !== 'promoted' &&
-    state.interrupted.some((it) => it.isPromoted && keyOf(it) === keyOf(status))
-  )
-    return;
+  const known = state.interrupted.find((item) => keyOf(item) === keyOf(status));
+  if (known?.isPromoted && role !== 'promoted') return;
   const others = state.interrupted.filter((item) => item.instance !== instance);
   const item: Interrupted = { instance, node, assignment, isPromoted: role === 'promoted' };
   // Sorted by the order of their starts, so that each finds what it needs. A replica may need the address of its primary.
@@ -74,33 +71,31 @@ export function noteSuccessor(state: State, { action, instance }: Order): void {
   const isAway = (it: Interrupted | InstanceStatus): boolean =>
     primitiveOf(it.instance) === id && state.members.get(it.node)?.presence !== 'joined';
   state.interrupted = state.interrupted.filter((it) => !it.isPromoted || !isAway(it));
-  for (const status of [...state.instances.values()].filter(
-    (it) => it.role === 'promoted' && isAway(it),
-  ))
+  const former = [...state.instances.values()].filter((it) => it.role === 'promoted' && isAway(it));
+  for (const status of former)
     state.instances.set(keyOf(status), { ...status, hasSuccessor: true });
 }
 
 /** The data of an interrupted instance may be outdated once another node has served, so it must not return when that one stops. */
 export function forgetReplaced(state: State): void {
   if (state.level < REPLACED_LEVEL || state.interrupted.length === 0) return;
-  const all = [...state.instances.values()].filter(
-    ({ node }) => state.members.get(node)?.presence === 'joined',
-  );
-  const started = all.filter(works);
-  const promoted = all.filter((it) => isFoundPromoted(it.failed) || it.role === 'promoted');
-  const isReplaced = (item: Interrupted): boolean => {
-    const { instance, isPromoted } = item;
-    if (!isPromoted) return started.some((it) => it.instance === instance);
-    // A copy must first lose the role that it may still have.
-    const own = state.instances.get(keyOf(item));
-    if (own?.role !== 'started' || !works(own)) return false;
-    const id = primitiveOf(instance);
-    return (
-      promoted.filter((it) => primitiveOf(it.instance) === id).length >=
-      promotedMaxOf(state.config, id)
-    );
-  };
-  state.interrupted = state.interrupted.filter((item) => !isReplaced(item));
+  state.interrupted = state.interrupted.filter((item) => !isReplaced(state, item));
+}
+
+function isReplaced({ config, instances, members }: State, item: Interrupted): boolean {
+  const { instance, isPromoted } = item;
+  const nodes = members.list.filter((it) => it.presence === 'joined').map((it) => it.node);
+  if (!isPromoted)
+    return nodes.flatMap((node) => instances.get(keyOf({ instance, node })) ?? []).some(works);
+  // A copy must first lose the role that it may still have.
+  const own = instances.get(keyOf(item));
+  if (own?.role !== 'started' || !works(own)) return false;
+  const id = primitiveOf(instance);
+  const copies = nodes
+    .flatMap((node) => instances.on(node))
+    .filter((it) => primitiveOf(it.instance) === id);
+  const promoted = copies.filter((it) => it.role === 'promoted' || isFoundPromoted(it.failed));
+  return promoted.length >= promotedMaxOf(config, id);
 }
 
 /** Whether the cluster must change nothing about an instance on a node. */
