@@ -4,6 +4,7 @@ import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../mo
 import { isFoundPromoted } from '../../model/lease/outside.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { promotedMaxOf } from '../../model/resources/resources.ts';
+import { influencesOf, reachedFrom, stopOrderOf } from '../../model/runs/neighbours.ts';
 import { type InstanceStatus, type Interrupted, type Order, works } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
 import type { State } from './state.ts';
@@ -53,6 +54,12 @@ export function noteRestored(state: State, { instance, action }: Order, hasFaile
   const isOver = action === 'promote' || (action === 'start' && !item.isPromoted);
   if (!isOver && !hasFailed) return;
   state.interrupted = state.interrupted.filter((other) => other !== item);
+  if (!hasFailed || state.level < REPLACED_LEVEL || state.config === undefined) return;
+  // A database must not start on the empty directory of a mount that has failed.
+  const needing = reachedFrom([primitiveOf(instance)], stopOrderOf(state.config).dependents);
+  state.interrupted = state.interrupted.filter(
+    (it) => it.node !== item.node || !needing.has(primitiveOf(it.instance)),
+  );
 }
 
 /** Drops instances that the cluster may start again by itself. */
@@ -79,7 +86,22 @@ export function noteSuccessor(state: State, { action, instance }: Order): void {
 /** The data of an interrupted instance may be outdated once another node has served, so it must not return when that one stops. */
 export function forgetReplaced(state: State): void {
   if (state.level < REPLACED_LEVEL || state.interrupted.length === 0) return;
-  state.interrupted = state.interrupted.filter((item) => !isReplaced(state, item));
+  state.interrupted = state.interrupted.filter(
+    (item) => !isReplaced(state, item) && !isLeftBehind(state, item),
+  );
+}
+
+/** Whether a person has started a member of its group, or something that it depends on, on another node. */
+function isLeftBehind(
+  { config, instances, outside = [] }: State,
+  { instance, node }: Interrupted,
+): boolean {
+  const moved = outside
+    .flatMap((key) => instances.get(key) ?? [])
+    .filter((it) => it.node !== node && isExclusive(it.instance) && works(it))
+    .map((it) => primitiveOf(it.instance));
+  if (config === undefined || !isExclusive(instance)) return false;
+  return reachedFrom(moved, influencesOf(config).dependents).has(primitiveOf(instance));
 }
 
 function isReplaced({ config, instances, members }: State, item: Interrupted): boolean {

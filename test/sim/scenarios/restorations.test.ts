@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { defaultNode } from '../../../src/model/config.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import type { Host } from '../host.ts';
+import { goodAgents } from '../operation-script.ts';
 import { statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
 
@@ -82,6 +83,34 @@ describe.each(Object.entries(layouts))('a %s', (_, layout) => {
           expect(cluster.places()).toHaveLength(count);
       }
     });
+  });
+});
+
+describe.each(Object.entries(faults))('after %s, a member is not restored', (_, fault) => {
+  function afterFault(meanwhile: (cluster: Disarmable, owner: Host) => void): Disarmable {
+    const cluster = leftAlone(layouts.group, 'cluster');
+    const owner = cluster.ownerOf('vip');
+    const heals = fault(cluster, owner);
+    cluster.run(12_000);
+    meanwhile(cluster, owner);
+    cluster.run(3000);
+    for (const heal of heals) heal();
+    cluster.run(5000);
+    return cluster;
+  }
+
+  it('if a person has moved the one before it', () => {
+    const cluster = afterFault((it, owner) => it.startByHand(it.otherThan(owner), ['web']));
+    expect(cluster.ownersOf('vip')).toEqual([]);
+  });
+
+  it('if the one before it fails to start', () => {
+    const broken = ({ instance, action }) =>
+      instance === 'web' && action === 'start' ? { exitCode: 1, reason: 'no disk' } : undefined;
+    const cluster = afterFault((_, owner) => {
+      owner.quality = { ...goodAgents, broken };
+    });
+    expect(cluster.ownersOf('vip')).toEqual([]);
   });
 });
 
