@@ -2,6 +2,7 @@ import { notPromotedText } from '../explain/explain.ts';
 import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../model/ids.ts';
+import { isFoundPromoted } from '../model/lease/outside.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
@@ -27,12 +28,31 @@ export function promotionProblems(status: StatusReport): readonly StatusProblem[
         const text = `${clone.id} has no primary yet, because it has just been started for the first time: ${cause}`;
         return problem('warning', 'not-promoted', clone.id, text, next);
       }
+      const byHand = promotedByHand(status, clone);
+      if (byHand !== undefined) return byHand;
       const lost = lostPrimary(status, clone);
       const doubt =
         lost === undefined ? '' : `. Its copy on ${lost}, which was lost, may still be promoted`;
       const text = `${clone.id} has no primary: ${cause}${doubt}`;
       return problem('critical', 'not-promoted', clone.id, text, next);
     });
+}
+
+/** Such a copy may serve clients, so its user must know the price of the usual advice. */
+function promotedByHand(status: StatusReport, clone: ResourceConfig): StatusProblem | undefined {
+  const { facts, options } = status;
+  const isMember = (node: NodeId): boolean =>
+    facts.members.some((it) => it.node === node && it.presence === 'joined');
+  const copy = facts.instances.find(
+    (it) =>
+      isPartOf(clone, it.instance) &&
+      it.role === 'started' &&
+      isFoundPromoted(it.failed) &&
+      isMember(it.node),
+  );
+  if (copy === undefined || !options.maintenance || facts.disarmed !== undefined) return undefined;
+  const text = `${clone.id} is promoted on ${copy.node}, but not by the cluster. The end of maintenance restarts that copy and what depends on it, and waits until the agent chooses a primary`;
+  return problem('critical', 'not-promoted', clone.id, text, 'holdfast maintenance off --dry-run');
 }
 
 /** Whether a promotable clone runs and should have a primary, and has none at this moment. */

@@ -65,6 +65,22 @@ function states(report: StatusReport): Readonly<Record<string, string>> {
 }
 
 describe('a service without a primary', () => {
+  test('names a copy that a person has promoted, and what the end of maintenance does to it', () => {
+    const state = database([100, 10, never]);
+    lose(state, 'down');
+    const report = reportFrom(state);
+    const failed = { action: 'monitor', exitCode: 8, reason: 'it is promoted, and should not be' };
+    const instances = report.facts.instances.map((it) =>
+      it.instance === 'postgres:1' ? { ...it, failed } : it,
+    );
+    const options = { ...report.options, maintenance: true };
+    expect(
+      problemLines({ ...report, options, actions: [], facts: { ...report.facts, instances } })[0],
+    ).toMatch(
+      /promoted on bravo, but not by the cluster.* restarts .* → holdfast maintenance off --dry-run$/,
+    );
+  });
+
   test('is reported first, then what waits for it', () => {
     const state = database([100, never, never]);
     expect(problemLines(reportFrom(state))).toEqual([]);
