@@ -62,6 +62,8 @@ export class ResourceRunner {
   readonly #now: () => number;
   readonly #listener: HostListener;
   readonly #running = new Map<number, Running>();
+  /** A start gets its secret when it begins, and may outlive the agent. */
+  readonly #secrets = new WeakMap<Operation, Marks['secret']>();
   readonly #watched = new Set<InstanceId>();
   readonly #asked = new Map<number, number>();
   /** When no other host answered for an address, asked in advance. */
@@ -220,7 +222,9 @@ export class ResourceRunner {
     if (!this.#world.findsByDefinition) return {};
     const { instance: owner, parameters } = operation;
     const name = parameters.key?.replace('secret://', '');
-    const secret = name === undefined ? undefined : { name, id: this.#outlets.secret(name) };
+    if (name !== undefined && !this.#secrets.has(operation))
+      this.#secrets.set(operation, { name, id: this.#outlets.secret(name) });
+    const secret = this.#secrets.get(operation);
     return {
       service: serviceOf(operation),
       handle: this.#handle(operation),
