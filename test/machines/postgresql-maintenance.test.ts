@@ -52,11 +52,19 @@ test('all copies return after a network failure that outlasts their pause', asyn
   expect(await database.whole()).toBe(primary);
 });
 
-test('a replica that a person has promoted keeps its commits', async () => {
+test('a replica that a person has promoted keeps its commits, and one that was ahead of it gets new data', async () => {
   const { primary, replica, lab } = await inMaintenance();
   const presence = async () =>
     (await database.status(replica)).status.facts.members.find(({ node }) => node === primary.name)
       ?.presence;
+  const ahead = await database.replicaOf(primary, 'async');
+  const sender = await sql(
+    primary,
+    "select pid from pg_stat_replication where sync_state = 'sync'",
+  );
+  await primary.execOrThrow(['kill', '-STOP', sender.trim()]);
+  await sql(primary, 'set synchronous_commit = local; create table lost ()');
+  await until('one replica is ahead', async () => (await sql(ahead, 'table lost')) === '');
   for (const link of [0, 1]) await lab.cut(primary.name, link);
   await until('the primary is down', async () => (await presence()) === 'down');
   await sql(replica, 'select pg_promote()');

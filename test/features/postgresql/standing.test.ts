@@ -56,3 +56,12 @@ test('a primary that is restored in maintenance does not wait for the promotion 
   expect(standing('LATEST', 'STREAMING|SYNC', facts).hasSuccessor).toBe(true);
   expect(standing('LATEST', 'STREAMING|SYNC', { ...facts, interrupted }).hasSuccessor).toBe(false);
 });
+
+test.each([
+  ['DISCONNECT', true],
+  ['STARTUP|ASYNC', true],
+  ['STREAMING|ASYNC', false],
+])('a replica with %s is checked for a divergence: %s', (own, expected) => {
+  const instances = [{ instance: 'postgres:1', node: 'bravo', role: 'promoted' }];
+  expect(standing(own, 'LATEST', { instances }).isDisconnected).toBe(expected);
+});

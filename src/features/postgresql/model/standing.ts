@@ -26,6 +26,9 @@ export interface Standing {
  */
 const ofLastPrimary: readonly (string | undefined)[] = ['LATEST', 'STREAMING|SYNC'];
 
+/** A replica that is ahead of its primary stays connected, and asks for the end of its timeline again and again. */
+const withoutReplication = /^(DISCONNECT|STARTUP)/;
+
 export function standingOf(
   config: ClusterConfig,
   facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'kept' | 'interrupted'>,
@@ -61,7 +64,7 @@ export function standingOf(
     hasOtherSites,
     isLastPrimary: ofLastPrimary.includes(dataStatus(self)) && !isReplaced && !hasOtherSites,
     hasSuccessor: !isRestored && running.some(({ score }) => score > 0),
-    isDisconnected: hasPrimary && dataStatus(self) === 'DISCONNECT',
+    isDisconnected: hasPrimary && withoutReplication.test(dataStatus(self) ?? ''),
     mayReinit: settingsOf(config, resource).reinit === 'auto',
   };
 }
