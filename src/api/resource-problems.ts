@@ -41,6 +41,7 @@ import type { StatusReport } from './requests.ts';
 import { isRunAlone } from './seen-explanation.ts';
 import { isOutdated, sightsOf, unseenPlaces } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { serverlessProblems } from './warm-problems.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
 const EXPLAINED_MAX = 50;
@@ -49,7 +50,12 @@ const EXPLAINED_MAX = 50;
 export function resourceProblems(status: StatusReport): readonly StatusProblem[] {
   const planned =
     status.facts.halt === undefined
-      ? [...assignmentProblems(status), ...recoveryProblems(status), ...copyProblems(status)]
+      ? [
+          ...assignmentProblems(status),
+          ...recoveryProblems(status),
+          ...copyProblems(status),
+          ...serverlessProblems(status),
+        ]
       : [];
   // By old facts nothing can be said about what runs on other nodes.
   const isOld = isOutdated(status) && status.facts.members.length > 1;
@@ -132,10 +138,10 @@ function runsTwice(item: InstanceStatus, status: StatusReport): boolean {
   return isKnown(item.node) && places.length > 1;
 }
 
-/** To stop it there is safe: whatever else runs of it is on another node. */
+/** A copy that is left alone may be serving clients. To stop anything else there is safe: what else runs of it is on another node. */
 function startedOutside(
   { instance, node }: InstanceStatus,
-  { facts, resources }: StatusReport,
+  { facts, resources, actions }: StatusReport,
 ): StatusProblem {
   const id = primitiveOf(instance);
   const other = facts.instances.find(
@@ -144,6 +150,14 @@ function startedOutside(
       item.node !== node &&
       (item.assignment ?? item.outside) !== undefined,
   );
+  if (
+    other === undefined &&
+    !isExclusive(instance) &&
+    !actions.some((it) => it.instance === instance)
+  ) {
+    const text = `${instance} was found running on ${node}, and restarts when the cluster may change it again`;
+    return problem('critical', 'resource-started-outside', instance, text, `holdfast why ${id}`);
+  }
   const twice = other === undefined ? '' : `, and a second time on ${other.node}`;
   const text = `${instance} runs on ${node}, where the cluster has not started it${twice}`;
   const agent = resources.flatMap(primitivesOf).find((primitive) => primitive.id === id)?.agent;

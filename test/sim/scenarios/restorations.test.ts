@@ -1,6 +1,7 @@
 /** Whatever the cluster itself has stopped while it was told to leave it alone must serve again without a person. */
 
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import type { Host } from '../host.ts';
@@ -165,4 +166,35 @@ it('does not promote a former primary that has missed the writes of its successo
   expect(cluster.changes.inWorld.findLast((it) => it.endsWith('promoted'))).not.toContain(
     `on ${former.index}`,
   );
+});
+
+describe('the status of a warm standby in maintenance', () => {
+  it('does not advise to stop the server that has outlived a crash', () => {
+    const cluster = leftAlone(layouts['warm standby'], 'cluster');
+    const owner = cluster.ownerOf('vip');
+    owner.killHeart(5000);
+    cluster.run(10_000);
+    const found = problemsOf(statusOf(cluster, owner)).find(
+      ({ code }) => code === 'resource-started-outside',
+    );
+    expect(found).toMatchObject({
+      text: expect.stringContaining('restarts'),
+      next: 'holdfast why web',
+    });
+  });
+
+  it('names an address without a server', () => {
+    const cluster = leftAlone(layouts['warm standby'], 'cluster');
+    const owner = cluster.ownerOf('vip');
+    owner.killHeart(5000);
+    cluster.run(10_000);
+    cluster.stopByHand(owner, [`web:${owner.index}`]);
+    cluster.run(1000);
+    cluster.request({ kind: 'refresh', resource: 'web' });
+    cluster.run(3000);
+    expect(problemsOf(statusOf(cluster, owner))[0]).toMatchObject({
+      severity: 'critical',
+      text: `vip is on ${owner.id}, where its server web is stopped`,
+    });
+  });
 });

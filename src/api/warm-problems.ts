@@ -1,0 +1,34 @@
+import type { PrimitiveConfig } from '../model/config.ts';
+import { primitiveOf } from '../model/ids.ts';
+import { addressesOf, isWarm, serversOf } from '../model/resources/warm-standby.ts';
+import { type InstanceStatus, works } from '../model/status.ts';
+import { endOfMaintenance } from './disarm-problems.ts';
+import type { StatusReport } from './requests.ts';
+import { problem, type StatusProblem } from './status-problem.ts';
+
+/** In maintenance a stopped copy is no problem, unless the address of a warm standby leads clients to it. */
+export function serverlessProblems(status: StatusReport): readonly StatusProblem[] {
+  const { options, resources, facts } = status;
+  // A cluster that watches another manager does not see every kind of server.
+  if (!options.maintenance || facts.disarmed?.manager !== undefined) return [];
+  const joined = new Set(facts.members.flatMap((it) => (it.presence === 'joined' ? it.node : [])));
+  const statusesOf = (members: readonly PrimitiveConfig[]): readonly InstanceStatus[] =>
+    facts.instances.filter(
+      (it) => joined.has(it.node) && members.some(({ id }) => id === primitiveOf(it.instance)),
+    );
+  return resources.filter(isWarm).flatMap((group) => {
+    const address = statusesOf(addressesOf(group)).find(works);
+    const server = statusesOf(serversOf(group)).find(
+      (it) => it.node === address?.node && it.role === 'stopped',
+    );
+    if (address === undefined || server === undefined) return [];
+    const text = `${address.instance} is on ${address.node}, where its server ${primitiveOf(server.instance)} is stopped`;
+    return problem(
+      'critical',
+      'resource-not-running',
+      server.instance,
+      text,
+      endOfMaintenance(status),
+    );
+  });
+}
