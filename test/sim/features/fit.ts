@@ -73,6 +73,12 @@ class FitDrill {
   /** Whether everything was right. */
   run(): boolean {
     const simulation = this.#simulation;
+    // A copy that has just started is not in use before its first check, and would change the list.
+    const running = simulation.hosts.filter(({ index }) =>
+      simulation.world.running(index).some((it) => primitiveOf(it) === 'cache'),
+    );
+    if (!this.#expect(30_000, (used) => used.length >= running.length, 'fit-not-in-use'))
+      return false;
     const nodes = this.#used();
     if (nodes.length < 2) return true;
     const bad = simulation.names[simulation.seed % simulation.hosts.length] ?? '';
