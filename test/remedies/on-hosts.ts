@@ -339,6 +339,7 @@ export const onHosts: readonly HostCase[] = [
 
 /** Commands that show more about a host, as `status` and `doctor` print them: each must work on a machine with the package. */
 export const looks: readonly string[] = [
+  'holdfast maintenance off --dry-run',
   'journalctl -u holdfast -e',
   'journalctl -u holdfast-coordination -e',
   "systemctl status 'holdfast*'",
