@@ -33,6 +33,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [25, '0.2.2435'],
   [26, '0.2.2475'],
   [27, '0.2.2482'],
+  [28, '0.2.2499'],
 ];
 
 export function firstVersionOf(level: number): string {

@@ -15,7 +15,7 @@ export const firstRelease = 'cb7a3c4';
 /** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
 export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '8c302bbd';
+export const lastRelease = '9d26eb08';
 
 /** The first release, and at least one of each feature level that was released, with the last one. */
 const releases: readonly string[] = [
@@ -41,6 +41,7 @@ const releases: readonly string[] = [
   '3a5f6b18',
   '6ab6c2ab',
   '41eb275a',
+  '8c302bbd',
   lastRelease,
 ];
 

@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 28,
+    after: '0.2.2498',
+    changes: [
+      {
+        change:
+          'A replica of PostgreSQL that has just become synchronous is not promoted until it has caught up',
+        remedy: 'before you take the primary down, check that `status` reports no problem',
+      },
+    ],
+  },
+  {
     level: 27,
     after: '0.2.2481',
     changes: [
