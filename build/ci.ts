@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
-import { failovers, leftToSoak, measuring, readmeTest } from './host-tests.ts';
+import { catalogueSampleTest, failovers, leftToSoak, measuring, readmeTest } from './host-tests.ts';
 import { countBugs, countByLastLine } from './outcomes.ts';
 import { inIdleTime, type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import { bootPackages, modelPackages, prepare, testPackages } from './prepare.ts';
@@ -79,7 +79,7 @@ const sharingHosts: Part = hostPart({
 });
 
 const readmeSystems: Part = {
-  name: 'a system and the last release for README',
+  name: 'systems for the machines, and the last release',
   argv: [process.execPath, join(root, 'build/readme-systems.ts')],
   minutesMax: 45,
 };
@@ -102,6 +102,16 @@ const measuringParts: readonly Part[] = [
     // The part `npm run package` has built them.
     env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
     minutesMax: 30,
+  }),
+  vitestPart({
+    name: 'a sample of the catalogue of services',
+    project: 'machines',
+    report: join(reports, 'catalogue.json'),
+    files: [catalogueSampleTest],
+    // An event that fails can wait for minutes.
+    flags: ['--bail=1'],
+    env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
+    minutesMax: 14,
   }),
   { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 },
 ];

@@ -2,7 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { projectRoot } from '../../test/lab/project.ts';
-import { aloneInSoak, leftToSoak, readmeTest, sapHanaTest } from '../host-tests.ts';
+import { aloneInSoak, leftToSoak, machinesInCi, sapHanaTest } from '../host-tests.ts';
 import { countBugs, countByLastLine, countSeeds } from '../outcomes.ts';
 import { fileNameOf, type Part } from '../parts.ts';
 import * as debian from '../prepare.ts';
@@ -104,7 +104,9 @@ function testFiles(
 
 function onHosts(): readonly Piece[] {
   const hosts = leftToSoak.filter((file) => file !== sapHanaTest);
-  const machines = find('test/machines/**/*.test.ts').filter((file) => file !== readmeTest);
+  const machines = find('test/machines/**/*.test.ts').filter(
+    (file) => !machinesInCi.includes(file),
+  );
   return [
     ...testFiles('lab', hosts, {
       part: 'hosts',

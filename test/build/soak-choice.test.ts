@@ -2,7 +2,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { leftToSoak, readmeTest, sapHanaTest } from '../../build/host-tests.ts';
+import { leftToSoak, machinesInCi, sapHanaTest } from '../../build/host-tests.ts';
 import { fileNameOf } from '../../build/parts.ts';
 import { Coverage } from '../../build/soak/coverage.ts';
 import { changedSince, readOptions } from '../../build/soak/options.ts';
@@ -19,7 +19,7 @@ const chosen = async (line: string) =>
 
 test('each test file that .ci/run leaves out is a piece, which its own change and one of src select', () => {
   const files = [...leftToSoak, ...find('test/{machines,kernels}/**/*.test.ts')].filter(
-    (file) => file !== readmeTest && file !== sapHanaTest,
+    (file) => !machinesInCi.includes(file) && file !== sapHanaTest,
   );
   // A twin imports the file, and runs it with IPv6.
   const twinsOf = (file: string) =>

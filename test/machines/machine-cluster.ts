@@ -213,7 +213,7 @@ export class MachineCluster {
 }
 
 /** Makes the cluster `machines` of hosts that have the package, and returns the first one. */
-export async function formCluster(lab: Lab, witness?: string): Promise<Host> {
+export async function formCluster(lab: Pick<Lab, 'hosts'>, witness?: string): Promise<Host> {
   const [first, ...others] = lab.hosts;
   if (first === undefined) throw new Error('no host');
   await holdfast(first, 'cluster', 'init', 'machines', ...linkFlags(first));

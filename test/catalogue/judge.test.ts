@@ -1,0 +1,100 @@
+import { expect, test } from 'vitest';
+import {
+  type HostEvidence,
+  judge,
+  type LedgerLine,
+  type Problem,
+  type RowEvidence,
+} from '../machines/catalogue/judge.ts';
+
+const soundRow: RowEvidence = {
+  name: 'mount',
+  expectedClass: 'pause',
+  ledger: [],
+  overlapsMs: [],
+  outages: [],
+  holders: ['beta'],
+};
+
+/** The rules that a row breaks beside a sound one. */
+function broken(row: Partial<RowEvidence>, ...warnings: readonly Problem[]): readonly unknown[] {
+  const rows = [
+    { ...soundRow, ...row },
+    { ...soundRow, name: 'other' },
+  ];
+  return judge({ rows, warnings, hosts: [], failedSteps: [] }).map((line) => line.split(': ')[1]);
+}
+
+function ledger(text: string): { readonly ledger: readonly LedgerLine[] } {
+  const words = text.split(' ').map((word) => word.split(':'));
+  return { ledger: words.map(([host = '', writer = 'main']) => ({ host, writer })) };
+}
+
+function warning(names: string): Problem {
+  const text = `two nodes may run ${names}, because it is a mount`;
+  return { severity: 'note', code: 'unstoppable', about: names.split(', ')[0], text };
+}
+
+test('the previous owner may write and clean up only before its successor starts', () => {
+  expect(broken(ledger('a a a:cleanup b b'))).toEqual([]);
+  expect(broken(ledger('a a:cleanup a'))).toEqual([]);
+  expect(broken(ledger('a b a:second b'))).toEqual(['two owners']);
+  expect(broken(ledger('a b a:cleanup b'))).toEqual(['late cleanup']);
+});
+
+test('a warning excuses two owners only of an unstoppable resource that it lists', () => {
+  const twice = { overlapsMs: [1000], expectedClass: 'unstoppable' } as const;
+  expect(broken(twice, warning('disk, mount'))).toEqual([]);
+  expect(broken(twice)).toEqual(['two owners']);
+  expect(broken(twice, warning('mount-base'))).toEqual(['two owners']);
+  expect(broken({ ...twice, expectedClass: 'stop' }, warning('mount'))).toEqual(['two owners']);
+  expect(broken({ ...twice, holders: ['a', 'b'] }, warning('mount'))).toEqual(['left over']);
+});
+
+test('the class and the warning must both agree with the row', () => {
+  const reportedClass = { kind: 'unstoppable', reason: '' };
+  expect(broken({ reportedClass, expectedClass: 'unstoppable' }, warning('mount'))).toEqual([]);
+  expect(broken({ reportedClass, expectedClass: 'unstoppable' })).toEqual(['warning']);
+  expect(broken({ reportedClass }, warning('mount'))).toEqual(['class', 'warning']);
+});
+
+test('neither a note nor the problem of another row explains an outage', () => {
+  const outage = (problem: Problem) =>
+    broken({ outages: [{ when: 'now', error: 'refused', problems: [problem] }] });
+  const failed = { severity: 'critical', code: 'resource-failed', text: '' } as const;
+  expect(outage({ ...failed, about: 'mount' })).toEqual(['no answer']);
+  expect(outage({ ...failed, about: 'other-base' })).toEqual(['no answer', 'green status']);
+  expect(outage(warning('mount'))).toEqual(['no answer', 'green status']);
+});
+
+test('a service keeps its processes only if it had some', () => {
+  expect(broken({ processes: { before: ['7'], after: ['7'] } })).toEqual([]);
+  expect(broken({ processes: { before: ['7'], after: ['8'] } })).toEqual(['other processes']);
+  expect(broken({ processes: { before: [], after: [] } })).toEqual(['other processes']);
+});
+
+test.each([
+  ['accepted', 'refused', []],
+  ['accepted', 'accepted', ['own address']],
+  ['accepted', 'unanswered', ['own address']],
+  ['refused', 'refused', ['own address']],
+])('a connection that is %s before a cut and %s during it breaks %j', (before, during, rules) => {
+  expect(broken({ ownAddress: { before, during } })).toEqual(rules);
+});
+
+test('every fault of a host and every failed step is reported', () => {
+  const host: HostEvidence = {
+    name: 'alpha',
+    wasReset: true,
+    unansweredMs: [2000, 19_000],
+    frozenGroups: ['/apps.slice'],
+    missingRoutes: ['default'],
+  };
+  expect(judge({ rows: [], warnings: [], hosts: [host], failedSteps: ['refused'] })).toEqual([
+    'alpha: reset: the host went down by itself',
+    'alpha: systemd hangs: no answer from 2.0 to 19.0 s',
+    'alpha: left frozen: /apps.slice',
+    'alpha: lost route: default',
+    'cluster: failed step: refused',
+  ]);
+});
