@@ -86,6 +86,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/other-coreutils.test.ts',
   'test/e2e/restricted-host.test.ts',
   'test/e2e/self-resets.test.ts',
+  'test/e2e/source-address.test.ts',
   'test/e2e/ticket-returns.test.ts',
   'test/e2e/damaged-logs.test.ts',
   'test/e2e/health.test.ts',

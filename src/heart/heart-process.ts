@@ -18,6 +18,7 @@ import type { LocalLink } from '../runtime/net/datagram-link.ts';
 import type { DatagramKey } from '../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../runtime/net/datagrams.ts';
 import { datagramConfiguration, type HeartNetwork } from '../runtime/net/heart-network.ts';
+import { RouteFiles } from '../runtime/routes/route-files.ts';
 import { AlarmClock } from '../runtime/time/alarm-clock.ts';
 import { AgentProcess } from './agent-process.ts';
 import type { ChannelFromAgent } from './channel-messages.ts';
@@ -88,8 +89,7 @@ export class HeartProcess {
   readonly #gate;
   readonly #gateStops: GateStops;
   readonly #guard: Guard | undefined;
-  // Renewals and removals cannot wait for a turn on a busy processor.
-  readonly #addresses = new MacAddresses(new IpBatch(inRealTime(['ip'])));
+  readonly #addresses: MacAddresses;
   readonly #datagrams: Datagrams;
   readonly #batches = new PacketBatches();
   readonly #keys = new Map<string, DatagramKey>();
@@ -117,6 +117,11 @@ export class HeartProcess {
   constructor(options: HeartProcessOptions) {
     const { directories, node, run, agentCommand } = options;
     this.#options = options;
+    // Renewals and removals cannot wait for a turn on a busy processor.
+    this.#addresses = new MacAddresses(
+      new IpBatch(inRealTime(['ip'])),
+      new RouteFiles(directories.run),
+    );
     this.#memory = new HeartMemoryFile(directories.run);
     this.#network = new NetworkMemory(directories.run, node.clusterId);
     this.#formerAgent = new FormerAgent(directories.run);

@@ -12,7 +12,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Fencing and watchdogs': [75, 90, 113, 116],
   'Placement and recovery': [1, 17, 18, 25, 66, 92, 131, 138, 139, 146, 149, 152],
   'Health checks': [109, 110, 140, 142],
-  'Floating addresses': [5, 6, 35, 45, 52, 77, 111, 115, 128, 129, 147, 150],
+  'Floating addresses': [5, 6, 35, 45, 52, 77, 111, 115, 128, 129, 147, 150, 160],
   'Processes, units and containers': [19, 40, 41, 71, 94, 112, 118, 119, 120],
   'Databases and DRBD': [63, 93, 95],
   'Configuration and rolling updates': [15, 28, 60, 121, 122, 123, 137, 141],

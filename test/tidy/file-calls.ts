@@ -154,6 +154,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/resources/systemd-connection.ts': 1,
   'src/runtime/resources/systemd.ts': 1,
   'src/runtime/resources/unit-ties.ts': 13,
+  'src/runtime/routes/route-files.ts': 7,
   'src/runtime/service/file-program.ts': 1,
   'src/runtime/service/socket-owners.ts': 1,
   'src/runtime/stored-secrets.ts': 2,

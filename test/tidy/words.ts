@@ -32,6 +32,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^test\/lab\/(?:namespaces\.ts|machine\.sh)$/, text: /--propagation'?,? '?slave/ },
   // fast-check: how often a branch is taken.
   { file: /^test\/(?:core|e2e\/imports)\//, text: /\bweight: \w/ },
+  // ip-route(8): the share of a next hop.
+  { file: /routes\/route\.ts$|address-routes\.test\.ts$/, text: /weight/ },
   // An attribute of SVG.
   { file: /^test\/pictures\//, text: /font-weight/ },
   // What alarm clocks do.

@@ -1,3 +1,5 @@
+import { guardRouteRepair } from '../../runtime/routes/route-files.ts';
+
 /**
  * The program of the guard, in POSIX sh (docs/dev/adr/0132). It blocks on its standard input, which only the heart holds. Then it
  * reads the two files of `guard-plan.ts`, and does for each gate what `ControlGroupGate.putDown` does. It decides nothing.
@@ -116,6 +118,7 @@ remove_addresses() {
     echo "$commands" | ip -force -batch - || sleep 0.02
   done
   for device in $mac_devices; do ip link set dev "$device" down; done
+  ${guardRouteRepair}
 }
 
 put_note() { printf '%-1023s\\n' "$1" 1<>"$note" && sync -d "$note"; }

@@ -48,12 +48,15 @@ export function holdCommands(
 ): Holding {
   const seconds = Math.max(1, Math.ceil(forMs / 1000));
   const own = new Set(devices.flatMap(networksOfHost));
+  const expiring = new Set(devices.filter(hasExpiringIpv6).map(({ name }) => name));
   const routes = new Map<string, string>();
   const seen = new Set<string>();
   const commands = held.map(({ address, prefix, device: asked, label }) => {
     const device = findDevice(asked, devices)?.name ?? asked;
     if (isIPv6(address)) {
-      return `addr replace ${address}/${prefix} dev ${device} nodad valid_lft ${seconds} preferred_lft 0`;
+      // A route of the host with a lifetime (SLAAC) would get that of this address, unless their metrics differ.
+      const metric = expiring.has(device) ? 'metric 1000001 ' : '';
+      return `addr replace ${address}/${prefix} dev ${device} ${metric}nodad valid_lft ${seconds} preferred_lft 0`;
     }
     const network = networkOn(device, address, prefix);
     if (own.has(network)) {
@@ -70,6 +73,12 @@ export function holdCommands(
     return `addr replace ${address}/32 dev ${device} ${labelled(label)}${lifetime(seconds)}`;
   });
   return { commands, routes };
+}
+
+function hasExpiringIpv6({ addresses }: Device): boolean {
+  return addresses.some(
+    (it) => it.lifetimeS !== undefined && !isFloating(it) && isIPv6(it.address),
+  );
 }
 
 /** The sender on the route to the network of an address that is alone; undefined: the host has a route that contains it. */
@@ -137,6 +146,23 @@ export function settleCommands(
     const alone = addresses.filter((it) => it.prefix === 32 && settled.has(it.address));
     return alone.map(({ address }) => `addr del ${address}/32 dev ${name}`);
   });
+}
+
+/**
+ * To be run before permanent IPv6 addresses get a lifetime. The kernel would give that lifetime to the route of their network
+ * too, even if an address of the host needs the route.
+ */
+export function detachCommands(
+  places: readonly Place[],
+  devices: readonly Device[],
+): readonly string[] {
+  return places
+    .flatMap((place) => (isIPv6(place.address) ? formsOf(place, devices) : []))
+    .filter(({ lifetimeS }) => lifetimeS === undefined)
+    .map(
+      ({ address, prefix, device }) =>
+        `addr replace ${address}/${prefix} dev ${device} nodad noprefixroute valid_lft 1 preferred_lft 0`,
+    );
 }
 
 /** Gives a lifetime to the permanent forms of addresses that another program has set, so that none outlasts the lease. */

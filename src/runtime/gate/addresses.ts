@@ -1,8 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import type { InstanceId } from '../../model/ids.ts';
 import { addressIdentity } from '../../model/network/address-identity.ts';
+import type { RouteFiles } from '../routes/route-files.ts';
 import {
   allForms,
+  detachCommands,
   type Form,
   forgetRoute,
   formsOf,
@@ -71,6 +73,7 @@ const RENEWALS_PER_LOOK = 4;
  */
 export class Addresses {
   readonly #ip: IpBatch;
+  readonly #routeFiles: RouteFiles | undefined;
   #settings: Setting[] = [];
   #removals: Removal[] = [];
   #releases: { readonly held: readonly HeldAddress[]; readonly done: AddressDone }[] = [];
@@ -90,7 +93,8 @@ export class Addresses {
   /** Networks that have a route of ours; undefined: the heart before this one may have left some. */
   #routed: Set<string> | undefined;
 
-  constructor(ip: IpBatch = new IpBatch()) {
+  constructor(ip: IpBatch = new IpBatch(), routeFiles?: RouteFiles) {
+    this.#routeFiles = routeFiles;
     this.#ip = ip;
   }
 
@@ -214,7 +218,14 @@ export class Addresses {
         places.filter(({ takes }) => takes),
         devices,
       );
-      this.#run([...commands, ...taken, ...routes.values(), ...order], (answer) => {
+      this.#ip.post(detachCommands(places, devices));
+      const there = new Set(allForms(devices).map(({ address }) => address));
+      const returning = wanted.flatMap(({ held, isRetry }) =>
+        isRetry || there.has(held.address) ? [] : held,
+      );
+      // The routes have their source again before a paused service continues.
+      const sources = this.#routeFiles?.commands('with', returning) ?? [];
+      this.#run([...commands, ...taken, ...routes.values(), ...order, ...sources], (answer) => {
         for (const [at, setting] of wanted.entries()) this.#answer(setting, answer, at);
       });
     });
@@ -254,9 +265,12 @@ export class Addresses {
         .flatMap((device) => reorderCommands(device, leaving));
       const forms = allForms(devices).filter((it) => this.#isOurs(it));
       const renamed = this.#renamed(all, forms, devices);
-      const deletions = forms
-        .filter((it) => leaving.has(addressIdentity(it)) || renamed.includes(it))
-        .map(({ address, prefix, device }) => `addr del ${address}/${prefix} dev ${device}`);
+      const deleted = forms.filter(
+        (it) => leaving.has(addressIdentity(it)) || renamed.includes(it),
+      );
+      const deletions = deleted.map(
+        ({ address, prefix, device }) => `addr del ${address}/${prefix} dev ${device}`,
+      );
       const staying = [...this.#held.values()].filter((it) => !leaving.has(addressIdentity(it)));
       const { routes } = holdCommands(staying, devices);
       this.#run([...routes.values(), ...order, ...deletions, 'addr show'], (answer) => {
@@ -272,6 +286,8 @@ export class Addresses {
           done(standing.map((item) => ({ held: item, error: plain(words) })));
         }
       });
+      // These commands come after the answer to the removal, so the end of a lease does not wait for them.
+      this.#ip.post(this.#routeFiles?.commands('without', deleted) ?? []);
     });
   }
 

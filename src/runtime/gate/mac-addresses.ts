@@ -2,6 +2,7 @@ import { isIPv6 } from 'node:net';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import { macSettings } from '../../model/readiness/kernel-settings.ts';
 import { ensureSetting } from '../kernel-settings.ts';
+import type { RouteFiles } from '../routes/route-files.ts';
 import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';
 import { type Device, readDevices } from './devices.ts';
 import type { IpAnswer, IpBatch } from './ip-batch.ts';
@@ -21,8 +22,8 @@ export class MacAddresses extends Addresses {
   readonly #making = new Map<string, Promise<string | undefined>>();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(ip: IpBatch) {
-    super(ip);
+  constructor(ip: IpBatch, routeFiles?: RouteFiles) {
+    super(ip, routeFiles);
     this.#ip = ip;
   }
 

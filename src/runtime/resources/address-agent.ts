@@ -11,6 +11,7 @@ import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
 import { IpBatch } from '../gate/ip-batch.ts';
+import { RouteFiles } from '../routes/route-files.ts';
 import {
   type AddressParameters,
   type AddressTrouble,
@@ -20,6 +21,7 @@ import {
   readAnnounce,
 } from './address-parameters.ts';
 import { findAddresses, isThere, seenBy, unfollowed } from './address-places.ts';
+import { AddressRoutes } from './address-routes.ts';
 import { AddressWatch } from './address-watch.ts';
 import { AnnouncementRounds } from './announcement-rounds.ts';
 import { Announcements } from './announcements.ts';
@@ -46,6 +48,8 @@ export interface AddressAgentOptions {
   readonly node: string;
   readonly heart: HeartAddresses;
   readonly launcher: Launcher;
+  /** Where the heart, the guard and the next agent find the routes that use floating addresses. */
+  readonly runDirectory?: string;
   readonly onGone: (instance: InstanceId, detail: string) => void;
   /** The address was removed by another program, and was restored immediately. */
   readonly onRestored: (instance: InstanceId, detail: string) => void;
@@ -75,6 +79,7 @@ export class AddressAgent {
   readonly #devices: HostDevices;
   readonly #looks: PreparedLooks;
   readonly #holders: HolderCheck;
+  readonly #routes: AddressRoutes;
   readonly #watch: AddressWatch;
   readonly #announcements: Announcements;
   readonly #rounds = new AnnouncementRounds(() => this.#announcements.remind(this.#watch.present));
@@ -116,7 +121,10 @@ export class AddressAgent {
       onChange: options.onConnections ?? (() => {}),
       prefixCommand,
     });
+    const files = options.runDirectory ? new RouteFiles(options.runDirectory) : undefined;
+    this.#routes = new AddressRoutes(ip, this.#devices, files);
     this.#watch = new AddressWatch({
+      routes: this.#routes,
       heart,
       devices: this.#devices,
       announcements: this.#announcements,
@@ -137,6 +145,7 @@ export class AddressAgent {
         this.#connections.look();
       },
     });
+    if (this.#routes.isInUse) this.#watch.start();
   }
 
   async perform(operation: Operation, signal?: AbortSignal): Promise<OperationResult> {
@@ -196,6 +205,7 @@ export class AddressAgent {
 
   close(): void {
     this.#watch.close();
+    this.#routes.close();
     this.#rounds.close();
     this.#announcements.close();
     this.#conflicts.close();
@@ -213,7 +223,7 @@ export class AddressAgent {
       case 'stop':
         return await this.#stop(operation);
       case 'release':
-        this.#forget(operation.instance);
+        await this.#routes.release(this.#forget(operation.instance).map(({ address }) => address));
         return [ocf.ok, 'the heart releases it'];
       case 'monitor':
         return await this.#monitor(operation);
@@ -284,6 +294,9 @@ export class AddressAgent {
     const missing = held.filter((item) => isOnLink(item) && !isThere(item.address, devices));
     const refusal = await this.#waitUntilFree(operation, missing, signal);
     if (refusal !== undefined) return refusal;
+    // The routes of an earlier run must not return with the address.
+    await this.#routes.stop(held.map((it) => it.address).filter((it) => !isThere(it, devices)));
+    this.#routes.hold(held, devices);
     const { heart } = this.#options;
     const gate = gateFor(operation);
     const errors = await Promise.all(
@@ -381,6 +394,7 @@ export class AddressAgent {
       typeof addresses === 'string' || takes ? undefined : this.#ownOfHost(addresses, devices);
     const followed = this.#forget(instance);
     if (typeof addresses === 'string') return [ocf.ok, `was not set: ${addresses}`];
+    await this.#routes.settle(addresses);
     const { heart } = this.#options;
     const errors = await Promise.all(
       addresses.map((address) => {
@@ -392,6 +406,7 @@ export class AddressAgent {
     );
     const failed = errors.findIndex((error) => error !== undefined);
     if (failed >= 0) return [ocf.error, `${addresses[failed]}: ${errors[failed]}`];
+    await this.#routes.stop(addresses);
     return [ocf.ok, own ?? `${nameOf(addresses)} is not set`];
   }
 
@@ -439,6 +454,7 @@ export class AddressAgent {
       return [ocf.degraded, reason];
     }
     const [first] = found;
+    if (first === undefined && !this.#watch.isFollowing(instance)) await this.#routes.stop(lost);
     if (first === undefined) return [ocf.notRunning, `${nameOf(addresses)} is not set`];
     if (lost.length > 0) return [ocf.error, `${nameOf(lost)} is not set`];
     const given = deviceOfAddresses(parameters);
@@ -467,6 +483,7 @@ export class AddressAgent {
     const wanted = 'held' in read ? read.held : [];
     const byAddress = new Map(wanted.map((item) => [item.address, item]));
     const routed = parameters.via === undefined ? {} : { isRouted: true as const };
+    this.#routes.hold(found, devices);
     for (const item of found) {
       const held = { ...item, ...routed, ...byAddress.get(item.address), device: item.device };
       this.#follow(held, gateFor(operation), devices);

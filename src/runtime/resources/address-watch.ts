@@ -4,6 +4,7 @@ import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, hasOwnAddress } from '../gate/devices.ts';
 import type { HeartAddresses } from './address-agent.ts';
+import type { AddressRoutes } from './address-routes.ts';
 import type { Announcements } from './announcements.ts';
 import type { HostDevices } from './host-devices.ts';
 import { type KernelEvent, KernelEvents } from './kernel-events.ts';
@@ -13,6 +14,7 @@ export interface AddressWatchOptions {
   readonly heart: HeartAddresses;
   readonly devices: HostDevices;
   readonly announcements: Announcements;
+  readonly routes: AddressRoutes;
   /** The program ip(8) with its first arguments. */
   readonly ip: readonly string[];
   /** The address was removed and cannot be set again. */
@@ -67,7 +69,11 @@ export class AddressWatch {
   constructor(options: AddressWatchOptions) {
     this.#options = options;
     this.#reports = new RestoreReports(options.onRestored);
-    this.#events = new KernelEvents((event) => this.#take(event), options.ip);
+    this.#events = new KernelEvents(
+      (event) => this.#take(event),
+      options.ip,
+      (route, isDeleted) => options.routes.takeRoute(route, isDeleted),
+    );
   }
 
   /** Begins to hear events. */
@@ -146,6 +152,7 @@ export class AddressWatch {
   }
 
   #take(event: KernelEvent): void {
+    this.#options.routes.take(event);
     if (event.kind === 'missed') {
       this.#options.onNetwork();
       void this.#restoreMissing([...this.#watched.values()]);
@@ -221,7 +228,8 @@ export class AddressWatch {
 
   async #restoreMissing(watched: readonly Watched[]): Promise<void> {
     if (watched.length === 0) return;
-    const devices = await this.#options.devices.look();
+    const devices = await this.#options.devices.look().catch(() => undefined);
+    if (devices === undefined) return; // The next monitor reports that ip(8) does not work.
     const isThere = ({ held }: Watched): boolean =>
       devices.some(
         ({ name, addresses }) =>

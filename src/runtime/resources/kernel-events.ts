@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { ignoredRoutes, type Route, readRoute } from '../routes/route.ts';
 
 /** A change of the addresses or devices of this host, reported by the kernel. */
 export type KernelEvent =
@@ -19,6 +20,8 @@ export type KernelEvent =
   /** Events may have been missed, because the connection was opened again or was too slow: check the state. */
   | { readonly kind: 'missed' };
 
+type RouteListener = (route: Route, isDeleted: boolean) => void;
+
 /** Without lines that pass, nothing else would end it after a crash of the agent. */
 const endsWithParent: readonly string[] = ['--pdeathsig', 'KILL'];
 const restartMs = 100;
@@ -27,13 +30,14 @@ const checksMs: readonly number[] = [100, 1000, 5000];
 
 /**
  * Runs its arguments, and drops the lines about floating addresses that only repeat an earlier one: each renewal would wake the
- * agent. Any other line makes all of them new again. Without Perl they all pass.
+ * agent. Any other line makes all of them new again. It also drops the `ignoredRoutes`. Without Perl all lines pass.
  */
 const withoutRenewals = `[ -x /usr/bin/perl ] || exec "$@"
 exec /usr/bin/perl -e '
   if (open(my $lines, "|-") // die) { open(STDOUT, ">&", $lines); exec @ARGV; die }
   $| = 1; my %seen;
   while (<STDIN>) {
+    next if /${ignoredRoutes}/;
     if (/^\\d.* valid_lft 1sec /) { next if $seen{$_}++ } else { %seen = () }
     print;
   }
@@ -43,6 +47,7 @@ exec /usr/bin/perl -e '
 export class KernelEvents {
   readonly #on: (event: KernelEvent) => void;
   readonly #command: readonly string[];
+  readonly #onRoute: RouteListener | undefined;
   readonly #up = new Map<string, boolean>();
   /** The names of devices by their index: in lines about addresses, `ip monitor` keeps the name that it has seen first. */
   readonly #names = new Map<string, string>();
@@ -51,8 +56,16 @@ export class KernelEvents {
   #child: ChildProcess | undefined;
   #closed = false;
 
-  /** @param command what runs `ip`, for tests in a network namespace */
-  constructor(on: (event: KernelEvent) => void, command: readonly string[] = ['ip']) {
+  /**
+   * @param command what runs `ip`, for tests in a network namespace
+   * @param onRoute gets the changes of routes, in the kernel's order with the other events
+   */
+  constructor(
+    on: (event: KernelEvent) => void,
+    command: readonly string[] = ['ip'],
+    onRoute?: RouteListener,
+  ) {
+    this.#onRoute = onRoute;
     this.#on = on;
     this.#command = command;
   }
@@ -68,6 +81,7 @@ export class KernelEvents {
       'monitor',
       'address',
       'link',
+      ...(this.#onRoute === undefined ? [] : ['route']),
     ];
     let child: ChildProcess;
     try {
@@ -124,7 +138,7 @@ export class KernelEvents {
       return;
     }
     const link = readLink(line);
-    if (link === undefined) return;
+    if (link === undefined) return this.#readRoute(line);
     const { index, device, hasCarrier } = link;
     const former = this.#names.get(index) ?? device;
     this.#names.set(index, device);
@@ -132,6 +146,12 @@ export class KernelEvents {
     const hadCarrier = this.#up.get(device) ?? true;
     this.#up.set(device, hasCarrier);
     if (hasCarrier !== hadCarrier) this.#on({ kind: 'carrier', device, isThere: hasCarrier });
+  }
+
+  #readRoute(line: string): void {
+    if (ignoredRoutePattern.test(line)) return;
+    const route = readRoute(line.replace(/^(?:Deleted|Replaced) /, ''));
+    if (route !== undefined) this.#onRoute?.(route, line.startsWith('Deleted '));
   }
 
   /** An address came, or was renewed. */
@@ -160,6 +180,8 @@ export class KernelEvents {
     this.#on({ kind: 'missed' });
   }
 }
+
+const ignoredRoutePattern = new RegExp(ignoredRoutes);
 
 /** The form in which `ip -o monitor` prints an address. */
 const addressPattern =

@@ -127,6 +127,7 @@ export class Resources {
     this.#addresses = new AddressAgent({
       node,
       launcher,
+      runDirectory,
       heart: options.heart,
       onGone: (instance, detail) => onEvent({ kind: 'address-gone', instance, detail }),
       onRestored: (instance, detail) => onEvent({ kind: 'address-restored', instance, detail }),

@@ -1,11 +1,13 @@
 import { constants, getPriority, setPriority } from 'node:os';
 import { instanceId } from '../../../src/model/ids.ts';
+import { gateNumber } from '../../../src/model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
 import type { HeldAddress } from '../../../src/runtime/gate/addresses.ts';
 import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
 import { MacAddresses } from '../../../src/runtime/gate/mac-addresses.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
 import { Launcher } from '../../../src/runtime/resources/launcher.ts';
+import { RouteFiles } from '../../../src/runtime/routes/route-files.ts';
 import type { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
 
@@ -19,25 +21,32 @@ export class FloatingHost {
   readonly #renewal: NodeJS.Timeout;
   #held: readonly HeldAddress[] = [];
   #renewals = 0;
+  #hasAgent = true;
+  #isPaused = false;
   readonly #priority = getPriority();
   readonly gone: string[] = [];
   readonly mended: string[] = [];
   readonly #launcher = new Launcher();
 
-  constructor(networks: TwoNetworks) {
+  constructor(networks: TwoNetworks, runDirectory?: string) {
     // A heart has real-time priority: on a busy machine its addresses do not end for want of a renewal.
     setPriority(constants.priority.PRIORITY_HIGHEST);
     const inside = networks.in(networks.left);
-    this.#heart = new MacAddresses(new IpBatch([...inside, 'ip']));
+    this.#heart = new MacAddresses(
+      new IpBatch([...inside, 'ip']),
+      runDirectory === undefined ? undefined : new RouteFiles(runDirectory),
+    );
     this.#renewal = setInterval(() => {
       this.#heart.renew(this.#held);
       this.#renewals += 1;
     }, renewMs);
     this.#agent = new AddressAgent({
       node: 'left',
+      ...(runDirectory === undefined ? {} : { runDirectory }),
       launcher: this.#launcher,
       heart: {
         setAddress: (held) => {
+          if (this.#isPaused) return Promise.resolve('the gate is paused');
           this.#held = [...this.#held.filter(({ address }) => address !== held.address), held];
           return new Promise((resolve) => this.#heart.set(held, resolve));
         },
@@ -56,6 +65,7 @@ export class FloatingHost {
     action: Operation['action'],
     ip: string,
     more: Operation['parameters'] = {},
+    others: Partial<Operation> = {},
   ): Promise<OperationResult> {
     return this.#agent.perform({
       id: 1,
@@ -67,7 +77,29 @@ export class FloatingHost {
       timeoutMs: 10_000,
       incarnation: 5,
       exclusive: true,
+      ...others,
     });
+  }
+
+  /** Removes the addresses as the end of the lease does. The result sets them again. */
+  async pause(): Promise<() => Promise<void>> {
+    const [held, gate] = [this.#held, gateNumber(5, false)];
+    this.#held = [];
+    this.#isPaused = true;
+    this.#agent.followGate(gate, 'paused');
+    await new Promise((resolve) => this.#heart.removeAll(held, resolve));
+    return async () => {
+      await Promise.all(held.map((it) => new Promise((resolve) => this.#heart.set(it, resolve))));
+      this.#held = held;
+      this.#isPaused = false;
+      if (this.#hasAgent) this.#agent.followGate(gate, 'open');
+    };
+  }
+
+  /** The heart continues alone. */
+  endAgent(): void {
+    this.#hasAgent = false;
+    this.#agent.close();
   }
 
   /** Waits until the heart has renewed its addresses so many times. */
@@ -78,7 +110,7 @@ export class FloatingHost {
 
   close(): void {
     clearInterval(this.#renewal);
-    this.#agent.close();
+    if (this.#hasAgent) this.#agent.close();
     this.#launcher.close();
     this.#heart.close();
     setPriority(this.#priority);

@@ -9,7 +9,10 @@ import type { Gate } from '../../../src/runtime/gate/gate.ts';
 import { runningGuards } from '../../../src/runtime/gate/guard-record.ts';
 import { processStat, readText } from '../../../src/runtime/gate/proc.ts';
 import { bootName } from '../../../src/runtime/reset-notes.ts';
+import { readRoute } from '../../../src/runtime/routes/route.ts';
+import { RouteFiles } from '../../../src/runtime/routes/route-files.ts';
 import { Clock } from '../../../src/runtime/time/clock.ts';
+import { TwoNetworks } from './network.ts';
 import {
   clearGate,
   foreignGroup,
@@ -97,6 +100,24 @@ test('it does nothing while its heart lives, or after a heart without a guard ha
   writeFileSync(at('heart.json'), '{"boot":"this","memory":{}}');
   await heart.kill();
   expect(existsSync(gate.pathWhileOpen(5) ?? '')).toBe(true);
+});
+
+test('it keeps a route whose source is an address that it removes', async () => {
+  const networks = new TwoNetworks();
+  onTestFinished(() => networks.remove());
+  const ip = (line: string) => networks.ip(networks.left, ...line.split(' ')).trim();
+  const inside = `#!/bin/sh\nPATH=\${PATH#*:} exec ip -n ${networks.left} "$@"\n`;
+  writeFileSync(at('ip'), inside, { mode: 0o755 });
+  const address = '10.99.0.50';
+  ip(`addr add ${address}/24 dev net0 valid_lft 600 preferred_lft 1`);
+  ip(`route add default via 10.99.0.2 src ${address}`);
+  const route = defined(readRoute(ip('route show default')), 'the route');
+  new RouteFiles(directory.path).save([{ route, address, origin: 'host' }]);
+  await (await startHeart({ addresses: [{ address }] })).kill();
+  expect([ip('addr show dynamic'), ip('route show default')]).toEqual([
+    '',
+    'default via 10.99.0.2 dev net0',
+  ]);
 });
 
 test('it resets the host if an address cannot be removed, and leaves the reason', async () => {
