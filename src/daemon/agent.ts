@@ -245,6 +245,7 @@ export class Agent {
       links: () => this.#file.links,
       state: () => this.#machine.state,
       voters: () => this.#voters(),
+      isRemoved: () => this.#machine.isRemoved,
       peers: () => this.#membership.peers,
       logKeys: {
         number: node.number,

@@ -10,7 +10,11 @@ import {
 } from '../model/security/authority.ts';
 import { journal } from '../runtime/journal.ts';
 import type { CertificateAndKey } from '../runtime/pki/authority.ts';
-import { removeAuthorityKey, storeAuthorityKey } from '../runtime/pki/node-credentials.ts';
+import {
+  hasAuthorityKey,
+  removeAuthorityKey,
+  storeAuthorityKey,
+} from '../runtime/pki/node-credentials.ts';
 import { OwnAuthority } from '../runtime/pki/own-authority.ts';
 import { CredentialError } from '../runtime/pki/secure-files.ts';
 import { RareJournal } from '../runtime/service/rare-journal.ts';
@@ -52,6 +56,8 @@ export interface AuthorityShareOptions {
   readonly numberOf: (peer: NodeId) => number | undefined;
   /** Voters by this node's applied log; empty while it has none, and while they are being changed. */
   readonly voters: () => readonly NodeId[];
+  /** A member has reported that this node was removed from the cluster. */
+  readonly isRemoved: () => boolean;
   /** Why this node still has a former CA. */
   readonly changeTrouble: () => string | undefined;
   /** False if there is no stream. */
@@ -81,6 +87,7 @@ export class AuthorityShare {
   #lackingLooks = 0;
   /** The CA at the last look: a new one gets time for its copies. */
   #fingerprint = '';
+  #isLeaving = false;
 
   constructor(options: AuthorityShareOptions) {
     this.#options = options;
@@ -112,6 +119,7 @@ export class AuthorityShare {
 
   /** Call it every second. */
   look(): void {
+    if (this.#options.isRemoved()) return this.#remove('this node was removed from the cluster');
     const { keepers } = this;
     if (keepers.length === 0) return;
     const own = this.#ownReport(keepers);
@@ -121,8 +129,26 @@ export class AuthorityShare {
     this.#fingerprint = own.fingerprint;
     this.#lackingLooks = isShort ? this.#lackingLooks + 1 : 0;
     this.#spareLooks = this.#isSpare(keepers, own) ? this.#spareLooks + 1 : 0;
-    if (this.#spareLooks >= PATIENT_LOOKS) this.#remove();
+    if (this.#spareLooks >= PATIENT_LOOKS) this.#remove('two other nodes keep it');
     if (!own.hasKey && this.#wantsKey) this.#ask([...holders, ...unknown]);
+  }
+
+  /**
+   * This node stops in order to be removed, and will not hear of the removal. So it deletes its copy first, unless that
+   * may be the last one. If `stop` fails, or the node starts again as a member, it gets a new copy.
+   */
+  async leave<T>(stop: () => Promise<T>): Promise<T> {
+    const { keepers } = this;
+    this.#isLeaving = true;
+    if (this.#confirmedCopies(keepers, this.#ownReport(keepers)) > 0)
+      this.#remove('this node leaves the cluster');
+    this.#report(keepers, this.#ownReport(keepers));
+    try {
+      return await stop();
+    } catch (error) {
+      this.#isLeaving = false;
+      throw error;
+    }
   }
 
   /** A stream was opened, or has moved. */
@@ -153,6 +179,7 @@ export class AuthorityShare {
 
   /** A damaged copy is replaced. One that other users could read stays, so that the status reports it. */
   get #wantsKey(): boolean {
+    if (this.#isLeaving || this.#options.isRemoved()) return false;
     const { signer, error } = this.#own.held;
     const isKeeper = this.keepers.includes(this.#options.self);
     return isKeeper && signer === undefined && error?.kind !== 'exposed';
@@ -203,13 +230,17 @@ export class AuthorityShare {
   }
 
   #isSpare(keepers: readonly NodeId[], own: CopyReport): boolean {
-    if (own.isKeeper || !own.hasKey) return false;
+    return !own.isKeeper && own.hasKey && this.#confirmedCopies(keepers, own) >= KEY_COPIES;
+  }
+
+  /** The number of other nodes that are connected, have the key, and mean to keep it. */
+  #confirmedCopies(keepers: readonly NodeId[], own: CopyReport): number {
     const confirming = this.#options.members().filter((member) => {
       const report = keepers.includes(member.node) ? this.#reportOf(member) : undefined;
       const isKept = report?.isLive && report.isKeeper && report.hasKey;
       return isKept && report.fingerprint === own.fingerprint;
     });
-    return confirming.length >= KEY_COPIES;
+    return confirming.length;
   }
 
   /** Asks the next of these nodes that has a stream. */
@@ -242,10 +273,11 @@ export class AuthorityShare {
     this.#report(this.keepers, this.#ownReport(this.keepers));
   }
 
-  #remove(): void {
+  #remove(reason: string): void {
+    if (!hasAuthorityKey(this.#options.directory)) return;
     try {
       removeAuthorityKey(this.#options.directory);
-      journal('notice', 'agent: removed the CA key, which two other nodes keep');
+      journal('notice', `agent: removed the CA key, because ${reason}`);
     } catch (error) {
       this.#journal.warn('remove', `agent: the CA key cannot be removed: ${error}`);
     }

@@ -60,6 +60,7 @@ export interface PeerRequestsOptions {
   readonly links: () => readonly MemberAddress[];
   readonly state: () => ClusterState;
   readonly voters: () => readonly NodeId[];
+  readonly isRemoved: () => boolean;
   /** The members, also before this node has applied the log. */
   readonly peers: () => readonly PeerAddress[];
   readonly logKeys: Pick<LogKeysOptions, 'number' | 'node' | 'pairSecret' | 'store'>;
@@ -108,6 +109,7 @@ export class PeerRequests {
     const directory = directories.etc;
     this.authority = new AuthorityShare({
       ...{ self, directory, voters, send },
+      isRemoved: options.isRemoved,
       changeTrouble: () => this.#authorityChange.trouble,
       members: () => state().members(),
       numberOf: (peer) => options.peers().find(({ node }) => node === peer)?.number,
@@ -292,7 +294,9 @@ export class PeerRequests {
     if (question.kind === 'watchdog-trial') return this.#options.trials.answer(question);
     // Loaded with the first question: a node that only runs never needs it.
     const { answerQuestion } = await import('../host/answer-question.ts');
-    return await answerQuestion(question, this.#hostView());
+    const answer = (): Promise<HostAnswer> => answerQuestion(question, this.#hostView());
+    const isLeaving = question.kind === 'power' && question.action === 'leave';
+    return await (isLeaving ? this.authority.leave(answer) : answer());
   }
 
   /** The knowledge of this agent, for questions about its host. */

@@ -1,6 +1,6 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
 import { FakeAgent } from './support/fake-agent.ts';
@@ -110,6 +110,16 @@ test('node remove --leave has a working node leave first', async () => {
   expect(asked).toEqual(['leave bravo']);
   expect(agent.asked.at(-1)?.kind).not.toBe('leave');
   expect(agent.asked.some(({ kind }) => kind === 'remove-node')).toBe(true);
+});
+
+test('node remove warns if the node has kept the CA key', async () => {
+  const holders = agent.status.facts.members.map(({ node }) => node);
+  const authority = { fingerprint: '', holders, unknown: [], troubles: [], lacksCopies: false };
+  agent.status = { ...agent.status, authority };
+  const written = vi.spyOn(process.stderr, 'write');
+  onTestFinished(() => written.mockRestore());
+  await run('node', 'remove', 'bravo', '--leave', '--yes');
+  expect(written.mock.calls.join()).toContain('bravo may still have the CA key');
 });
 
 test('node remove --leave waits for the node at least as long with a short --wait', async () => {

@@ -68,6 +68,7 @@ function share(self: NodeId): AuthorityShare {
     self,
     directory: directory(self),
     voters: () => beliefs.get(self) ?? voters,
+    isRemoved: () => !members.some(({ node }) => node === self),
     changeTrouble: () => undefined,
     members: () => members,
     numberOf: (peer) => members.find(({ node }) => node === peer)?.number,
@@ -232,5 +233,32 @@ describe('the status of the key', () => {
     rmSync(keyFile(alpha));
     settle();
     expect(status()).toMatchObject({ holders: [], unknown: [], lacksCopies: true });
+  });
+});
+
+describe('a node that leaves in order to be removed', () => {
+  it('deletes its copy, and gets another only if it starts again', async () => {
+    settle();
+    await shares.get(beta)?.leave(async () => {});
+    settle();
+    expect(existsSync(keyFile(beta))).toBe(false);
+    expect(shares.get(alpha)?.status.holders).toEqual([alpha]);
+    shares.set(beta, share(beta));
+    settle();
+    expect(existsSync(keyFile(beta))).toBe(true);
+  });
+
+  it('keeps the only copy', async () => {
+    off.add(beta);
+    settle();
+    await shares.get(alpha)?.leave(async () => {});
+    expect(existsSync(keyFile(alpha))).toBe(true);
+  });
+
+  it('gets its copy back if it cannot stop', async () => {
+    settle();
+    await expect(shares.get(beta)?.leave(() => Promise.reject(new Error('no')))).rejects.toThrow();
+    settle();
+    expect(existsSync(keyFile(beta))).toBe(true);
   });
 });

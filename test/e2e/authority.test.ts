@@ -122,4 +122,19 @@ describe('the CA of a pair', { timeout: 300_000 }, () => {
       { host: beta },
     );
   });
+
+  it('loses its key on a node that was removed while it was off, when that node returns', async () => {
+    const { authority } = await cluster.until(
+      'a copy on beta',
+      (it) => it.authority?.holders.some((node) => node === 'beta') === true,
+      { host: alpha },
+    );
+    expect(authority?.holders).toContain('alpha');
+    await beta.powerOff();
+    const remove = ['node', 'remove', 'beta', '--yes'];
+    await expect.poll(() => holdfast(alpha, remove), soon).toContain('beta is removed');
+    expect(file(beta, 'authority.key')).toContain('PRIVATE KEY');
+    await beta.powerOn();
+    await expect.poll(() => file(beta, 'authority.key'), soon).toBeUndefined();
+  });
 });

@@ -74,6 +74,7 @@ describe('a command that is proposed for a host', () => {
 
   test('the first start of a node that was added', async () => {
     await holdfast(alpha, 'node', 'remove', 'gamma', '--leave', '--yes');
+    expect(await gamma.execOrThrow(['ls', '/etc/holdfast'])).not.toContain('authority.key');
     await type(gamma, 'systemctl stop holdfast; rm -r /var/lib/holdfast /etc/holdfast/*');
     const { token } = JSON.parse(await holdfast(alpha, 'cluster', 'token', '--json'));
     const links = [0, 1].flatMap((path) => ['--link', gamma.address(path)]);

@@ -338,6 +338,7 @@ class NodeRemove extends NodeCommand {
     if (isGone) await confirmGone(status, node, flags);
     else await confirm(question, node, flags.yes || flags.typed === node);
     const write = async (): Promise<Done> => {
+      let latest = status;
       if (leaves) {
         const report = (line: string): void => this.logToStderr(line);
         const waitMs = Math.max(flags.wait ?? 0, LEAVE_MS);
@@ -351,9 +352,10 @@ class NodeRemove extends NodeCommand {
           waitMs,
           report,
         });
-        await waitUntil(this.client, waitMs, (now) => !stillNeeds(now, nodeId(node)));
+        latest = await waitUntil(this.client, waitMs, (now) => !stillNeeds(now, nodeId(node)));
       }
       const done = await this.client.removeNode(node, isGone);
+      this.doubt(keyWarnings(latest, nodeId(node)));
       if (flags['keep-config']) return done;
       const { forgetNode } = await import('../../model/config-file/edits/edit-config.ts');
       const edit = (text: string) => forgetNode(text, node);
@@ -363,6 +365,14 @@ class NodeRemove extends NodeCommand {
     };
     return this.report(await makeChange(this.client, write, options), `${node} is removed`);
   }
+}
+
+/** A node that is off cannot delete its copy of the CA key, and an older release does not. */
+function keyWarnings({ authority }: StatusReport, node: NodeId): readonly string[] {
+  if (!authority?.holders.includes(node) && !authority?.unknown.includes(node)) return [];
+  return [
+    `${node} may still have the CA key, which admits new nodes. Delete /etc/holdfast/authority.key on ${node}, or make that key useless: holdfast cluster replace-ca`,
+  ];
 }
 
 function stillNeeds({ raft, peers, self }: StatusReport, node: NodeId): boolean {

@@ -148,6 +148,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     return this.#parts.membership.incarnation;
   }
 
+  /** A member has reported that this node was removed from the cluster. */
+  get isRemoved(): boolean {
+    return this.#parts.removal.isRemoved;
+  }
+
   #take(input: NodeInput): void {
     switch (input.kind) {
       case 'wake':
