@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { instanceId, resourceId } from '../../src/model/ids.ts';
+import { cost as measure } from '../../src/core/store/costs.ts';
+import type { State } from '../../src/core/store/state.ts';
+import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { patienceWithConnection, patienceWithNode } from '../../src/model/patience/patience.ts';
 import {
   type RestartCost,
   restartMs,
   withMeasurement,
 } from '../../src/model/patience/restart-cost.ts';
+import type { InstanceStatus } from '../../src/model/status.ts';
 import { configOf } from '../cli/support/status-fixture.ts';
 
 const app = resourceId('app');
@@ -19,7 +22,7 @@ resources:
   app: { ${body} }
 ${more}`);
   const costs = [app, resourceId('other')].map((resource) => ({ resource, start: [startMs] }));
-  return { config, costs, level: 18 };
+  return { config, costs, level: 18, facts: () => ({ instances: [] }) };
 }
 
 function nodeWait(body: string, more = '', startMs = 0, isPromoted = false) {
@@ -84,6 +87,49 @@ test.each([
   ['', undefined],
 ])('an address waits for its carrier only if its move stops something costly: %s', (more, ms) => {
   expect(patienceWithConnection(inputOf(shop, more, 3000), resourceId('ip'))?.ms).toBe(ms);
+});
+
+describe('a service whose start the cluster has not seen', () => {
+  const instance = instanceId('app');
+  const unseen = (body: string, more: string, level = 28, role = 'started') => {
+    const instances = [{ instance, node: nodeId('alpha'), role } as InstanceStatus];
+    return { ...inputOf(body, more, 0), costs: [], level, facts: () => ({ instances }) };
+  };
+  const waits = (input: ReturnType<typeof unseen>) =>
+    [
+      patienceWithNode(input, [{ instance, isPromoted: false }]),
+      patienceWithConnection(input, resourceId('ip')),
+    ].flatMap((it) => (it ? `${it.ms} ${it.why}` : []));
+
+  test('is costly', () => {
+    expect(waits(unseen(shop, site))).toEqual(['5000 unknown', '5000 unknown']);
+  });
+
+  test.each([
+    ['at an older feature level', unseen(shop, site, 27)],
+    ['before it runs', unseen(shop, site, 28, 'stopped')],
+    ['with patience: 0s', unseen(`${shop}, patience: 0s`, site)],
+    ['if it may overlap', unseen(`${shop}, overlap: allowed`, site)],
+    ['as a warm standby', unseen(shop, site.replace(']', '], warm-standby: true'))],
+  ])('is cheap %s', (_, input) => {
+    expect(waits(input)).toEqual([]);
+  });
+
+  test.each([
+    [28, 0, false, 1],
+    [28, 3000, true, 1],
+    [27, 3000, true, 0],
+  ])(
+    'is cheap at level %i after a start of %i ms (overloaded: %s)',
+    (level, ms, isOverloaded, records) => {
+      const input = unseen(shop, site, level);
+      measure(input as unknown as State, {
+        resource: app,
+        measurement: { kind: 'start', ms, isOverloaded },
+      });
+      expect([waits(input), input.costs.length]).toEqual([[], records]);
+    },
+  );
 });
 
 describe('the measured cost', () => {

@@ -27,6 +27,11 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
+          'An exclusive service whose start the cluster has not measured, such as an adopted one, gets the [patience](../concepts/hiccups.md#patience) of a database, so its failover takes up to 5 s longer',
+        remedy: 'if it starts quickly, restart it once or set `patience: 0s`',
+      },
+      {
+        change:
           'A replica of PostgreSQL that has just become synchronous is not promoted until it has caught up',
         remedy: 'before you take the primary down, check that `status` reports no problem',
       },

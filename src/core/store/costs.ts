@@ -2,8 +2,14 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
-import { type CostCommand, costOf, withMeasurement } from '../../model/patience/restart-cost.ts';
+import { PATIENCE_LEVEL, UNKNOWN_COST_LEVEL } from '../../model/patience/patience.ts';
+import {
+  type CostCommand,
+  costOf,
+  type Measurement,
+  type RestartCost,
+  withMeasurement,
+} from '../../model/patience/restart-cost.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import { type InstanceStatus, type Order, type OrderAnswer, works } from '../../model/status.ts';
 import { changeOf } from './definition-on.ts';
@@ -19,14 +25,21 @@ export function isCostNews(
   const primitive = primitiveById(config, resource);
   if (level < PATIENCE_LEVEL || !primitive || kindOf(primitive.agent).isInstant) return false;
   const before = costOf(costs, resource);
-  return withMeasurement(before, measurement) !== before;
+  return costAfter(before, measurement, level) !== before;
+}
+
+/** A start that overload has made useless as a time still shows that the service is not slow. */
+function costAfter(before: RestartCost, measurement: Measurement, level: number): RestartCost {
+  const after = withMeasurement(before, measurement);
+  const isUntimed = measurement.kind === 'start' && after.start === undefined;
+  return isUntimed && level >= UNKNOWN_COST_LEVEL ? { ...after, start: [] } : after;
 }
 
 export function cost(state: State, measured: Measured): Outcome {
   if (!isCostNews(state, measured)) return unchanged;
   const { resource, measurement } = measured;
   const others = (state.costs ?? []).filter((it) => it.resource !== resource);
-  state.costs = [...others, withMeasurement(costOf(state.costs, resource), measurement)];
+  state.costs = [...others, costAfter(costOf(state.costs, resource), measurement, state.level)];
   return applied;
 }
 

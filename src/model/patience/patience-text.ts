@@ -22,6 +22,7 @@ export function patienceCause({ resource, why, restartMs = 0 }: Patience): strin
     machine: `${resource} is a virtual machine`,
     memory: `${resource} holds much memory`,
     measured: `a restart of ${resource} takes ${secondsText(restartMs)}`,
+    unknown: `the cluster has not yet seen how long ${resource} takes to start`,
   }[why];
 }
 

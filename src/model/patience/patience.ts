@@ -11,13 +11,15 @@ import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf, promotedMaxOf } from '../resources/resources.ts';
 import { isWarm } from '../resources/warm-standby.ts';
 import { healthSettings } from '../settings/health.ts';
-import type { ClusterStatus } from '../status.ts';
+import { type ClusterStatus, type InstanceStatus, works } from '../status.ts';
 import { isOptionWritten } from '../written.ts';
 import { knownCostly } from './known-costly.ts';
 import { costOf, restartMs } from './restart-cost.ts';
 
 /** The feature level from which the cluster waits for resources that are costly to restart. */
 export const PATIENCE_LEVEL = 18;
+/** The feature level from which a service is costly if the cluster has never seen it start. */
+export const UNKNOWN_COST_LEVEL = 28;
 /** A quicker restart is cheap, and gets no patience. */
 const COSTLY_MS = 2000;
 /** Most hiccups of hosts and networks are over after this time. */
@@ -29,13 +31,14 @@ export interface Patience {
   readonly ms: number;
   /** A primitive, or the group whose members add up to the cost. */
   readonly resource: ResourceId;
-  readonly why: 'written' | 'promoted' | 'database' | 'machine' | 'memory' | 'measured';
+  readonly why: 'written' | 'promoted' | 'database' | 'machine' | 'memory' | 'measured' | 'unknown';
   /** For `measured`: the time from a stop to the first answer. */
   readonly restartMs?: number;
 }
 
 export interface PatienceInput extends Pick<ClusterStatus, 'costs' | 'level'> {
   readonly config: ClusterConfig | undefined;
+  facts(): Pick<ClusterStatus, 'instances'>;
 }
 
 /** An instance that a node runs or starts. */
@@ -100,10 +103,11 @@ function longest(
 
 /** The wait that a primitive is worth, without bounds. Undefined: it is cheap. */
 function worthOf(
-  { config, costs, level = 1 }: PatienceInput,
+  input: PatienceInput,
   resource: ResourceId,
   isPromoted: boolean,
 ): Patience | undefined {
+  const { config, costs, level = 1 } = input;
   const traits = config && level >= PATIENCE_LEVEL ? traitsIn(config).get(resource) : undefined;
   if (traits === undefined) return undefined;
   if (traits.writtenMs !== undefined) return { ms: traits.writtenMs, resource, why: 'written' };
@@ -112,8 +116,31 @@ function worthOf(
   const ms = measured.reduce((sum, id) => sum + restartMs(costOf(costs, id)), 0);
   const why = isPromoted ? 'promoted' : (known ?? (costOf(costs, resource).isLarge && 'memory'));
   if (why !== undefined) return { ms: Math.max(ms, HICCUP_MS), resource, why };
+  if (hasUnknownCost(input, traits))
+    return { ms: Math.max(ms, HICCUP_MS), resource, why: 'unknown' };
   if (ms < COSTLY_MS) return undefined;
   return { ms, resource: measured.length > 1 ? top : resource, why: 'measured', restartMs: ms };
+}
+
+/** Whether an exclusive service runs whose start the cluster has not seen. A service that does not run yet has nothing to lose. */
+function hasUnknownCost(input: PatienceInput, { primitive: { id }, mayOverlap }: Traits): boolean {
+  const { config, costs, level = 1 } = input;
+  if (level < UNKNOWN_COST_LEVEL || mayOverlap || costOf(costs, id).start !== undefined)
+    return false;
+  return (
+    config !== undefined && runningIn(input.facts().instances).has(id) && mustRunOnce(config, id)
+  );
+}
+
+/** Made once for each list, which never changes. */
+const knownRunning = new WeakMap<object, ReadonlySet<ResourceId>>();
+
+function runningIn(instances: readonly InstanceStatus[]): ReadonlySet<ResourceId> {
+  const running =
+    knownRunning.get(instances) ??
+    new Set(instances.filter(works).map(({ instance }) => primitiveOf(instance)));
+  knownRunning.set(instances, running);
+  return running;
 }
 
 /** The worth of each primitive that is stopped or demoted when this one moves. A warm standby stops nothing. */

@@ -4,7 +4,10 @@ import type { ResourceId } from '../ids.ts';
 const phases = ['stop', 'start', 'answer'] as const;
 type Phase = (typeof phases)[number];
 
-/** What the cluster has measured of a primitive: for each phase its last times in ms, oldest first. */
+/**
+ * What the cluster has measured of a primitive: for each phase its last times in ms, oldest first.
+ * An empty `start` means that every start was quick for an overloaded host.
+ */
 export interface RestartCost extends Readonly<Partial<Record<Phase, readonly number[]>>> {
   readonly resource: ResourceId;
   /** The assignment of the last `answer`, so that a repeated report counts once. */

@@ -56,7 +56,7 @@ describe('the evidence of a cluster that watches', () => {
     cluster.run(6000);
     expect(evidenceOn(cluster, bravo).failovers).toEqual(failovers);
     bravo.powerOff();
-    const tookMs = cluster.untilActive(['vip'], 5000);
+    const tookMs = cluster.untilActive(['vip'], 10_000);
     expect(Math.abs((would?.atMs ?? 0) - beganMs - tookMs)).toBeLessThan(400);
   });
 

@@ -8,6 +8,7 @@ import { FrontWatch, type HealthFaults, HealthHost, withHealth } from '../featur
 import type { Host } from '../host.ts';
 import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, type ClusterShape, statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
 
 const port = (host: Host) => host.ports.of(HealthHost);
 const warm = () => withHealth(frontGroup({ overlap: 'allowed' }, true));
@@ -43,6 +44,44 @@ function start(resource: ResourceConfig, startMs = 0, shape: ClusterShape = {}) 
 }
 
 const costly = (shape: ClusterShape = {}) => start(withHealth(frontGroup()), 3500, shape);
+
+describe('an adopted server', () => {
+  function adopted() {
+    const resources = [
+      withHealth(frontGroup()),
+      primitive('db', { kind: 'systemd', unit: 'db' }, { patienceMs: 0 }),
+    ];
+    const cluster = new Disarmable({ watching: 'pacemaker', resources }).startBeside();
+    cluster.arm('pacemaker');
+    cluster.untilWhole(5000);
+    cluster.run(5000);
+    return { cluster, owner: cluster.ownerOf('web') };
+  }
+
+  it('keeps its processes when it pauses for 3 s, which status and why explain', () => {
+    const { cluster, owner } = adopted();
+    cluster.calmly(() => {
+      port(owner).hang();
+      cluster.run(3000);
+      port(owner).resume();
+      cluster.run(15_000);
+    });
+    expect(statusOf(cluster, owner).patience).toMatchObject([{ ms: 5000, why: 'unknown' }]);
+    const answer = cluster.ask(0, { kind: 'why', resource: resourceId('front') });
+    if (answer?.kind !== 'why') return expect.fail('no explanation');
+    expect(whyLines(answer, [], { allNodes: false, scores: false }).at(-1)).toContain(
+      'because the cluster has not yet seen how long web takes to start',
+    );
+  });
+
+  it('is cheap after the cluster has seen a quick start', () => {
+    const { cluster, owner } = adopted();
+    port(owner).hang();
+    cluster.run(20_000);
+    expect(cluster.ownersOf('web')).toHaveLength(1);
+    expect(statusOf(cluster, owner).patience).toBeUndefined();
+  });
+});
 
 describe('a server that needs seconds until its first answer', () => {
   it('is costly after its first start, which status and why explain', () => {

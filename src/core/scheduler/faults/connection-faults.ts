@@ -49,7 +49,7 @@ function keptUntil(
   lack: MissingConnection,
 ): number {
   if (lack.state !== 'down') return Number.POSITIVE_INFINITY;
-  const patience = patienceWithConnection({ ...facts, config }, resource);
+  const patience = patienceWithConnection({ ...facts, config, facts: () => facts }, resource);
   const member = facts.members.find((it) => it.node === node);
   return patience === undefined ? 0 : connectionChangedMs(member, lack) - DOWN_MS + patience.ms;
 }

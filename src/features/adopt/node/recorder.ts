@@ -148,7 +148,7 @@ export class Recorder implements NodePart {
     silence.phase = hasLease ? 'long' : 'noted';
     if (hasLease) return;
     const lostMs = wallTimeOf(addMs(since, detectMs), context);
-    const plans = wouldAfterLoss(peer, instances, { lostMs, voters }, context);
+    const plans = wouldAfterLoss(peer, instances, { lostMs, detectMs, voters }, context);
     const own = servingOn(context.state, context.self).map(primitiveOf);
     this.#note({ kind: 'silent', peer, detectMs, voters, plans, own }, context, since);
   }

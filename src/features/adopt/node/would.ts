@@ -1,6 +1,7 @@
 import { marginMs } from '../../../core/membership/margin.ts';
 import { assume } from '../../../core/node/alone/interim-state.ts';
 import { isHeard, type NodeContext } from '../../../core/node/context.ts';
+import { nodePatience } from '../../../core/node/work/own-patience.ts';
 import { schedule } from '../../../core/scheduler/schedule.ts';
 import { armedCopy } from '../../../core/store/armed-copy.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
@@ -48,11 +49,15 @@ export function wouldAfterEnd(instance: InstanceId, context: NodeContext): Would
   return { action, node: would.node, atMs: wallMs, why: 'as after a failure' };
 }
 
-/** A peer that runs these instances has just been silent for its lease time, which ended at `lostMs`. */
+/** A peer that runs these instances has just been silent for its lease time `detectMs`, which ended at `lostMs`. */
 export function wouldAfterLoss(
   peer: NodeId,
   instances: readonly InstanceId[],
-  { lostMs, voters }: { readonly lostMs: number; readonly voters: readonly NodeId[] },
+  {
+    lostMs,
+    detectMs,
+    voters,
+  }: { readonly lostMs: number; readonly detectMs: number; readonly voters: readonly NodeId[] },
   context: NodeContext,
 ): Silent['plans'] {
   const { state, self, wallMs } = context;
@@ -61,6 +66,8 @@ export function wouldAfterLoss(
   const { options, fencing } = config;
   const copy = armedCopy(state, wallMs);
   const { incarnation = 0, selfStopMs = options.selfStopMs } = copy.member(peer) ?? {};
+  // A node has patience only while the cluster is armed.
+  const givenUpMs = lostMs + Math.max(0, (nodePatience(copy, peer)?.ms ?? 0) - detectMs);
   assume(copy, { kind: 'lost', node: peer, incarnation }, context);
   assume(copy, { kind: 'down', node: peer, incarnation, proof: 'confirmed' }, context);
   const planFor = planned(copy, wallMs);
@@ -79,11 +86,11 @@ export function wouldAfterLoss(
     const isRace = !hasQuorum && options.twoNode === true && isFenceable;
     if (!hasQuorum && !isRace) return nothing(`${self} had no quorum without ${peer}`);
     if (!isRace && mayOverlap(settings, level)) return { ...would, atMs: lostMs };
-    const atMs = lostMs + selfStopMs + marginMs(options.detectMaxMs, selfStopMs);
+    const atMs = givenUpMs + selfStopMs + marginMs(options.detectMaxMs, selfStopMs);
     if (!isRace && !waitsForProof({ primitive, settings }, options, isFenceable))
       return { ...would, atMs };
     if (!isFenceable) return nothing(`it needs a confirmation that ${peer} is off`);
-    return { ...would, atMs: isRace ? lostMs : atMs, why: `or later, when ${peer} is fenced` };
+    return { ...would, atMs: isRace ? givenUpMs : atMs, why: `or later, when ${peer} is fenced` };
   };
   return instances.map((instance) => ({
     resource: primitiveOf(instance),
