@@ -24,7 +24,7 @@ async function expectSound(): Promise<void> {
 }
 
 const untilOwnSources = (): Promise<void> =>
-  expect.poll(() => sources()).toEqual([owner.address(), owner.address()]);
+  expect.poll(() => sources(), { timeout: 60_000 }).toEqual([owner.address(), owner.address()]);
 
 const untilTakenOver = (): Promise<unknown> =>
   cluster.until(

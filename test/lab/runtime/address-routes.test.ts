@@ -188,7 +188,7 @@ test('the routes of adopted addresses stay when the addresses are stopped', asyn
   ip(`addr add ${v4}/24 dev net0`);
   ip(`addr add ${v6}/64 dev net0 nodad`);
   changeSources();
-  await perform('start', both, {}, { seeks: { isDisarmed: false, links: [] } });
+  await perform('start', both, {}, { seeks: { isDisarmed: false, isReadOnly: false, links: [] } });
   await untilKnown(ownRoutes.length + 1);
   await host.renewed(2);
   await perform('stop', both);
