@@ -41,6 +41,13 @@ export function placesOf(instance: Instance): readonly number[] {
   return owner === undefined ? places : [owner];
 }
 
+/** Whether a probe has found it on this node, or has failed there, while another node owns it and runs it well. */
+export function isSecondCopy(instance: Instance, node: number): boolean {
+  const local = instance.locals[node];
+  if (local?.state !== 'failed' || local.assignment !== undefined) return false;
+  return placesOf(instance).every((owner) => instance.locals[owner]?.state === 'started');
+}
+
 /** All nodes where it runs now, even if it should not. */
 export function allPlaces({ notable, locals }: Instance): readonly number[] {
   return notable.filter((node) => {

@@ -3,8 +3,9 @@ import type { Reason } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { firstsOf, type Link } from '../links.ts';
 import type { NodeView } from '../nodes.ts';
+import { isSecondCopy } from '../places.ts';
 import { partOf, type Situation } from '../situation.ts';
-import type { Instance, Part } from '../units.ts';
+import type { Instance, Part, Unit } from '../units.ts';
 import type { Draft } from './draft.ts';
 import { type ActionInput, type DraftBook, isHere } from './draft-book.ts';
 import { mustWaitFor, waitForLost } from './lost-owners.ts';
@@ -55,6 +56,7 @@ class WaitFinder {
       blocked: this.#blocked,
       wait: (later, earlier) => this.#wait(later, earlier),
     });
+    for (const unit of situation.units) this.#guardMove(unit);
     this.#dropImplied();
     return { before: this.#before, blocked: this.#blocked };
   }
@@ -246,6 +248,38 @@ class WaitFinder {
     }
   }
 
+  /**
+   * A working resource does not stop for a move while its start would still have to wait: for a probe of its group, or for the
+   * stop that follows a failed one. On a host that hangs, either can take minutes.
+   */
+  #guardMove({ clone, parts }: Unit): void {
+    if (clone !== undefined) return;
+    const { nodes, nodeIndex } = this.#input.situation;
+    const instances = parts.flatMap((part) => part.instances);
+    const draftsOf = ({ index }: Instance): readonly Draft[] => this.#book.ofInstance[index] ?? [];
+    const indexOf = ({ node }: Draft): number => nodeIndex.get(node) ?? -1;
+    const moves = instances.flatMap((instance) =>
+      draftsOf(instance).filter(
+        (stop) =>
+          stop.action === 'stop' &&
+          !stop.inFlight &&
+          !nodes[indexOf(stop)]?.leaving &&
+          localAt(instance.locals, indexOf(stop)).state === 'started' &&
+          draftsOf(instance).some(({ action, node }) => action === 'start' && node !== stop.node),
+      ),
+    );
+    if (moves.length === 0) return;
+    const doubts = instances.flatMap((instance) =>
+      draftsOf(instance).filter(
+        (it) =>
+          it.action === 'probe' || (it.action === 'stop' && isSecondCopy(instance, indexOf(it))),
+      ),
+    );
+    // An action that waits for others could be waiting for the move.
+    const first = doubts.filter((it) => !this.#before.has(it) && !this.#blocked.has(it));
+    for (const stop of moves) this.#wait(stop, ...first);
+  }
+
   /** `then` is not restarted because of a `first` that is still being probed there: it may be running. */
   #guardRestart(link: Link, then: Instance): void {
     const drafts = this.#book.ofInstance[then.index] ?? [];
@@ -274,12 +308,16 @@ class WaitFinder {
     );
     if (stops === undefined || stops.length === 0) return;
     const { situation } = this.#input;
+    // What runs on other nodes relies on the owner's copy.
+    const isRelied = ({ node }: Draft): boolean =>
+      !isSecondCopy(first, situation.nodeIndex.get(node) ?? -1);
     for (const then of link.then.instances) {
       if (link.scope === 'copy' && then.copy !== first.copy) continue;
       for (const node of situation.nodes) {
         if (!isHere(then, node) || node.presence !== 'joined') continue;
         if (link.scope === 'node' && first.home !== node.index && hasCopy(link, node)) continue;
-        for (const stop of stops) this.#guardOne(stop, then, node);
+        for (const stop of stops.filter((it) => it.node === node.id || isRelied(it)))
+          this.#guardOne(stop, then, node);
         const start = this.#book.find(then, 'start', node);
         if (start?.inFlight && this.#isSound(link.first))
           for (const stop of stops) this.#wait(stop, start);

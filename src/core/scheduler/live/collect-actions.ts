@@ -3,6 +3,7 @@ import type { Reason } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { pauseOf } from '../failures.ts';
 import type { NodeView } from '../nodes.ts';
+import { isSecondCopy } from '../places.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
 import { startReason, stopReason } from './action-reasons.ts';
@@ -119,7 +120,8 @@ class Collector {
       // On a node that leaves, everything ends in any case: an ordinary stop is better than a kill.
       if (isFrozen ? !node.leaving : node.handsOff !== undefined) continue;
       const isTarget = this.#book.find(instance, 'migrate-from', node) !== undefined;
-      if (!isFrozen && verdict.node === index && !arrives && !isTarget) continue;
+      const stays = verdict.node === index && !isSecondCopy(instance, index);
+      if (!isFrozen && stays && !arrives && !isTarget) continue;
       const action = local.order?.action;
       if (action === 'stop' || action === 'probe' || local.migratedTo !== undefined) continue;
       if (this.#book.find(instance, 'stop', node) !== undefined) continue;
