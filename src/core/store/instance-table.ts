@@ -5,6 +5,7 @@ import type { InstanceStatus } from '../../model/status.ts';
 /** The instances by `instance@node`. A node asks for its own ones after each change, so these are kept apart. */
 export class InstanceTable extends Map<string, InstanceStatus> {
   #own: { readonly node: NodeId; readonly instances: Map<string, InstanceStatus> } | undefined;
+  #sortedOwn: readonly InstanceStatus[] | undefined;
   readonly #resumable = new Map<string, InstanceStatus>();
 
   static from(entries: readonly (readonly [string, InstanceStatus])[]): InstanceTable {
@@ -17,8 +18,10 @@ export class InstanceTable extends Map<string, InstanceStatus> {
   on(node: NodeId): readonly InstanceStatus[] {
     if (this.#own?.node !== node) {
       this.#own = { node, instances: new Map([...this].filter(([, item]) => item.node === node)) };
+      this.#sortedOwn = undefined;
     }
-    return sortedEntries(this.#own.instances).map(([, status]) => status);
+    this.#sortedOwn ??= sortedEntries(this.#own.instances).map(([, status]) => status);
+    return this.#sortedOwn;
   }
 
   /** Those with `isResumable`, which each start has to look at. */
@@ -29,12 +32,15 @@ export class InstanceTable extends Map<string, InstanceStatus> {
   override set(key: string, status: InstanceStatus): this {
     if (status.isResumable) this.#resumable.set(key, status);
     else this.#resumable.delete(key);
-    if (status.node === this.#own?.node) this.#own.instances.set(key, status);
+    if (status.node === this.#own?.node) {
+      this.#own.instances.set(key, status);
+      this.#sortedOwn = undefined;
+    }
     return super.set(key, status);
   }
 
   override delete(key: string): boolean {
-    this.#own?.instances.delete(key);
+    if (this.#own?.instances.delete(key)) this.#sortedOwn = undefined;
     this.#resumable.delete(key);
     return super.delete(key);
   }

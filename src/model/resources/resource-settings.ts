@@ -21,8 +21,15 @@ export function settingsOf(
   id: ResourceId,
   nowMs: number = 0,
 ): Settings {
-  return chainSettings(config, chainTo(config.resources, id), nowMs);
+  if (nowMs !== 0) return chainSettings(config, chainTo(config.resources, id), nowMs);
+  const known = knownSettings.get(config) ?? new Map<ResourceId, Settings>();
+  const settings = known.get(id) ?? chainSettings(config, chainTo(config.resources, id));
+  knownSettings.set(config, known.set(id, settings));
+  return settings;
 }
+
+/** A node asks for the settings of all its resources after each entry of the log. A configuration never changes. */
+const knownSettings = new WeakMap<object, Map<ResourceId, Settings>>();
 
 /** The same for a resource with all that it is part of, innermost first. */
 export function chainSettings(
