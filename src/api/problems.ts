@@ -355,5 +355,5 @@ function unstoppableProblems(status: StatusReport): readonly StatusProblem[] {
 function unstoppableOf(status: StatusReport): readonly Unstoppable[] {
   const { fencing, nodes } = status;
   const unfenceable = fencing?.unfenceable.filter((node) => nodes[node]?.role !== 'witness');
-  return unstoppable(status, unfenceable?.length === 0);
+  return unstoppable(status, unfenceable?.length === 0, status.facts);
 }

@@ -6,6 +6,7 @@ import type { ConfigRevision } from '../model/config-revision.ts';
 import type { ClusterEvent } from '../model/event.ts';
 import type { LastReset } from '../model/fencing/self-reset.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from '../model/ids.ts';
+import type { LeaseClass } from '../model/lease/lease-class.ts';
 import type { OperationResult } from '../model/operation.ts';
 import type { Patience } from '../model/patience/patience.ts';
 import type { Waits } from '../model/patience/patience-text.ts';
@@ -196,6 +197,7 @@ type CoreResponse =
       /** Every instance of it with the nodes that were weighed. */
       readonly placements: readonly Placement[];
       readonly patience?: Waits | undefined;
+      readonly leaseClasses?: readonly LeaseClass[] | undefined;
     }
   | { readonly kind: 'state'; readonly state: SavedState }
   | {

@@ -26,7 +26,7 @@ const verbs: Readonly<Record<string, string>> = {
   decision: 'list show export',
   node: 'list standby online maintenance add replace reboot poweroff role attribute set remove',
   resource:
-    'list create set delete start stop restart move ban unban agents commands describe debug cleanup refresh data manage unmanage maintenance',
+    'list show create set delete start stop restart move ban unban agents commands describe debug cleanup refresh data manage unmanage maintenance',
   group: 'create add remove order dissolve',
   clone: 'create dissolve',
   template: 'list create set delete',
@@ -49,7 +49,7 @@ const long: ReadonlySet<string> = new Set([
   ...['node add', 'node replace', 'attribute list', 'config edit', 'config check'],
   ...['resource list', 'resource create', 'resource set', 'resource delete', 'resource agents'],
   ...['resource describe', 'resource debug', 'import keepalived', 'import pacemaker'],
-  ...['resource commands', 'resource data', 'config parts', 'config delete-part'],
+  ...['resource show', 'resource commands', 'resource data', 'config parts', 'config delete-part'],
   ...['backup create', 'backup show', 'backup restore'],
   ...(verbs.cluster ?? '').split(' ').map((verb) => `cluster ${verb}`),
 ]);

@@ -122,7 +122,12 @@ function proofNeeded(input: ExplainInput, resource: ResourceId): (node: NodeId) 
   const options = { takeover: input.options?.takeover ?? 'lease' } as const;
   if (primitive?.kind !== 'primitive') return () => needsProof(settings.needs, options);
   return (node) =>
-    waitsForProof({ primitive, settings }, options, input.canBeFenced?.(node) === true);
+    waitsForProof(
+      { primitive, settings },
+      options,
+      input.canBeFenced?.(node) === true,
+      input.facts,
+    );
 }
 
 /** A failed stop: the instance may still be running. */

@@ -17,6 +17,7 @@ export { featureNode as legacy } from './legacy/node.ts';
 export { featureNode as mirrors } from './mirrors/node.ts';
 export { featureNode as needs } from './needs/node.ts';
 export { featureNode as patch } from './patch/node.ts';
+export { featureNode as pauses } from './pauses/node.ts';
 export { featureNode as pings } from './pings/node.ts';
 export { featureNode as providers } from './providers/node.ts';
 export { featureNode as rebalance } from './rebalance/node.ts';

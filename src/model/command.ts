@@ -4,6 +4,7 @@ import type { FenceAction, FenceCause, FenceTry } from './fencing/fencing.ts';
 import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { DisarmCommand } from './lease/disarmed.ts';
+import type { HazardsCommand } from './lease/hazards.ts';
 import type { DataStatus } from './local-data/data-status.ts';
 import type { Eviction } from './nodes/eviction.ts';
 import type { BehindCause } from './nodes/progress.ts';
@@ -361,6 +362,7 @@ type CoreCommand =
   /** What a node has found or decided about a check of `health:`. Since feature level 14. */
   | HealthCommand
   | CostCommand
+  | HazardsCommand
   /** Since feature level 16. */
   | DisarmCommand
   /** A node has repaired a resource without a restart, such as an address that was deleted. For the history only. */

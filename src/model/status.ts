@@ -3,6 +3,7 @@ import type { LastReset } from './fencing/self-reset.ts';
 import type { HealthStatus } from './health/health-status.ts';
 import type { InstanceId, LinkId, NodeId, ResourceId } from './ids.ts';
 import type { Disarmed } from './lease/disarmed.ts';
+import type { InstanceHazards } from './lease/hazards.ts';
 import type { Hiccup } from './lease/hiccup.ts';
 import type { Outside } from './lease/outside.ts';
 import type { DataAnswer, DataStatus } from './local-data/data-status.ts';
@@ -41,6 +42,8 @@ export interface ClusterStatus {
   readonly health?: readonly HealthStatus[] | undefined;
   /** How long restarts take. Since feature level 18. */
   readonly costs?: readonly RestartCost[] | undefined;
+  /** Why instances cannot be paused or stopped. Since feature level 28. */
+  readonly hazards?: readonly InstanceHazards[] | undefined;
   /** Which nodes have the data of resources. Since feature level 15. */
   readonly data?: DataStatus | undefined;
   /** Changes that reach the copies of a resource one after the other. Since feature level 16. */

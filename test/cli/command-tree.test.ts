@@ -73,6 +73,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'node attribute': { sets: ['charlie', 'rack', 'r1'] },
   'node set': { sets: ['charlie', 'capacity.cpu=8', 'maintenance='] },
   'resource list': { reads: [] },
+  'resource show': { reads: ['web'] },
   'resource create': { sets: ['mail', 'systemd:postfix', '--restarts=1'] },
   'resource set': { sets: ['mail', 'restarts=5', 'start.timeout=90s', 'meta.note=0080'] },
   'resource stop': { sets: ['mail'] },

@@ -27,7 +27,7 @@ export const statusRequests = {
     args: { resource: { type: 'resource' } },
     answer: 'why',
     means:
-      '`explanation` (`sentence`, `state`, `reason`, `causes`, `command`); `placements`: each instance with its `candidates`; `patience`: the waits for its `node`, `health` and `connection`, each with `ms`, `resource` and `why`',
+      '`explanation` (`sentence`, `state`, `reason`, `causes`, `command`); `placements`: each instance with its `candidates`; `patience`: the waits for its `node`, `health` and `connection`, each with `ms`, `resource` and `why`; `leaseClasses`: for each running primitive its `resource`, `kind` and `reason`',
   },
   /** Events with a number above `after`, oldest first. */
   events: {

@@ -9,7 +9,8 @@ import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
-import { unitOf } from '../../model/kinds/kinds.ts';
+import { kindOf, unitOf } from '../../model/kinds/kinds.ts';
+import { type LeaseClass, leaseClassText } from '../../model/lease/lease-class.ts';
 import { waitsTexts } from '../../model/patience/patience-text.ts';
 import type { Candidate, Placement } from '../../model/plan.ts';
 import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/lacks.ts';
@@ -26,7 +27,7 @@ import { checkKnown, resourceNames } from '../known-names.ts';
 import { explainNode, verdictText } from '../nodes/why-node.ts';
 
 interface WhyResult
-  extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements' | 'patience'> {
+  extends Pick<WhyAnswer, 'resource' | 'explanation' | 'placements' | 'patience' | 'leaseClasses'> {
   /** The verdicts by instance: each node, whether it could run it, and what keeps it from there. */
   readonly nodes: Readonly<Record<string, readonly NodeVerdict[]>>;
   /** What nodes lack for it; absent: nothing. */
@@ -96,7 +97,7 @@ export default class Why extends ClusterCommand {
       const advice = remedies ? remedyLines(remedies, this.width) : next ? [`  ${next}`] : [];
       this.log([...wrap(safeText(text), this.width), ...advice].join('\n'));
     }
-    const { resource, explanation, placements, patience } = answer;
+    const { resource, explanation, placements, patience, leaseClasses } = answer;
     const nodes = Object.fromEntries(
       placements.map((item) => [item.instance, explainNodes(item, resources)]),
     );
@@ -106,6 +107,7 @@ export default class Why extends ClusterCommand {
       placements,
       nodes,
       patience,
+      leaseClasses,
       ...(lacks.length > 0 && { lacks }),
     };
   }
@@ -158,9 +160,23 @@ export function whyLines(
     ...(command === undefined ? [] : [`  ${safeText(command)}`]),
     ...notices.flatMap(({ text, next }) => [...wrap(safeText(text), width), `  ${safeText(next)}`]),
     ...waitsTexts(answer.patience ?? {}).flatMap((text) => wrap(safeText(text), width)),
+    ...classTexts(answer.leaseClasses ?? [], resources).flatMap((text) =>
+      wrap(safeText(text), width),
+    ),
     ...(allNodes ? titled(placements, (placement) => nodeLines(placement, resources)) : []),
     ...(scores ? titled(placements, scoreLines) : []),
   ];
+}
+
+/** Addresses, and resources that need no lease, would only add lines that are the same in every cluster. */
+function classTexts(
+  classes: readonly LeaseClass[],
+  resources: readonly ResourceConfig[],
+): readonly string[] {
+  const addresses = allPrimitives({ resources }).filter(({ agent }) => kindOf(agent).setsAddresses);
+  return classes
+    .filter(({ kind, resource }) => kind !== 'keep' && addresses.every(({ id }) => id !== resource))
+    .map(leaseClassText);
 }
 
 /** Members of a group are placed together: equal explanations of several instances are printed once. */

@@ -49,7 +49,15 @@ export interface Situation extends Units {
   readonly facts: FailureFacts &
     Pick<
       ClusterStatus,
-      'members' | 'runs' | 'level' | 'health' | 'data' | 'updates' | 'halt' | 'disruption'
+      | 'members'
+      | 'runs'
+      | 'level'
+      | 'health'
+      | 'data'
+      | 'updates'
+      | 'halt'
+      | 'hazards'
+      | 'disruption'
     >;
   readonly lasting: LastingFailures;
   /** Bans and pauses that follow from failures at present. */

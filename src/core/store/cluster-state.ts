@@ -46,6 +46,7 @@ import { applyOfFeature } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
+import { noteHazards } from './hazards.ts';
 import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
 import { degraded, finished, found, order, restored, result, unprobedCopies } from './instances.ts';
@@ -235,6 +236,10 @@ export class ClusterState {
     return this.#state.costs;
   }
 
+  get hazards(): ClusterStatus['hazards'] {
+    return this.#state.hazards;
+  }
+
   get level(): number {
     return this.#state.level;
   }
@@ -397,6 +402,7 @@ export class ClusterState {
       ...(state.health && { health: state.health }),
       ...(state.disruption && { disruption: state.disruption }),
       ...(state.costs && { costs: state.costs }),
+      ...(state.hazards && { hazards: state.hazards }),
       ...(state.data && { data: state.data }),
       ...(state.updates && { updates: state.updates.map(({ definitions: _, ...it }) => it) }),
       tickets: sortedEntries(state.sections.of(tickets)).map(([, status]) => status),
@@ -599,6 +605,8 @@ export class ClusterState {
         return disruption(state, command);
       case 'cost':
         return cost(state, command);
+      case 'hazards':
+        return noteHazards(state, command);
       case 'mended':
         return restored(state, command);
       case 'local-events':

@@ -12,6 +12,7 @@ import { forgetChangedCosts } from './costs.ts';
 import { disarm } from './disarming.ts';
 import { record } from './event-log.ts';
 import { forgetChecks, noteDisks } from './fencing.ts';
+import { forgetChangedHazards } from './hazards.ts';
 import { forgetChangedChecks, trustNode } from './health.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneInterrupted } from './interrupted.ts';
@@ -87,6 +88,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   forgetChangedChecks(state, before);
   followResources(state, before);
   forgetChangedCosts(state, before);
+  forgetChangedHazards(state, before);
   probeAfterMaintenance(state, before);
   pruneInterrupted(state);
   pruneData(state);

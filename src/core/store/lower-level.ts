@@ -63,6 +63,7 @@ export function lowerLevel(
   state.events.length = 0;
   state.earlierEvents = undefined;
   state.costs = undefined;
+  state.hazards &&= undefined;
   state.disruption = undefined;
   state.removed = undefined;
   state.health = state.health?.map(formerHealth);

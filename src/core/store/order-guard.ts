@@ -146,6 +146,7 @@ function whyNotAlone({ state, pending }: Guarded, wanted: NewOrder): string | un
   const rivals = rivalsOf(wanted, {
     config,
     level: state.level,
+    hazards: state.hazards,
     member: (node) => members.get(node),
     concerning: (resource) => runs.concerning(resource),
   });

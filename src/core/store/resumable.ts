@@ -6,6 +6,7 @@
 import { isSameData } from '../../base/same-data.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { hazardsOf } from '../../model/lease/hazards.ts';
 import { isOnlyPaused } from '../../model/lease/lease-lost.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
@@ -42,8 +43,8 @@ export function markResumable(state: State, { node, keeps, evicted }: MemberStat
     const isMoving = (status.migratedTo ?? status.arrivingFrom ?? status.isGivenUp) !== undefined;
     const isOwned = works(status) && status.assignment !== undefined && !status.outside;
     if (!isPlain || isMoving || !isOwned || !isExclusive(status.instance)) continue;
-    if (excluded.has(id) || runs.concerning(id).length > 1 || !isOnlyPaused(config, id, level))
-      continue;
+    if (excluded.has(id) || runs.concerning(id).length > 1) continue;
+    if (!isOnlyPaused(config, id, level, hazardsOf(state, status.instance))) continue;
     instances.set(key, { ...status, isResumable: true });
   }
 }

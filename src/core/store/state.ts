@@ -5,6 +5,7 @@ import { type FencingStatus, noFencingStatus } from '../../model/fencing/fencing
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Disarmed } from '../../model/lease/disarmed.ts';
+import type { InstanceHazards } from '../../model/lease/hazards.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
 import type { RemovedNode } from '../../model/nodes/gone-nodes.ts';
 import type { RestartCost } from '../../model/patience/restart-cost.ts';
@@ -51,6 +52,7 @@ export interface State {
   health?: readonly HealthStatus[] | undefined;
   /** Undefined before the first measurement. */
   costs?: readonly RestartCost[] | undefined;
+  hazards?: readonly InstanceHazards[] | undefined;
   /** Undefined before the first resource with data on a node. */
   data?: DataStatus | undefined;
   /** Undefined while there is none. */

@@ -1,5 +1,6 @@
 import type { PrimitiveConfig } from '../config.ts';
 import { kindOf } from '../kinds/kinds.ts';
+import { type HazardFacts, hazardsOf } from '../lease/hazards.ts';
 import { agentName } from './agent-spec.ts';
 import { knownAgent } from './known-agents.ts';
 
@@ -16,6 +17,15 @@ type Program = Pick<PrimitiveConfig, 'agent' | 'parameters'>;
 /** Undefined where the processes that the agent starts are all there is, as far as this is known of agents. */
 export function beyondLease({ agent, parameters }: Program): BeyondLease | undefined {
   return kindOf(agent).beyondLease?.(parameters, agent);
+}
+
+/** The same, or what the owner of the resource has found on its host. */
+export function beyondLeaseIn(
+  facts: HazardFacts,
+  primitive: PrimitiveConfig,
+): BeyondLease | undefined {
+  const why = hazardsOf(facts, primitive.id).outlives;
+  return beyondLease(primitive) ?? (why === undefined ? undefined : { why });
 }
 
 /** Whether a resource is nothing but processes of its agent, as far as this is known of agents. */

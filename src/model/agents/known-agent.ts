@@ -24,6 +24,8 @@ export interface KnownAgent {
   readonly needKinds?: readonly Wanted['kind'][];
   /** Present if the agent starts no process of its own for what must run only once. */
   readonly beyondLease?: BeyondLease;
+  /** Why its processes must be stopped at the end of the lease, although nothing on the host shows that. */
+  readonly unpausable?: string;
   /** Whether with these parameters the resource is nothing but processes of the agent, in spite of `beyondLease`. */
   isOwnProcess?(parameters: Texts): boolean;
   /** Whether with these parameters several hosts may have the resource, in spite of `beyondLease`. */

@@ -21,6 +21,7 @@ const address: Facts = {
 };
 const volume: Facts = { beyondLease: { why: 'the kernel keeps the volume active' } };
 const served: Facts = { beyondLease: { why: 'the kernel keeps serving it' } };
+const probed: Facts = { unpausable: 'its open port makes a load balancer send clients here' };
 const database: Facts = { isDatabase: true };
 const mysql: Facts = {
   ...database,
@@ -42,6 +43,7 @@ const heartbeat: Readonly<Record<string, Facts>> = {
     publicParameters: whole('configfile httpd port'),
     needs: ({ configfile }) => wanted('file', configfile),
   },
+  'azure-lb': probed,
   crypt: volume,
   db2: database,
   docker: {
@@ -61,6 +63,7 @@ const heartbeat: Readonly<Record<string, Facts>> = {
     mountPoint: ({ directory }) => directory,
   },
   galera: mysql,
+  'gcp-ilb': probed,
   IPaddr: address,
   IPaddr2: { ...address, needs: ({ nic }) => wanted('device', nic?.replace(/:.*/, '')) },
   ipsec: { beyondLease: { why: 'the IPsec daemon keeps the tunnel' } },

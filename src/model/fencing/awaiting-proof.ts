@@ -8,7 +8,7 @@ import type { ClusterStatus, MemberStatus } from '../status.ts';
 import { mayOverlap, mayStillRun, waitsForProof } from './takeover-needs.ts';
 
 type Config = Pick<ClusterConfig, 'resources' | 'defaults' | 'options' | 'nodes'>;
-type Facts = Pick<ClusterStatus, 'instances' | 'runs' | 'disarmed' | 'level'>;
+type Facts = Pick<ClusterStatus, 'instances' | 'runs' | 'disarmed' | 'level' | 'hazards'>;
 
 /** The exclusive instances of a node that start nowhere else before it is proven to be off. */
 export function awaitingProof(
@@ -23,7 +23,9 @@ export function awaitingProof(
     if (primitive === undefined || !isExclusive(instance)) return false;
     const part = { primitive, settings: settingsOf(config, resource) };
     if (mayOverlap(part.settings, facts.level)) return false;
-    return waitsForProof(part, config.options, canBeFenced) && mayStillRun(member, resource, true);
+    return (
+      waitsForProof(part, config.options, canBeFenced, facts) && mayStillRun(member, resource, true)
+    );
   });
 }
 

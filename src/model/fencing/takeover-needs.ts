@@ -1,6 +1,7 @@
-import { beyondLease, isOwnProcess } from '../agents/beyond-lease.ts';
+import { beyondLeaseIn, isOwnProcess } from '../agents/beyond-lease.ts';
 import type { ClusterConfig, ClusterOptions, Needs, PrimitiveConfig, Settings } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
+import type { HazardFacts } from '../lease/hazards.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
 import type { MemberStatus } from '../status.ts';
@@ -24,10 +25,11 @@ export function waitsForProof(
   { primitive, settings }: { readonly primitive: PrimitiveConfig; readonly settings: Settings },
   options: Options,
   canBeFenced: boolean,
+  facts: HazardFacts,
 ): boolean {
   if (needsProof(settings.needs, options)) return true;
   const isFree = settings.needs !== undefined || settings.acceptSplitBrain === true;
-  return canBeFenced && !isFree && beyondLease(primitive) !== undefined;
+  return canBeFenced && !isFree && beyondLeaseIn(facts, primitive) !== undefined;
 }
 
 export function resourceNeedsProof(config: ClusterConfig, resource: ResourceId): boolean {

@@ -4,6 +4,7 @@ import { kindOf } from '../kinds/kinds.ts';
 import type { CloneShape } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { isOptionWritten } from '../written.ts';
+import type { Hazards } from './hazards.ts';
 import { PAUSE_LEVEL } from './hiccup.ts';
 
 /**
@@ -43,10 +44,24 @@ export function leaseLostOption(
   return isDefault ? 'pause' : config.options.onLeaseLost;
 }
 
-/** Whether a resource that needs the lease is only frozen at its end. */
-export function isOnlyPaused(config: ClusterConfig, resource: ResourceId, level: number): boolean {
-  const usual = leaseLostOption(config, level);
-  return usual !== 'keep' && (settingsOf(config, resource).onLeaseLost ?? usual) === 'pause';
+/** `on-lease-lost` of a resource, if the configuration sets it for the resource or for the cluster. */
+export function writtenLeaseLost(
+  config: ClusterConfig,
+  resource: ResourceId,
+): ClusterConfig['options']['onLeaseLost'] | undefined {
+  const usual = isOptionWritten(config, 'onLeaseLost') ? config.options.onLeaseLost : undefined;
+  return usual === 'keep' ? usual : (settingsOf(config, resource).onLeaseLost ?? usual);
+}
+
+/** Whether a resource that needs the lease is only frozen at its end. A setting overrides the hazards. */
+export function isOnlyPaused(
+  config: ClusterConfig,
+  resource: ResourceId,
+  level: number,
+  { stops }: Hazards = {},
+): boolean {
+  const written = writtenLeaseLost(config, resource);
+  return written === undefined ? level >= PAUSE_LEVEL && stops === undefined : written === 'pause';
 }
 
 export function pauseMaxMsOf({ options }: Pick<ClusterConfig, 'options'>): number {

@@ -1,9 +1,10 @@
-import { type BeyondLease, beyondLease } from '../agents/beyond-lease.ts';
+import { type BeyondLease, beyondLeaseIn } from '../agents/beyond-lease.ts';
 import type { ClusterConfig } from '../config.ts';
 import { waitsForProof } from '../fencing/takeover-needs.ts';
 import type { ResourceId } from '../ids.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
+import type { HazardFacts } from './hazards.ts';
 import { mustRunOnce } from './outlasting.ts';
 
 export interface Unstoppable extends BeyondLease {
@@ -18,13 +19,14 @@ export interface Unstoppable extends BeyondLease {
 export function unstoppable(
   config: Pick<ClusterConfig, 'resources' | 'defaults' | 'options'>,
   isProvable: boolean,
+  facts: HazardFacts = {},
 ): readonly Unstoppable[] {
   return allPrimitives(config).flatMap((primitive) => {
-    const beyond = beyondLease(primitive);
+    const beyond = beyondLeaseIn(facts, primitive);
     if (beyond === undefined) return [];
     const { id } = primitive;
     const settings = settingsOf(config, id);
-    const isProven = waitsForProof({ primitive, settings }, config.options, isProvable);
+    const isProven = waitsForProof({ primitive, settings }, config.options, isProvable, facts);
     return isProven || settings.acceptSplitBrain === true || !mustRunOnce(config, id)
       ? []
       : [{ resource: id, ...beyond }];

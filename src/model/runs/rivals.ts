@@ -4,6 +4,7 @@ import type { ClusterConfig } from '../config.ts';
 import { canBeFenced } from '../fencing/fencing.ts';
 import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import type { HazardFacts } from '../lease/hazards.ts';
 import { cloneShapeOf } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitiveById, promotedMaxOf } from '../resources/resources.ts';
@@ -13,7 +14,7 @@ import { isOutside, RUNS_LEVEL, type RunRecord } from './run-record.ts';
 /** From this feature level on, a resource with `overlap` also waits for a node that has left it running. */
 const LEFT_RUNNING_LEVEL = 19;
 
-export interface RunFacts {
+export interface RunFacts extends HazardFacts {
   readonly config: ClusterConfig;
   readonly level: number;
   member(node: NodeId): MemberStatus | undefined;
@@ -62,7 +63,7 @@ function isBinding(run: RunRecord, resource: ResourceId, facts: RunFacts): boole
   const settings = settingsOf(facts.config, resource);
   if (mayOverlap(settings, RUNS_LEVEL)) return false;
   if ((isJoined || isOutside(run)) && settings.acceptSplitBrain !== true) return true;
-  return mayStillRun(member, primitiveOf(run.instance), awaitsProof(facts.config, resource, run));
+  return mayStillRun(member, primitiveOf(run.instance), awaitsProof(facts, resource, run));
 }
 
 /** A node that has left is still in the network, and nothing would end an overlap with this run. */
@@ -76,13 +77,16 @@ export function isLeftRunning(
 
 /** Whether the settings of a resource ask for the proof that the node of a run is off. */
 export function awaitsProof(
-  config: ClusterConfig,
+  facts: RunFacts,
   resource: ResourceId,
-  { node }: Pick<RunRecord, 'node'>,
+  { node, instance }: Pick<RunRecord, 'node' | 'instance'>,
 ): boolean {
+  const { config } = facts;
   const [primitive, settings] = [primitiveById(config, resource), settingsOf(config, resource)];
   if (primitive === undefined) return needsProof(settings.needs, config.options);
-  return waitsForProof({ primitive, settings }, config.options, canBeFenced(config.fencing, node));
+  // The run may be that of a previous name of the resource, and its hazards are known under that name.
+  const part = { primitive: { ...primitive, id: primitiveOf(instance) }, settings };
+  return waitsForProof(part, config.options, canBeFenced(config.fencing, node), facts);
 }
 
 /** The resources whose orders a run may hold up. */

@@ -1,4 +1,4 @@
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { Happening, LocalHappening } from '../../../model/event.ts';
 import { type InstanceId, isExclusive, type NodeId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
@@ -59,7 +59,7 @@ export class InterimEvents {
   ): void {
     for (const instance of running.filter(isExclusive)) {
       const work = workOf(assumed, instance, node);
-      if (work === undefined || beyondLease(work.primitive) !== undefined) continue;
+      if (work === undefined || beyondLeaseIn(assumed, work.primitive) !== undefined) continue;
       this.#record({ kind: 'alone-stopped', node, instance });
     }
   }

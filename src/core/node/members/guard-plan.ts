@@ -1,9 +1,10 @@
 import { Basis } from '../../../base/basis.ts';
 import { sortedTexts } from '../../../base/order.ts';
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';
 import { unitOf } from '../../../model/kinds/kinds.ts';
+import { hazardsOf, type InstanceHazards } from '../../../model/lease/hazards.ts';
 import { PAUSE_LEVEL } from '../../../model/lease/hiccup.ts';
 import { isOnlyPaused, leaseLostOption } from '../../../model/lease/lease-lost.ts';
 import { isBound } from '../../../model/resources/clone-shape.ts';
@@ -22,6 +23,17 @@ export class GuardPlan {
   readonly #demoted = new Map<InstanceId, number>();
   readonly #stopsBasis = new Basis();
   #stops: readonly InstanceId[] = [];
+  /** What the host has found counts before the log has it, because a node without a lease cannot write to the log. */
+  #unpausable: readonly InstanceHazards[] = [];
+
+  /** Returns whether the plan may have changed. */
+  found(hazards: InstanceHazards): boolean {
+    const others = this.#unpausable.filter(({ instance }) => instance !== hazards.instance);
+    const wasUnpausable = others.length < this.#unpausable.length;
+    if (wasUnpausable === (hazards.stops !== undefined)) return false;
+    this.#unpausable = wasUnpausable ? others : [...others, hazards];
+    return true;
+  }
 
   demoted(instance: InstanceId, assignment: number): void {
     this.#demoted.set(instance, assignment);
@@ -42,11 +54,14 @@ export class GuardPlan {
   /** Marks the instances that a pause does not spare. */
   #withStops(entries: readonly GuardEntry[], here: Here): readonly GuardEntry[] {
     const { state, self } = here;
-    if (!pausesAny(state)) return entries;
-    if (this.#stopsBasis.isNew(state, state.changed, state.config)) {
+    const { config, level } = state;
+    if (config === undefined || !pausesAny(state)) return entries;
+    if (this.#stopsBasis.isNew(state, state.changed, config, this.#unpausable)) {
       const instances = heldInstances(here).filter((instance) => {
         const work = workOf(state, instance, self);
-        return work && isBound(instance, work.shape) && !work.isKept && !work.isOnlyPaused;
+        if (work === undefined || !isBound(instance, work.shape) || work.isKept) return false;
+        const found = hazardsOf({ hazards: this.#unpausable }, instance);
+        return !work.isOnlyPaused || !isOnlyPaused(config, work.primitive.id, level, found);
       });
       this.#stops = [...instances, ...featureNodes.flatMap((it) => it.unpaused?.(state) ?? [])];
     }
@@ -110,13 +125,11 @@ function unitEntries(here: Here): readonly GuardEntry[] {
     .filter(isExclusive)
     .flatMap((instance) => {
       const definition = state.definition(instance, self);
-      const outlives = definition !== undefined && beyondLease(definition) !== undefined;
+      const outlives = definition !== undefined && beyondLeaseIn(state, definition) !== undefined;
       const unit = definition && unitOf(definition.agent);
       if (unit === undefined && !outlives) return [];
-      const entry: GuardEntry =
-        unit !== undefined
-          ? { instance, controlGroups: [`unit:${unit}`] }
-          : { instance, controlGroups: [], outlives: true };
+      const controlGroups = unit === undefined ? [] : [`unit:${unit}`];
+      const entry: GuardEntry = { instance, controlGroups, ...(outlives && { outlives }) };
       return [workOf(state, instance, self)?.isKept ? { ...entry, keeps: true } : entry];
     });
 }

@@ -4,8 +4,10 @@ import { isSameData } from '../../../base/same-data.ts';
 import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
+import { hazardProtocol } from '../../../model/lease/hazards.ts';
 import { PAUSE_LEVEL } from '../../../model/lease/hiccup.ts';
 import { pauseMaxMsOf } from '../../../model/lease/lease-lost.ts';
+import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { detectMinMsOf, isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import type { Configure } from '../../membership/heart-parts.ts';
 import type { HeartPeer, HeartTiming, HeartToAgent } from '../../membership/heart-protocol.ts';
@@ -54,6 +56,11 @@ export class HeartLink implements NodePart {
   fromHeart(message: HeartToAgent): void {
     if (message.kind === 'hello') this.reset();
     if (message.kind === 'guarded') this.guarded(message.version);
+  }
+
+  answered(input: PortAnswer, context: NodeContext): void {
+    const hazards = hazardProtocol.answerIn(input);
+    if (hazards !== undefined && this.#guards.found(hazards)) context.changed();
   }
 
   /** There is a new heart, or a new channel to the same one: it knows nothing yet. */

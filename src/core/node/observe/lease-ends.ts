@@ -1,6 +1,6 @@
 /** Which instances of this node the heart stops, as far as the applied log knows them. */
 
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { isBound } from '../../../model/resources/clone-shape.ts';
 import type { Work } from '../../executor/executor-io.ts';
@@ -21,7 +21,7 @@ export function endedWithLease(incarnation: number, context: NodeContext): Ended
 /** Those that need no lease, and end when the node gives up its membership. Undefined: none. */
 export function endedWithIncarnation(context: NodeContext): Ended | undefined {
   const isEnded = ({ isKept, primitive }: Work): boolean =>
-    isKept && beyondLease(primitive) === undefined;
+    isKept && beyondLeaseIn(context.state, primitive) === undefined;
   return endedOf(inGate(context), isEnded, context);
 }
 

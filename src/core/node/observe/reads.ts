@@ -12,6 +12,7 @@ import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { snapshotNow } from '../leader/planning.ts';
 import { savedState } from '../log/saved-state.ts';
+import { leaseClasses } from './lease-classes.ts';
 import { resourceWaits } from './resource-waits.ts';
 import { linkReports, type OwnKnowledge, statusReport } from './status-report.ts';
 
@@ -103,6 +104,7 @@ function whyAnswer(
     explanation,
     placements: placements(resource),
     ...(patience && { patience }),
+    leaseClasses: leaseClasses(context.state, resource),
   };
 }
 

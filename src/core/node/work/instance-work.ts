@@ -1,10 +1,11 @@
 // How this node runs an instance, and what the end of its lease does to it.
 
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { endsWithLease, mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { hazardsOf } from '../../../model/lease/hazards.ts';
 import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease/lease-lost.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
@@ -37,7 +38,10 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
   return {
     ...{ primitive, shape },
     isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
-    isOnlyPaused: isInGate && !mayContinue && isOnlyPaused(state.config, id, state.level),
+    isOnlyPaused:
+      isInGate &&
+      !mayContinue &&
+      isOnlyPaused(state.config, id, state.level, hazardsOf(state, instance)),
     isKept: mayContinue,
     unitLimited: state.level < WRITTEN_LEVEL ? [] : unitLimitedActions(state.config, primitive),
     stopWithinMs: state.instance(instance, self)?.failed?.stopWithinMs,
@@ -78,7 +82,10 @@ export function roleAfter(
   const work = workOf(state, instance, self);
   if (work === undefined || !isBound(instance, work.shape)) return role;
   if (stopped === 'unpaused' && work.isOnlyPaused) return role;
-  if (beyondLease(work.primitive) !== undefined || (stopped !== 'incarnation' && work.isKept))
+  if (
+    beyondLeaseIn(state, work.primitive) !== undefined ||
+    (stopped !== 'incarnation' && work.isKept)
+  )
     return role;
   return work.isOnlyDemoted ? 'started' : 'stopped';
 }

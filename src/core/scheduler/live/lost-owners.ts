@@ -1,4 +1,4 @@
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import { mayOverlap, mayStillRun, waitsForProof } from '../../../model/fencing/takeover-needs.ts';
 import type { Reason } from '../../../model/reason.ts';
@@ -21,7 +21,8 @@ export function formerOwners(
     // The node joined again and was lost before its probe. It may have kept the instance, or got it by a migration.
     const mayBeThere =
       part.settings.migrate ||
-      (beyondLease(part.primitive) !== undefined && needsProofOf(situation, part, node));
+      (beyondLeaseIn(situation.facts, part.primitive) !== undefined &&
+        needsProofOf(situation, part, node));
     const isWorker = situation.config.nodes[node.id]?.role !== 'witness';
     const isUnprobed = mayBeThere && isWorker && local.state === 'unknown';
     return (
@@ -53,6 +54,6 @@ export function waitForLost(
 }
 
 /** Whether it waits for the proof that the node is off, not only for the end of its lease. */
-function needsProofOf({ config }: Situation, part: Part, { id }: NodeView): boolean {
-  return waitsForProof(part, config.options, canBeFenced(config.fencing, id));
+function needsProofOf({ config, facts }: Situation, part: Part, { id }: NodeView): boolean {
+  return waitsForProof(part, config.options, canBeFenced(config.fencing, id), facts);
 }

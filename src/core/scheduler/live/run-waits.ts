@@ -65,7 +65,7 @@ class RunWaits {
     const { presence, behind } = this.#nodeOf(rival);
     if (presence !== 'joined') {
       const isEnding = presence === 'lost' && !isOutside(rival);
-      const isProofNeeded = !isEnding || awaitsProof(this.#facts.config, wanted, rival);
+      const isProofNeeded = !isEnding || awaitsProof(this.#facts, wanted, rival);
       const proof = isProofNeeded && ({ needsProof: true } as const);
       return this.#hold(draft, { rule: 'waits-for-lost-node', resource, node, ...proof });
     }
@@ -180,6 +180,7 @@ function factsOf({ config, facts }: Situation, runs: readonly RunRecord[]): RunF
   return {
     config,
     level: facts.level ?? 1,
+    hazards: facts.hazards,
     member: (node) => facts.members.find((member) => member.node === node),
     concerning(resource: ResourceId): readonly RunRecord[] {
       // Most plans start nothing.

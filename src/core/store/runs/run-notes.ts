@@ -1,6 +1,6 @@
 /** How orders, answers and probes begin, change and end the record of a run. */
 
-import { beyondLease } from '../../../model/agents/beyond-lease.ts';
+import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isOnlyDemoted } from '../../../model/lease/lease-lost.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
@@ -95,10 +95,10 @@ function outsideCustody({ runs }: State, place: Place): Custody {
   return runs.definitions.has(keyOf(place)) ? 'released' : 'foreign';
 }
 
-function ownCustody({ config, runs }: State, place: Place): Custody {
+function ownCustody({ config, runs, hazards }: State, place: Place): Custody {
   const definition = runs.definitions.get(keyOf(place));
   if (config === undefined || definition === undefined) return 'gate';
-  if (beyondLease(definition) !== undefined) return 'beyond';
+  if (beyondLeaseIn({ hazards }, definition) !== undefined) return 'beyond';
   if (isExclusive(place.instance)) return 'gate';
   const shape = runs.last(keyOf(place))?.former?.shape ?? cloneShapeOf(config, definition.id);
   const isInGate = isBound(place.instance, shape) && !isOnlyDemoted(config, definition, shape);

@@ -87,7 +87,7 @@ export function wouldAfterLoss(
     if (!hasQuorum && !isRace) return nothing(`${self} had no quorum without ${peer}`);
     if (!isRace && mayOverlap(settings, level)) return { ...would, atMs: lostMs };
     const atMs = givenUpMs + selfStopMs + marginMs(options.detectMaxMs, selfStopMs);
-    if (!isRace && !waitsForProof({ primitive, settings }, options, isFenceable))
+    if (!isRace && !waitsForProof({ primitive, settings }, options, isFenceable, state))
       return { ...would, atMs };
     if (!isFenceable) return nothing(`it needs a confirmation that ${peer} is off`);
     return { ...would, atMs: isRace ? givenUpMs : atMs, why: `or later, when ${peer} is fenced` };
