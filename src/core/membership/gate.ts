@@ -150,6 +150,16 @@ export class Gate {
     return this.#ask({ ...state, isPause: true }, selfStopMs, now);
   }
 
+  /**
+   * H1: a killed process still waits, and half of the time until the reset is over. It may wait for a frozen one, as the user
+   * of a FUSE file system does, so the whole gate must be killed now. An answer from before a stall does not count.
+   */
+  isPauseStuck(now: Instant, selfStopMs: number): boolean {
+    const state = this.#state;
+    if (state.kind !== 'closing' || !state.isPause || state.resetAt === undefined) return false;
+    return msBetween(now, state.resetAt) <= selfStopMs / 4 && msBetween(state.askAt, now) <= askMs;
+  }
+
   /** H7: a paused gate passes to the next incarnation. The pause must be confirmed again, because it spares less. */
   passOn(incarnation: Incarnation, selfStopMs: number, now: Instant): GateAction {
     const state = closing(incarnation, now, selfStopMs, now);

@@ -63,6 +63,15 @@ export interface Pause {
   readonly kills: boolean;
 }
 
+/** The `commandPermits` of a gate, by what one pass does with them. */
+export interface PermitTargets {
+  /** They return with the thaw. */
+  readonly paused: readonly string[];
+  readonly ended: readonly string[];
+  /** The stop is not complete while one of these exists. */
+  readonly awaited: readonly string[];
+}
+
 /** What the heart process must do, in this order. */
 export type HeartEffect =
   | { readonly kind: 'send'; readonly to: NodeId; readonly link: LinkId; readonly packet: Packet }
@@ -89,9 +98,14 @@ export type HeartEffect =
       readonly addresses: readonly HeldAddress[];
       /** The gate is paused: the signal is only for `controlGroups`, and for the instances that the pause excepts. */
       readonly pause?: Pause;
+      readonly permits?: PermitTargets;
     }
   /** Opens a paused gate, and lets its processes continue. It does nothing to a gate that is open. */
-  | ({ readonly kind: 'thaw-gate'; readonly controlGroups: readonly string[] } & OpenedGate)
+  | ({
+      readonly kind: 'thaw-gate';
+      readonly controlGroups: readonly string[];
+      readonly permits?: readonly string[];
+    } & OpenedGate)
   | { readonly kind: 'set-address'; readonly request: number; readonly held: HeldAddress }
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
   /** Takes the lifetime from those that are set, so that they stay without a heart. Answered by `addresses-released`. */

@@ -75,6 +75,12 @@ export interface GuardEntry {
   readonly instance: InstanceId;
   /** Control groups to kill that lie outside the gate's own group (systemd units). */
   readonly controlGroups: readonly string[];
+  /** Files without which systemd runs no command of its units. The heart takes them away with the lease. */
+  readonly commandPermits?: readonly string[];
+  /** Its units have commands for their stop. Those may run until the kill, unless the agent has seen them end before. */
+  readonly cleansUp?: true;
+  /** systemd has not answered this agent yet, so the groups and permits of earlier plans still count. */
+  readonly isIncomplete?: true;
   /**
    * The agent demotes it when the gate is shut, and then removes it from the
    * plan. The heart kills it only if that is late.

@@ -19,7 +19,7 @@ import type {
 import { Lease } from './lease.ts';
 import { never, sooner } from './never.ts';
 import type { Incarnation } from './packet.ts';
-import { groupsOf, StopPlan, targetsOf } from './stop-plan.ts';
+import { groupsOf, permitsOf, StopPlan, targetsOf } from './stop-plan.ts';
 import { TicketDeadlines } from './ticket-deadlines.ts';
 
 /** Watchdog devices count in seconds. */
@@ -475,6 +475,7 @@ export class LeaseGuard {
     this.arming.follow(this.isClosing || this.#gate.isInPause || this.#isThawing);
     for (const keeps of [false, true]) {
       const gate = this.#gateOf(keeps);
+      if (gate.isPauseStuck(now, this.#selfStopMs)) this.#shut(keeps, now, now);
       if (now < gate.due()) continue;
       const own = gate.incarnation === this.lease.incarnation && !this.#lost;
       const until =
@@ -571,7 +572,13 @@ export class LeaseGuard {
     const { incarnation } = this.lease;
     const gate = this.#names.opened(incarnation, false);
     this.#isThawing = false;
-    this.#out.push({ kind: 'thaw-gate', ...gate, controlGroups: groupsOf(this.#plan(false)) });
+    const [controlGroups, permits] = [groupsOf(this.#plan(false)), permitsOf(this.#plan(false))];
+    this.#out.push({
+      kind: 'thaw-gate',
+      ...gate,
+      controlGroups,
+      ...(permits.length > 0 && { permits }),
+    });
     this.#out.toAgent({ kind: 'gate', incarnation, open: true });
     if (this.#resumed === undefined) return;
     // H7 has killed all others. The next end of the lease must not stop a unit that is no longer this node's.
@@ -667,6 +674,7 @@ export class LeaseGuard {
         break;
       }
       case 'reset':
+        this.endPause(now);
         this.#out.push({ kind: 'reset-host', reason: action.reason });
         break;
       default:

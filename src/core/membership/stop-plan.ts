@@ -3,7 +3,10 @@ import type { GateAction } from './gate.ts';
 import type { HeartEffect } from './heart-machine.ts';
 import type { AgentToHeart, GuardEntry } from './heart-protocol.ts';
 
-type Targets = Pick<HeartEffect & { kind: 'put-down' }, 'controlGroups' | 'spared' | 'pause'>;
+type Targets = Pick<
+  HeartEffect & { kind: 'put-down' },
+  'controlGroups' | 'spared' | 'pause' | 'permits'
+>;
 
 /** What the heart must stop or freeze with each gate, in addition to the gate's own control group. */
 export class StopPlan {
@@ -35,6 +38,7 @@ export class StopPlan {
   ): void {
     // A stop that has begun is finished, also if the log has forgotten the instance. Only a demotion may end it.
     const isEnding = (entry: GuardEntry): boolean => isHeld?.(entry) === true && !entry.demotes;
+    const earlier = new Map(this.all.map((entry) => [entry.instance, entry]));
     const taken = this.#entries.filter((entry) => this.#sentBy !== connection || isEnding(entry));
     const names = new Set(taken.map(({ instance }) => instance));
     const others = this.#inherited.filter(({ instance }) => !names.has(instance));
@@ -44,7 +48,9 @@ export class StopPlan {
     this.#sentBy = connection;
     // An agent that lags behind may name an earlier run of the same instance.
     const newer = new Map(this.#inherited.map((entry) => [entry.instance, entry.knownFrom]));
-    this.#entries = entries.map((entry) => {
+    this.#entries = entries.map((given) => {
+      const keepsEarlier = given.isIncomplete === true || isEnding(given);
+      const entry = keepsEarlier ? withEarlier(given, earlier.get(given.instance)) : given;
       const before = newer.has(entry.instance) ? newer.get(entry.instance) : index;
       if (index === undefined || before === undefined) return entry;
       return { ...entry, knownFrom: Math.max(index, before) };
@@ -59,6 +65,17 @@ export class StopPlan {
   }
 }
 
+/** Whatever the heart has frozen or signalled stays in the plan until it is thawed or has ended. */
+function withEarlier(entry: GuardEntry, earlier: GuardEntry | undefined): GuardEntry {
+  if (earlier === undefined) return entry;
+  const commandPermits = [...new Set(permitsOf([earlier, entry]))];
+  return {
+    ...entry,
+    controlGroups: [...new Set(groupsOf([earlier, entry]))],
+    ...(commandPermits.length > 0 && { commandPermits }),
+  };
+}
+
 /** What one pass over a gate does with the entries of that gate. */
 export function targetsOf(
   entries: readonly GuardEntry[],
@@ -71,12 +88,24 @@ export function targetsOf(
   const ended = entries.filter((entry) => pause === undefined || !continues(entry));
   const controlGroups = groupsOf(ended.filter((entry) => !isSpared(entry)));
   const spared = groupsOf(ended.filter(isSpared));
-  if (pause === undefined) return { controlGroups, spared };
+  const isAwaited = ({ cleansUp, keeps }: GuardEntry): boolean =>
+    cleansUp === true && keeps !== true && signal === 'term';
+  const permits = {
+    paused: pause === undefined ? [] : permitsOf(entries.filter(continues)),
+    ended: permitsOf(ended.filter((entry) => !isAwaited(entry))),
+    awaited: permitsOf(ended.filter(isAwaited)),
+  };
+  const targets = { controlGroups, spared, ...(permitsOf(entries).length > 0 && { permits }) };
+  if (pause === undefined) return targets;
   const frozen = groupsOf(entries.filter(continues));
   const except = ended.map(({ instance }) => instance);
-  return { controlGroups, spared, pause: { ...pause, controlGroups: frozen, except, only } };
+  return { ...targets, pause: { ...pause, controlGroups: frozen, except, only } };
 }
 
 export function groupsOf(entries: readonly GuardEntry[]): readonly string[] {
   return entries.flatMap(({ controlGroups }) => controlGroups);
+}
+
+export function permitsOf(entries: readonly GuardEntry[]): readonly string[] {
+  return entries.flatMap(({ commandPermits = [] }) => commandPermits);
 }

@@ -126,6 +126,28 @@ describe('the reset of a host', () => {
 });
 
 describe('a paused gate', () => {
+  it.each([
+    [false, 375],
+    [true, undefined],
+  ])(
+    'H1: with a killed process that is harmless (%s), it is given up before the reset at %s',
+    (isHarmless, atMs) => {
+      const gate = open();
+      gate.pause(instant(0), 500, instant(0));
+      const stuck = [];
+      for (let due = gate.due(); due < 500; due = gate.due()) {
+        if (gate.isPauseStuck(due, 500)) stuck.push(due);
+        gate.check(due, longAgo, 500);
+        gate.progress(
+          7,
+          { left: ['writer'], isPause: true, isHarmless: isHarmless && due >= 250 },
+          due,
+        );
+      }
+      expect(stuck[0]).toBe(atMs);
+    },
+  );
+
   const frozen = { left: [], isPause: true };
 
   it('opens only when the freeze is confirmed, and only for its incarnation', () => {
