@@ -157,7 +157,9 @@ export class Agent {
               this.#streams.linkState(peer, link, up, rttMs, lossPercent);
           }
         }
+        this.#guards.fromHeart(message);
         this.#driver.feed({ kind: 'heart', message });
+        this.#ports.fromHeart(message);
         if (message.kind === 'view') this.#ports.viewed(message.view);
         if (message.kind === 'ping') shareWakeUp();
         if (message.kind === 'hello' && message.shut)
@@ -174,12 +176,19 @@ export class Agent {
       commandSocket,
     });
     const gate = openGates(directories.run);
+    this.#guards = new GuardUnits({
+      units: () => this.#resources.units,
+      cells: (instance) => gate.sharedGroup(instance),
+      isDisarmed: () => this.#machine.state.disarmed !== undefined,
+      send: (guard) => this.#heart.send(guard),
+    });
     this.#resources = new Resources({
       ...(commandDirectory === undefined ? {} : { commandDirectory }),
       gate,
       runDirectory: directories.run,
       node: node.node,
       heart: this.#heart,
+      unitGuard: this.#guards,
       onEvent: (event) => {
         for (const input of resourceInputs(event, this.#machine.state.config))
           this.#driver.feed(input);
@@ -188,14 +197,6 @@ export class Agent {
         const common = { kind: 'set-attribute', node: node.node, scope: 'incarnation' } as const;
         this.#request({ ...common, name, value, by: instance }, () => {});
       },
-    });
-    this.#guards = new GuardUnits({
-      controlGroups: (unit) =>
-        hasSystemd()
-          ? this.#resources.controlGroups({ kind: 'systemd', unit })
-          : Promise.resolve([]),
-      cells: (instance) => gate.sharedGroup(instance),
-      send: (guard) => this.#heart.send(guard),
     });
     this.#ports = new FeaturePorts(
       {
@@ -522,7 +523,7 @@ export class Agent {
       case 'prepare':
         return this.#resources.prepare(this.#withCluster(effect.operation));
       case 'invite-units':
-        return this.#resources.inviteUnits(effect.units);
+        return this.#resources.units.invite(effect.units);
       case 'watch':
         // It begins by itself with each start and monitor that goes well.
         if (!effect.on) this.#resources.unwatch(effect.instance);
@@ -689,7 +690,7 @@ export class Agent {
     const { config, configVersion, disarmed } = this.#machine.state;
     this.#preparedVersion = disarmed === undefined ? configVersion : 0;
     if (!hasSystemd() || disarmed !== undefined) return;
-    this.#resources.prepareUnits(clusterUnits(config, incarnation)).catch((error: unknown) => {
+    this.#resources.units.prepare(clusterUnits(config, incarnation)).catch((error: unknown) => {
       journal('warning', `agent: systemd units could not be prepared: ${error}`);
     });
   }

@@ -5,7 +5,7 @@ import { gateNumber } from '../model/lease/gate-number.ts';
 import { isKept } from '../model/lease/lease-lost.ts';
 import { cloneShapeOf, isBound } from '../model/resources/clone-shape.ts';
 import { allPrimitives } from '../model/resources/resources.ts';
-import type { GatedUnit } from '../runtime/resources/systemd.ts';
+import type { GatedUnit } from '../runtime/systemd/systemd-units.ts';
 
 /** The systemd units of a configuration, with the gates that bound their starts on a node. */
 export function clusterUnits(

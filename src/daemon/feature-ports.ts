@@ -1,7 +1,7 @@
 import type { Topic } from '../api/declared/declaration.ts';
 import type { ApiResponse } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
-import type { HeartView } from '../core/membership/heart-protocol.ts';
+import type { HeartToAgent, HeartView } from '../core/membership/heart-protocol.ts';
 import * as features from '../features/ports.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
@@ -42,6 +42,10 @@ export class FeaturePorts {
   changed(topic: Topic): void {
     if (this.#isPaused()) this.#missed.add(topic);
     else for (const port of this.#ports) port.changed?.(topic);
+  }
+
+  fromHeart(message: HeartToAgent): void {
+    for (const port of this.#ports) port.fromHeart?.(message);
   }
 
   viewed(view: HeartView): void {

@@ -1,9 +1,7 @@
-import { join } from 'node:path';
-import type { AgentToHeart, GuardEntry } from '../core/membership/heart-protocol.ts';
-import { unitName } from '../model/agents/unit-name.ts';
+import { isSameData } from '../base/same-data.ts';
+import type { AgentToHeart, GuardEntry, HeartToAgent } from '../core/membership/heart-protocol.ts';
 import { type InstanceId, instanceId } from '../model/ids.ts';
-import { findUnifiedMount } from '../runtime/gate/control-group.ts';
-import { journal } from '../runtime/journal.ts';
+import type { SystemdUnits, UnitGuard } from '../runtime/systemd/systemd-units.ts';
 
 type Guard = AgentToHeart & { readonly kind: 'guard' };
 
@@ -11,86 +9,93 @@ type Guard = AgentToHeart & { readonly kind: 'guard' };
 const unitPrefix = 'unit:';
 /** … and what runs of an instance outside the gate. */
 const cellsPrefix = 'cells:';
-/** No gate opens before its guard plan is there, so a systemd that does not answer is not waited for. */
-const patienceMs = 2000;
 
 export interface GuardUnitsOptions {
-  /** The control groups of a unit, as directories. */
-  readonly controlGroups: (unit: string) => Promise<readonly string[]>;
+  readonly units: () => Pick<SystemdUnits, 'reachOf' | 'endWithLease'>;
   /** The control group of an instance outside the gate; undefined without control groups. */
   readonly cells: (instance: InstanceId) => string | undefined;
+  readonly isDisarmed: () => boolean;
   readonly send: (guard: Guard) => void;
-  readonly patienceMs?: number;
 }
 
-/** Guard plans on their way to the heart: it kills directories, and only systemd knows those of its units. */
-export class GuardUnits {
+/**
+ * Stop plans on their way to the heart. The machine names units, and the heart needs their directories. A plan is sent again
+ * whenever the table of units changes those, so no plan waits for systemd.
+ */
+export class GuardUnits implements UnitGuard {
   readonly #options: GuardUnitsOptions;
-  #last: Promise<void> | undefined;
+  #plan: Guard | undefined;
+  #sent: Guard | undefined;
+  /** The heart answers each plan once, and in order. */
+  readonly #unanswered: PromiseWithResolvers<void>[] = [];
+  #resend: NodeJS.Immediate | undefined;
+  #isPaused = false;
+  /** The units whose stop was reported since the gate was last open. */
+  readonly #ended = new Set<string>();
 
   constructor(options: GuardUnitsOptions) {
     this.#options = options;
   }
 
-  /** Plans are sent in the order in which they came. */
-  send(given: Guard): void {
-    const guard = { ...given, entries: given.entries.map((entry) => this.#withCells(entry)) };
-    const names = guard.entries.flatMap(({ controlGroups }) => controlGroups.filter(isUnit));
-    if (this.#last === undefined && names.length === 0) {
-      this.#options.send(guard);
-      return;
-    }
-    const before = this.#last;
-    const sent = this.#resolve(guard).then(async (resolved) => {
-      await before;
-      this.#options.send(resolved);
-      if (this.#last === sent) this.#last = undefined;
-    });
-    this.#last = sent;
+  send(plan: Guard): void {
+    this.#plan = plan;
+    this.#sent = undefined;
+    this.#flush();
+    if (this.#isPaused) this.#endUnits();
   }
 
-  #withCells(entry: GuardEntry): GuardEntry {
+  changed(): void {
+    this.#resend ??= setImmediate(() => this.#flush());
+  }
+
+  async settled(): Promise<void> {
+    if (this.#resend !== undefined) this.#flush();
+    await this.#unanswered.at(-1)?.promise;
+  }
+
+  /** Call it before the machine gets the message. */
+  fromHeart(message: HeartToAgent): void {
+    if (message.kind === 'guarded') this.#unanswered.shift()?.resolve();
+    if (message.kind !== 'gate') return;
+    this.#isPaused = message.pause === 'begins';
+    if (message.open) this.#ended.clear();
+    else this.#endUnits();
+  }
+
+  #endUnits(): void {
+    if (this.#options.isDisarmed()) return;
+    for (const [at, entry] of this.#plan?.entries.entries() ?? []) {
+      const unit = unitIn(entry);
+      const isInReach = this.#sent?.entries[at]?.commandPermits !== undefined;
+      const isSpared = entry.keeps === true || (this.#isPaused && entry.stops !== true);
+      if (unit === undefined || !isInReach || isSpared || this.#ended.has(unit)) continue;
+      this.#ended.add(unit);
+      this.#options.units().endWithLease(unit);
+    }
+  }
+
+  #flush(): void {
+    clearImmediate(this.#resend);
+    this.#resend = undefined;
+    if (this.#plan === undefined) return;
+    const guard = { ...this.#plan, entries: this.#plan.entries.map((it) => this.#resolved(it)) };
+    if (isSameData(guard, this.#sent)) return;
+    this.#sent = guard;
+    this.#unanswered.push(Promise.withResolvers());
+    this.#options.send(guard);
+  }
+
+  #resolved(entry: GuardEntry): GuardEntry {
+    const unit = unitIn(entry);
+    if (unit !== undefined) return { ...entry, ...this.#options.units().reachOf(unit) };
     const controlGroups = entry.controlGroups.flatMap((item) => {
       if (!item.startsWith(cellsPrefix)) return [item];
       return this.#options.cells(instanceId(item.slice(cellsPrefix.length))) ?? [];
     });
     return { ...entry, controlGroups };
   }
-
-  async #resolve(guard: Guard): Promise<Guard> {
-    const entries = guard.entries.map(async (entry) => {
-      const groups = await Promise.all(entry.controlGroups.map((item) => this.#groups(item)));
-      return { ...entry, controlGroups: groups.flat() };
-    });
-    return { ...guard, entries: await Promise.all(entries) };
-  }
-
-  async #groups(item: string): Promise<readonly string[]> {
-    if (!isUnit(item)) return [item];
-    const unit = item.slice(unitPrefix.length);
-    try {
-      return await inTime(
-        this.#options.controlGroups(unit),
-        this.#options.patienceMs ?? patienceMs,
-      );
-    } catch (error) {
-      const words = error instanceof Error ? error.message : String(error);
-      journal('warning', `agent: systemd does not report the control group of ${unit}: ${words}`);
-      // The default control group of a unit.
-      const mount = findUnifiedMount();
-      return mount === undefined ? [] : [join(mount, 'system.slice', unitName(unit))];
-    }
-  }
 }
 
-function isUnit(item: string): boolean {
-  return item.startsWith(unitPrefix);
-}
-
-async function inTime<T>(answer: Promise<T>, timeoutMs: number): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error('no answer in time')), timeoutMs);
-  });
-  return await Promise.race([answer, late]).finally(() => clearTimeout(timer));
+function unitIn({ controlGroups }: GuardEntry): string | undefined {
+  return controlGroups.find((item) => item.startsWith(unitPrefix))?.slice(unitPrefix.length);
 }

@@ -1,7 +1,7 @@
 import type { Topic } from '../api/declared/declaration.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { Ranked } from '../base/ranked.ts';
-import type { HeartView } from '../core/membership/heart-protocol.ts';
+import type { HeartToAgent, HeartView } from '../core/membership/heart-protocol.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
@@ -28,6 +28,8 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   look?(): void;
   /** The applied state has changed. */
   changed?(topic: Topic): void;
+  /** The heart has sent a message, which the machine has got already. */
+  fromHeart?(message: HeartToAgent): void;
   /** The heart has reported which peers it hears. */
   viewed?(view: HeartView): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason; with an `OperationResult`, it ends with that. */
@@ -68,7 +70,7 @@ export interface PortAround {
   readonly directories: NodeDirectories;
   readonly gate: Gate;
   readonly launcher: Resources['launcher'];
-  readonly resources: Pick<Resources, 'devices' | 'processesOf' | 'restartedAtMs'>;
+  readonly resources: Pick<Resources, 'devices' | 'processesOf' | 'restartedAtMs' | 'units'>;
   /** The directory with the commands of Pacemaker, for the PATH of scripts. */
   readonly commandDirectory: string | undefined;
   readonly state: () => ClusterState;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { dropInName, dropInText, needsPath, partMark } from '../runtime/resources/unit-ties.ts';
+import { dropInName, dropInText, needsPath, partMark } from '../runtime/systemd/unit-ties.ts';
 
 interface Places {
   /** Where the real commands may be. */

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { StopProgress } from '../core/membership/gate.ts';
 import type { HeartEffect } from '../core/membership/heart-machine.ts';
 import type { GateNumber } from '../model/lease/gate-number.ts';
@@ -8,6 +9,13 @@ import type { Gate } from '../runtime/gate/gate.ts';
 import { GatePauses } from '../runtime/gate/gate-pauses.ts';
 import type { MacAddresses } from '../runtime/gate/mac-addresses.ts';
 import { describeProcess } from '../runtime/gate/proc.ts';
+import {
+  endCommands,
+  mayRunCommands,
+  pauseCommands,
+  resumeCommands,
+} from '../runtime/systemd/command-permits.ts';
+import { locatedGroups } from '../runtime/systemd/unit-groups.ts';
 
 type PutDown = HeartEffect & { readonly kind: 'put-down' };
 
@@ -43,8 +51,9 @@ export class GateStops {
     this.#bare.clear();
   }
 
-  thaw(gate: GateNumber, controlGroups: readonly string[]): void {
-    this.#pauses?.thaw(gate, controlGroups);
+  thaw(gate: GateNumber, controlGroups: readonly string[], permits: readonly string[] = []): void {
+    for (const permit of permits) resumeCommands(permit);
+    this.#pauses?.thaw(gate, locatedGroups(controlGroups));
   }
 
   /** Addresses first: a request must not reach what is about to end. */
@@ -75,14 +84,29 @@ export class GateStops {
   #pass(effect: PutDown): StopProgress {
     const { gate, signal, controlGroups, pause } = effect;
     const spared = effect.spared.flatMap(processesBelow).map(describeProcess);
+    const commands = withdraw(effect.permits);
     if (pause !== undefined && this.#pauses !== undefined) {
-      const { left, isHarmless } = this.#pauses.freeze(effect, pause);
-      return { left: [...left, ...spared], isHarmless, isPause: true };
+      const { left, isHarmless } = this.#pauses.freeze(
+        { gate, signal, controlGroups: locatedGroups(controlGroups) },
+        { ...pause, controlGroups: locatedGroups(pause.controlGroups) },
+      );
+      return { left: [...left, ...spared, ...commands], isHarmless, isPause: true };
     }
     this.#pauses?.forget();
     const { left, isHarmless } = stopPass(this.#gates, gate, signal, controlGroups);
-    return { left: [...left, ...spared], isHarmless };
+    return { left: [...left, ...spared, ...commands], isHarmless };
   }
+}
+
+/** Returns the units that may still get a process. systemd may just be starting one with a permit that has gone in this pass. */
+function withdraw(permits: PutDown['permits']): readonly string[] {
+  if (permits === undefined) return [];
+  return [
+    ...permits.paused.filter(pauseCommands),
+    ...permits.ended.filter(endCommands),
+    // The agent ends the permit when systemd has stopped the unit.
+    ...permits.awaited.filter((permit) => mayRunCommands(permit) || endCommands(permit)),
+  ].map((permit) => basename(permit));
 }
 
 /** Signals the processes of a gate once. */
@@ -92,7 +116,8 @@ export function stopPass(
   signal: PutDown['signal'],
   controlGroups: readonly string[],
 ): StopProgress {
-  const left = gates.putDown(gate, signal, controlGroups);
+  const groups = locatedGroups(controlGroups);
+  const left = gates.putDown(gate, signal, groups);
   const isAsked = left.length > 0 && signal === 'kill';
-  return { left, isHarmless: isAsked && gates.areHarmless(gate, controlGroups) };
+  return { left, isHarmless: isAsked && gates.areHarmless(gate, groups) };
 }

@@ -193,6 +193,7 @@ export class HeartProcess {
       gates: this.#gate,
       writes: this.#deferredWrites,
       now: () => this.#clock.now(),
+      onOvertaken: () => process.exit(exitAgain),
     });
   }
 
@@ -400,12 +401,12 @@ export class HeartProcess {
         this.#gateOpen = true;
         return this.#gate.open(effect.gate);
       case 'put-down':
-        this.#guard?.endFormer();
+        this.#guard?.beforePass();
         this.#gateOpen ||= effect.pause !== undefined;
         this.#stops.signalled(effect.gate, effect.signal);
         return this.#gateStops.putDown(effect);
       case 'thaw-gate':
-        return this.#gateStops.thaw(effect.gate, effect.controlGroups);
+        return this.#gateStops.thaw(effect.gate, effect.controlGroups, effect.permits);
       case 'set-address': {
         const { request, held } = effect;
         this.#gateStops.expectAddress();

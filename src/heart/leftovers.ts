@@ -4,6 +4,7 @@ import { Gate, type GateAction } from '../core/membership/gate.ts';
 import type { GateNumber } from '../model/lease/gate-number.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { journal } from '../runtime/journal.ts';
+import { endCommands } from '../runtime/systemd/command-permits.ts';
 import { Clock } from '../runtime/time/clock.ts';
 import { stopPass } from './gate-stops.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
@@ -69,6 +70,7 @@ export class Leftovers {
     let actions: readonly GateAction[] = [
       gate.resumeClosing(incarnation, stop.at, selfStopMs, this.#clock.now()),
     ];
+    for (const permit of stop.commandPermits) endCommands(permit);
     while (!gate.isQuiet) {
       for (const action of actions) {
         if (action.kind === 'reset') this.#resetHost(this.#stops.reason(action.reason));

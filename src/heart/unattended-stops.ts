@@ -1,6 +1,7 @@
 import type { Instant } from '../base/instant.ts';
 import type { HeartMemory } from '../core/membership/heart-machine.ts';
 import { never, sooner } from '../core/membership/never.ts';
+import { groupsOf, permitsOf } from '../core/membership/stop-plan.ts';
 import { TicketDeadlines } from '../core/membership/ticket-deadlines.ts';
 import { type GateNumber, gateNumber, nameIn } from '../model/lease/gate-number.ts';
 import type { HeldAddress } from '../runtime/gate/addresses.ts';
@@ -12,6 +13,7 @@ export interface UnattendedStop {
   readonly at: Instant;
   /** Those outside the gate. Without an agent nothing can be demoted, so promoted copies are among them. */
   readonly controlGroups: readonly string[];
+  readonly commandPermits: readonly string[];
   readonly addresses: readonly HeldAddress[];
 }
 
@@ -25,7 +27,8 @@ export function unattendedStops(memory: HeartMemory, now: Instant): readonly Una
     return {
       gate: gateNumber(nameIn(memory, keeps) ?? memory.incarnation, keeps),
       at,
-      controlGroups: memory.guards.filter(inGate).flatMap((guard) => guard.controlGroups),
+      controlGroups: groupsOf(memory.guards.filter(inGate)),
+      commandPermits: permitsOf(memory.guards.filter(inGate)),
       addresses: memory.addresses.filter(inGate),
     };
   });

@@ -90,6 +90,7 @@ export function describePausedWriters(release: DebianRelease): void {
         expect(await processesOn(former)).toBe(writers.length);
         await former.exec(['timeout', '15', 'sh', '-c', line]);
         if (line === 'systemctl poweroff') await former.waitUntilOff(120_000);
+        else await former.execOrThrow(['timeout', '20', 'systemctl', 'show', '-p', 'Version']);
         await untilWritten(40, former);
       });
       if (line === 'systemctl poweroff') await former.powerOn();

@@ -1,6 +1,7 @@
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { unitOf } from '../../model/kinds/kinds.ts';
 import { isOverloaded } from '../../runtime/is-overloaded.ts';
 import { tcpCounters } from '../../runtime/tcp-counters.ts';
 import { costProtocol } from '../costs/model.ts';
@@ -92,7 +93,9 @@ class ExposedWatch implements Port {
     if (sockets === undefined) return;
     for (const { own, service } of watches) {
       const { hasListened } = own;
-      this.#report(own.listed(service, sockets, this.#portsOf(service), performance.now()));
+      const unit = unitOf(service.server.primitive.agent);
+      const units = unit === undefined ? [] : this.#around.resources.units.unitsIn(unit);
+      this.#report(own.listed(service, sockets, this.#portsOf(service), performance.now(), units));
       if (hasListened) continue;
       const sign = { resource: service.server.primitive.id, isOverloaded: isOverloaded() };
       this.#around.feed(

@@ -10,12 +10,13 @@ import { unattendedEnd, unattendedStops } from '../unattended-stops.ts';
 
 /** The grain of /proc/uptime. */
 const GRAIN_MS = 10;
-/** The line of times is overwritten in place, so it always has this length. */
+/** The lines of times are overwritten in place, so each always has this length. */
 const TIMES_CHARS = 40;
 
 /** What the guard stops, as lines for its shell: the variables of each gate, and the call. */
 export function guardPlan(memory: HeartMemory, gates: ControlGroupGate, now: Instant): string {
-  const lines = unattendedStops(memory, now).flatMap(({ gate, controlGroups, addresses }) => {
+  const lines = unattendedStops(memory, now).flatMap((stop) => {
+    const { gate, controlGroups, commandPermits, addresses } = stop;
     const { gateGroups, ownGroups, unitGroups, traces } = gates.places(gate, controlGroups);
     const macDevices = addresses.flatMap(({ device, virtualMac }) => (virtualMac ? device : []));
     return [
@@ -23,6 +24,7 @@ export function guardPlan(memory: HeartMemory, gates: ControlGroupGate, now: Ins
       assignment('gate_groups', gateGroups),
       assignment('own_groups', ownGroups),
       assignment('unit_groups', unitGroups),
+      assignment('permits', commandPermits),
       assignment('traces', traces),
       assignment('addresses', addresses.map(addressIdentity)),
       assignment('mac_devices', [...new Set(macDevices)]),
@@ -40,11 +42,12 @@ function assignment(name: string, items: readonly string[]): string {
 /**
  * When the guard shuts the normal and the kept gate, by /proc/uptime; -1: never. They are rounded up, so a heart that comes after the
  * guard has begun always finds that the time is over.
+ * @param passes how often the heart has worked on a stop, by which the guard sees that it is not stuck
  */
-export function guardTimes(memory: HeartMemory, now: Instant): string {
+export function guardTimes(memory: HeartMemory, now: Instant, passes: number): string {
   const offsetMs = uptime() * 1000 + GRAIN_MS - now;
   const times = [false, true]
     .map((keeps) => unattendedEnd(memory, keeps, now))
     .map((at) => (at === never ? -1 : Math.max(0, Math.ceil(at + offsetMs))));
-  return `${times.join(' ').padEnd(TIMES_CHARS)}\n`;
+  return `${times.join(' ').padEnd(TIMES_CHARS)}\n${`${passes}`.padEnd(TIMES_CHARS)}\n`;
 }

@@ -3,6 +3,7 @@ import { guardRouteRepair } from '../../runtime/routes/route-files.ts';
 /**
  * The program of the guard, in POSIX sh (docs/dev/adr/0132). It blocks on its standard input, which only the heart holds. Then it
  * reads the two files of `guard-plan.ts`, and does for each gate what `ControlGroupGate.putDown` does. It decides nothing.
+ * Meanwhile a child of it watches the times, and does the same if the heart lives but does not react to the end of the lease.
  *
  * Its settings are variables of the environment. Lists have one item a line, and times are ms of /proc/uptime.
  */
@@ -79,10 +80,32 @@ is_harmless() {
   done
 }
 
+# As locatedGroups in unit-groups.ts.
+locate_units() {
+  names=''
+  for group in $unit_groups; do [ -d "$group" ] || names=$names$IFS\${group##*/}; done
+  [ -z "$names" ] || for group in $(find "$mount" -mindepth 1 -type d ! -name '*.slice' -prune); do
+    name=\${group##*/}
+    name=\${name#_}
+    case $names$IFS in
+      *"$IFS$name$IFS"* | *"$IFS\${name%%@*}@.\${name##*.}$IFS"*) unit_groups=$unit_groups$IFS$group ;;
+    esac
+  done
+}
+
+# As endCommands in command-permits.ts.
+end_commands() {
+  files=''
+  for file in $permits; do
+    true >"$file.ended"
+    files=$files$IFS$file$IFS$file.paused
+  done
+  [ -z "$files" ] || rm -f $files
+}
+
 # Sets "left" if anything was still there that can do harm. A process gets TERM only once.
 put_down() {
   if [ "$1" = KILL ]; then
-    for group in $unit_groups; do echo 1 >"$group/cgroup.freeze"; done
     for group in $gate_groups $own_groups $unit_groups; do echo 1 >"$group/cgroup.kill"; done
   fi
   pids='' left=''
@@ -140,18 +163,62 @@ reset_host() {
   if [ -n "$reset_command" ]; then eval "$reset_command"; else [ -e "$reset_file" ] && printf b >"$reset_file"; fi
 }
 
+read_times() { { IFS=' ' read -r normal_at kept_at && read -r passes; } <"$times"; }
+
+is_unchanged() { read_times && [ "$normal_at $kept_at $passes" = "$seen" ]; }
+
+# The wait counts from now, so that the heart gets its turn when the whole host wakes up. It ends at the time of the kill.
+is_heart_stuck() {
+  clock
+  stuck_at=$((now + self_stop_ms / 2))
+  while [ "$now" -lt "$stuck_at" ]; do
+    wait_until $((stuck_at - now < 50 ? stuck_at : now + 50))
+    is_unchanged || return
+  done
+  locate_units
+  pids=''
+  for group in $gate_groups $own_groups $unit_groups; do add_below "$group"; done
+  add_escaped
+  [ -n "$pids$addresses$permits" ] || return
+  echo "$signature" >"$overtook"
+  is_unchanged || { true >"$overtook"; return 1; }
+}
+
+watch_heart() {
+  while clock && kill -0 $$; do
+    next=$((now + 500))
+    if read_times; then
+      seen="$normal_at $kept_at $passes"
+      for at in $normal_at $kept_at; do [ "$at" -le "$now" ] || [ "$at" -ge "$next" ] || next=$at; done
+      [ "$normal_at" -le "$now" ] || normal_at=-1
+      [ "$kept_at" -le "$now" ] || kept_at=-1
+      if [ "$normal_at$kept_at" != -1-1 ] && [ "$seen $normal_at $kept_at" != "$handled" ] && [ -e "$plan" ]; then
+        handled="$seen $normal_at $kept_at"
+        . "$plan"
+        wait
+        continue
+      fi
+    fi
+    ms=$((1000 + next - now))
+    sleep "0.\${ms#1}" 3>&-
+  done
+}
+
 stop_gate() {
   [ "$1" -ge 0 ] || return
   wait_until "$1"
+  [ -z "$seen" ] || is_heart_stuck || return
   ! is_replaced || return
   true >"$acted"
   echo 0 >"\${open%/*}/cgroup.max.descendants"
   rmdir "$open"
   remover='' killed='' kills=0
   [ -z "$addresses" ] || { remove_addresses & remover=$!; }
+  end_commands
+  locate_units
   kill_at=$(($1 - late_ms + self_stop_ms / 2))
   [ "$now" -ge "$kill_at" ] || put_down TERM
-  say 4 'stopping all exclusive resources: their lease has ended, and no heart is running'
+  say 4 'stopping all exclusive resources: their lease has ended, and no heart is working'
   wait_until "$kill_at"
   reset_at=$((now + self_stop_ms / 2))
   until is_replaced; do
@@ -169,7 +236,9 @@ stop_gate() {
   done
 }
 
+watch_heart &
 read -r _
+kill -s KILL $!
 IFS=' ' read -r normal_at kept_at <"$times" && . "$plan"
 wait
 `;

@@ -24,6 +24,7 @@ import { memoryPath, memorySignature } from '../heart-memory.ts';
 import { kernelLogVariable } from '../kernel-log.ts';
 import { inRealTime } from '../real-time.ts';
 import { isShortage } from '../start-problem.ts';
+import { unattendedEnd } from '../unattended-stops.ts';
 import { guardPlan, guardTimes } from './guard-plan.ts';
 import { enterScope } from './guard-scope.ts';
 import { guardScript } from './guard-script.ts';
@@ -36,10 +37,12 @@ export interface GuardOptions {
   readonly gates: ControlGroupGate;
   readonly writes: DeferredWrites;
   readonly now: () => Instant;
+  /** This heart was stuck, and the guard has shut its gates. It must exit now: the next heart finds the lease ended. */
+  readonly onOvertaken: () => void;
 }
 
 /**
- * The heart's side of the guard: a shell that stops the exclusive resources if the lease ends while no heart runs (R10). Each heart
+ * The heart's side of the guard: a shell that stops the exclusive resources if the lease ends while no heart works (R10). Each heart
  * starts its own, which acts only as long as the saved memory is that of its heart (docs/dev/adr/0132).
  */
 export class Guard {
@@ -49,6 +52,9 @@ export class Guard {
   #plan: string | undefined;
   #timesFile: number | undefined;
   #hasEndedFormer = false;
+  #passes = 0;
+  /** The earliest time in the file of the guard. */
+  #dueAt: number = Number.POSITIVE_INFINITY;
 
   constructor(options: GuardOptions) {
     this.#options = options;
@@ -68,6 +74,7 @@ export class Guard {
     const over = (): void => {
       if (this.#shell !== shell) return;
       this.#shell = undefined;
+      endGroup(shell.pid);
       journal('warning', 'heart: the guard of the lease has ended; starting it again');
       setTimeout(() => this.start(), AGAIN_MS).unref();
     };
@@ -97,16 +104,19 @@ export class Guard {
     this.#writeTimes();
   }
 
+  /** Call it before each pass of a stop or pause. */
+  beforePass(): void {
+    this.#endFormer();
+    this.#passes += 1;
+    this.#writeTimes();
+  }
+
   /** Also before this heart stops anything: no late step of a former guard may hit a gate that opens again. */
-  endFormer(): void {
+  #endFormer(): void {
     if (this.#hasEndedFormer) return;
     this.#hasEndedFormer = true;
     for (const pid of runningGuards(this.#options.directories.run)) {
-      try {
-        if (pid !== this.#shell?.pid) process.kill(-pid, 'SIGKILL');
-      } catch {
-        // It has just ended.
-      }
+      if (pid !== this.#shell?.pid) endGroup(pid);
     }
     if (!existsSync(this.#path('acted'))) return;
     rmSync(this.#path('acted'), { force: true });
@@ -121,7 +131,7 @@ export class Guard {
     const scope = this.#options.gates.containerScope?.replace(/containers(?=\.scope$)/, 'guard');
     for (let tries = 0; this.#shell?.pid === pid; tries += 1) {
       const trouble = scope === undefined ? undefined : await enterScope(scope, pid);
-      this.endFormer();
+      this.#endFormer();
       if (trouble === undefined) return;
       // The first try may meet a scope that is just ending.
       if (tries === 1) journal('warning', `heart: the guard of the lease has no scope: ${trouble}`);
@@ -131,17 +141,25 @@ export class Guard {
 
   /** In place, which needs no room after the first time. */
   #writeTimes(): void {
-    if (this.#memory === undefined) return;
+    const memory = this.#memory;
+    if (memory === undefined) return;
     try {
       this.#timesFile ??= openSync(
         this.#path('times'),
         constants.O_WRONLY | constants.O_CREAT,
         0o600,
       );
-      writeSync(this.#timesFile, guardTimes(this.#memory, this.#options.now()), 0);
+      writeSync(this.#timesFile, guardTimes(memory, this.#options.now(), this.#passes), 0);
     } catch (error) {
       if (!isShortage(error)) throw error;
     }
+    // The guard writes its mark and then reads the times. Here the order is the reverse, so one of the two sees the other.
+    const now = this.#options.now();
+    if (now >= this.#dueAt && readText(this.#path('overtook'))?.trim() === memorySignature) {
+      journal('error', 'heart: restarting, because it was stuck when the lease ended');
+      this.#options.onOvertaken();
+    }
+    this.#dueAt = Math.min(unattendedEnd(memory, false, now), unattendedEnd(memory, true, now));
   }
 
   #environment(): NodeJS.ProcessEnv {
@@ -154,7 +172,7 @@ export class Guard {
       ['signature', memorySignature],
       // That one stays while the run directory is full.
       ['former_signature', /^.*(?=\n)/.exec(readText(memoryPath(run)) ?? '')?.[0]],
-      ...['plan', 'times', 'acted'].map((name) => [name, this.#path(name)]),
+      ...['plan', 'times', 'acted', 'overtook'].map((name) => [name, this.#path(name)]),
       ['mount', findUnifiedMount()],
       ['safer_killed', [...saferKilled].join('\n')],
       ['local_waits', localWaits],
@@ -167,6 +185,15 @@ export class Guard {
 
   #path(name: string): string {
     return join(this.#options.directories.run, `guard-${name}`);
+  }
+}
+
+/** Kills a guard together with its children. */
+function endGroup(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+  } catch {
+    // They have just ended.
   }
 }
 

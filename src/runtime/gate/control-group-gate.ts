@@ -14,6 +14,7 @@ import {
 } from './control-group.ts';
 import { type Descendants, startsNothing } from './descendants.ts';
 import { EscapedCell } from './escaped-cell.ts';
+import { killUnit } from './freezer.ts';
 import {
   type Cell,
   type Gate,
@@ -64,6 +65,8 @@ export class ControlGroupGate implements Gate {
     GateNumber,
     { readonly signal: PutDownSignal; readonly atMs: number }
   >();
+  /** The groups of units that have got SIGTERM since a gate has opened, each with its gate. */
+  readonly #terminated = new Map<string, GateNumber>();
 
   constructor(root: string, descendants: Descendants, containerScope?: string) {
     this.containerScope = containerScope;
@@ -82,6 +85,7 @@ export class ControlGroupGate implements Gate {
     const made = makeGroup(directory) && writeControl(directory, 'cgroup.max.descendants', 'max');
     assert(made && makeGroup(join(directory, openName)), `the gate ${directory} cannot be opened`);
     this.#looks.delete(gate);
+    this.#terminated.clear();
   }
 
   putDown(
@@ -92,19 +96,7 @@ export class ControlGroupGate implements Gate {
     const directories = this.#directories(gate);
     writeControl(this.#directory(gate), 'cgroup.max.descendants', '0');
     for (const directory of directories) removeEmptyBelow(directory);
-    if (signal === 'kill') {
-      for (const directory of directories) killGroup(directory);
-      for (const group of controlGroups) {
-        // Processes that systemd still puts into it after this moment stand still until the next pass kills them. Our
-        // own are used again, and late processes there are no danger (`sharedGroup`).
-        if (!this.#isOwn(group)) writeControl(group, 'cgroup.freeze', '1');
-        killGroup(group);
-      }
-    } else {
-      for (const group of [...directories, ...controlGroups]) {
-        for (const pid of processesBelow(group)) putDownProcess(pid, signal);
-      }
-    }
+    this.signalGroups(gate, signal, [...directories, ...controlGroups]);
     const left = this.#leftInGroups(gate, controlGroups);
     if (left.length > 0 && !this.#isLookDue(gate, signal)) return left;
     const escaped = this.escapedFrom(gate, controlGroups);
@@ -112,6 +104,17 @@ export class ControlGroupGate implements Gate {
     // Processes that were found count as remaining even if they have ended by now: one may have forked, so the next
     // search must find none.
     return [...left, ...escaped.map(describeProcess)];
+  }
+
+  /** A unit gets SIGTERM only once: the processes that appear in it afterwards are the commands of its stop. */
+  signalGroups(gate: GateNumber, signal: PutDownSignal, groups: readonly string[]): void {
+    for (const group of groups) {
+      if (signal === 'kill') killUnit(group);
+      if (signal === 'kill' || this.#terminated.get(group) === gate) continue;
+      if (this.#roots.every((root) => !group.startsWith(`${root}/`)))
+        this.#terminated.set(group, gate);
+      for (const pid of processesBelow(group)) putDownProcess(pid, signal);
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ import { basename, dirname, join } from 'node:path';
 import {
   childGroups,
   findUnifiedMount,
+  killGroup,
   makeGroup,
   processesBelow,
   processesIn,
@@ -9,13 +10,15 @@ import {
   writeControl,
 } from './control-group.ts';
 import { isHarmless } from './harmless.ts';
-import { readText } from './proc.ts';
+import { processStat, readText } from './proc.ts';
 
 /**
  * Processes in a group of another program wait in a frozen child group with this name. Its parent keeps counting and limiting
- * them, and cannot wake them: systemd thaws a unit before it stops or reloads it.
+ * them, and cannot wake them: systemd thaws a unit before it stops or reloads it. The parent itself is never frozen, because
+ * systemd 256 and later creates its children in that group and waits until they have run.
  */
 const holdName = 'holdfast-paused';
+const holdRounds = 3;
 
 /** Freezes a group. Returns its processes that may still act. */
 export function freezeGroup(group: string): readonly number[] {
@@ -35,9 +38,35 @@ export function thawGroup(group: string): void {
 
 /** The same as `freezeGroup` for the group of a unit. */
 export function freezeUnit(group: string): readonly number[] {
-  const acting = freezeGroup(group);
-  const loose = groupsBelow(group).flatMap((inner) => hold(inner, processesIn(inner)));
-  return [...new Set([...acting, ...loose])];
+  return groupsBelow(group).flatMap((inner) => {
+    // A process may fork until it is moved, so only a list that is read after the last move counts.
+    let loose = looseIn(inner);
+    for (let round = 0; loose.length > 0 && round < holdRounds; round += 1) {
+      hold(
+        inner,
+        loose.filter((pid) => !isBeingSpawned(pid)),
+      );
+      loose = looseIn(inner);
+    }
+    return [...loose, ...freezeGroup(join(inner, holdName))];
+  });
+}
+
+/** A process whose first thread has exited is still listed in the group that its other threads have left. */
+function looseIn(group: string): readonly number[] {
+  return readText(join(group, 'cgroup.threads')) ? processesIn(group) : [];
+}
+
+/** PID 1 is blocked until such a child has executed its program (posix_spawn(3)). */
+function isBeingSpawned(pid: number): boolean {
+  const stat = processStat(pid);
+  return stat?.parent === 1 && stat.name === 'systemd';
+}
+
+/** Kills the processes of a unit without letting them run, and removes the frozen groups that are empty by now. */
+export function killUnit(group: string): void {
+  killGroup(group);
+  for (const inner of groupsBelow(group)) removeGroup(join(inner, holdName));
 }
 
 /** Whether `freezeUnit` holds processes of a unit. */
@@ -45,6 +74,7 @@ export function isHeld(group: string): boolean {
   return groupsBelow(group).some((inner) => isToFreeze(join(inner, holdName)));
 }
 
+/** A heart of an earlier release has frozen the unit's own group too. */
 export function thawUnit(group: string): void {
   for (const inner of groupsBelow(group)) release(inner);
   thawGroup(group);
@@ -64,6 +94,17 @@ export function freezeProcesses(pids: readonly number[]): readonly number[] {
 
 export function thawProcesses(pids: readonly number[]): void {
   for (const group of byGroup(pids).keys()) if (group !== undefined) release(group);
+}
+
+/** Those of the processes whose cgroup is frozen, or lies in a frozen one. */
+export function frozenAmong(pids: readonly number[]): readonly number[] {
+  const isFrozen = (group: string): boolean =>
+    isToFreeze(group) || (group !== '/' && isFrozen(dirname(group)));
+  return [...byGroup(pids)].flatMap(([group, some]) => {
+    if (group === undefined) return [];
+    const held = processesIn(join(group, holdName));
+    return isFrozen(group) ? some : some.filter((pid) => held.includes(pid));
+  });
 }
 
 /** Returns the processes that could not be moved. */

@@ -2,13 +2,7 @@ import { basename } from 'node:path';
 import type { StopProgress } from '../../core/membership/gate.ts';
 import type { HeartEffect, Pause } from '../../core/membership/heart-machine.ts';
 import type { GateNumber } from '../../model/lease/gate-number.ts';
-import {
-  childGroups,
-  killGroup,
-  processesBelow,
-  removeEmptyBelow,
-  removeGroup,
-} from './control-group.ts';
+import { childGroups, processesBelow, removeEmptyBelow, removeGroup } from './control-group.ts';
 import type { ControlGroupGate } from './control-group-gate.ts';
 import {
   freezeGroup,
@@ -43,6 +37,8 @@ export class GatePauses {
   freeze(pass: Pass, pause: Pause): StopProgress {
     const { gate } = pass;
     removeGroup(this.#gates.pathWhileOpen(gate));
+    // Units that must stop have only until the kill, so their signal does not wait for the freeze of the others.
+    this.#gates.signalGroups(gate, pass.signal, pass.controlGroups);
     const acting = this.#freezeGroups(pass, pause);
     const asked = JSON.stringify([gate, pause.except, pause.only]);
     const searches = asked !== this.#still;
@@ -95,8 +91,8 @@ export class GatePauses {
     const isMeant = (instance: string): boolean => isExcepted(instance, pause);
     const escaped = searches ? this.#gates.escapedFrom(gate, controlGroups, isMeant) : [];
     const found = [...groups.flatMap(processesBelow), ...escaped];
-    if (signal === 'kill') for (const group of groups) killGroup(group);
-    for (const pid of found) putDownProcess(pid, signal);
+    this.#gates.signalGroups(gate, signal, groups);
+    for (const pid of escaped) putDownProcess(pid, signal);
     return found;
   }
 

@@ -3,6 +3,7 @@ import type { AgentSpec, AgentSpecs } from '../../model/agents/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
+import type { SystemdUnits } from '../systemd/systemd-units.ts';
 import type { AddressAgent } from './address-agent.ts';
 import { agentHooks } from './agent-hooks.ts';
 import { AgentLog, withProgramError } from './agent-log.ts';
@@ -12,7 +13,6 @@ import type { OcfAgents } from './ocf.ts';
 import { startByAgent } from './ocf-start.ts';
 import type { Processes } from './processes.ts';
 import { ocf, result } from './result.ts';
-import type { SystemdUnits } from './systemd.ts';
 
 /** A runner as `Resources` uses it. Those of the core have more to say than those of features. */
 export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
@@ -27,8 +27,6 @@ export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
   prepare?(operation: Operation): void;
   /** Kills an instance whose processes are not in the gate. */
   kill?(operation: Operation, agent: Agent): Promise<OperationResult>;
-  /** The control groups of those processes. */
-  controlGroups?(agent: Agent): Promise<readonly string[]>;
   /** Without it, a parameter such as `pidfile` names the main process. */
   mainProcess?(instance: InstanceId): number | undefined | Promise<number | undefined>;
   /** For an agent that describes itself. */
@@ -121,7 +119,6 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
       reportsEnds: true,
       handsOver: true,
       kill: (operation, { unit }) => units.perform(operation, unit),
-      controlGroups: ({ unit }) => units.controlGroups(unit),
       close: () => units.close(),
     },
   };

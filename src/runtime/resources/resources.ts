@@ -12,6 +12,7 @@ import type { Cell, Gate } from '../gate/gate.ts';
 import { Origins } from '../gate/origins.ts';
 import { signalProcess } from '../gate/proc.ts';
 import { isOverloaded } from '../is-overloaded.ts';
+import { type GatedUnit, SystemdUnits, type UnitGuard } from '../systemd/systemd-units.ts';
 import { HangingPathError, UserPaths } from '../user-paths/user-paths.ts';
 import { AddressAgent, type HeartAddresses } from './address-agent.ts';
 import { type CheckOptions, Checks } from './check.ts';
@@ -29,7 +30,6 @@ import { OperationLog, type OperationTrace } from './operation-log.ts';
 import { Processes } from './processes.ts';
 import { ocf, result } from './result.ts';
 import { featureRunners } from './runner.ts';
-import { type GatedUnit, SystemdUnits } from './systemd.ts';
 
 /** Something happened to a resource on this node without an order. */
 export type ResourceEvent =
@@ -54,6 +54,7 @@ export interface ResourcesOptions {
   readonly runDirectory: string;
   readonly node: string;
   readonly heart: HeartAddresses;
+  readonly unitGuard?: UnitGuard;
   readonly onEvent: (event: ResourceEvent) => void;
   readonly places?: AgentPlaces;
   /** Directory of stand-ins for Pacemaker's commands, in front of the agents' PATH. */
@@ -140,6 +141,7 @@ export class Resources {
       gate,
       onExited,
       onAppeared: (unit) => onEvent({ kind: 'unit-appeared', unit }),
+      guard: options.unitGuard,
       permitDirectory: join(runDirectory, 'units'),
       ...found,
     });
@@ -169,6 +171,10 @@ export class Resources {
     });
   }
 
+  get units(): SystemdUnits {
+    return this.#systemd;
+  }
+
   get launcher(): Launcher {
     return this.#launcher;
   }
@@ -177,8 +183,9 @@ export class Resources {
   perform(operation: Operation, done: (result: OperationResult) => void): void {
     const abort = new AbortController();
     this.#underWay.set(operation.id, abort);
-    // Addresses need no process, and a hundred of them should be set immediately.
-    if (kindOf(operation.agent).isInstant) this.#begin(operation, abort.signal, done);
+    // Addresses need no process, and a hundred of them should be set immediately. Units have a queue of their own.
+    const { isInstant, unit } = kindOf(operation.agent);
+    if (isInstant || unit !== undefined) this.#begin(operation, abort.signal, done);
     else this.#turns.add(() => this.#begin(operation, abort.signal, done));
   }
 
@@ -307,26 +314,6 @@ export class Resources {
   async metadata(agent: AgentSpec): Promise<AgentMetadata | OperationResult> {
     const own = await this.#runnerOf(agent).metadata?.(agent);
     return own ?? declaredMetadata(agent) ?? result('done', ocf.error, 'unknown agent');
-  }
-
-  /**
-   * Control groups outside the gate that the heart must kill to put an instance down: those of
-   * systemd units. To be sent to the heart before the first operation on the instance.
-   */
-  async controlGroups(agent: AgentSpec): Promise<readonly string[]> {
-    return (await this.#runnerOf(agent).controlGroups?.(agent)) ?? [];
-  }
-
-  /**
-   * Call it when the gates of an incarnation have opened, and when the configuration changes after that, with all units that
-   * the configuration knows.
-   */
-  async prepareUnits(units: readonly GatedUnit[]): Promise<void> {
-    await this.#systemd.prepare(units);
-  }
-
-  inviteUnits(units: readonly string[]): void {
-    this.#systemd.invite(units);
   }
 
   /** The instance has left the configuration, and runs no longer. */

@@ -61,7 +61,7 @@ async function startHeart(more: object = {}) {
   expect(runningGuards(directory.path)).toHaveLength(1);
   /** Resolves when the guard has ended too. */
   const kill = () => heart.kill('SIGKILL') && once(heart, 'close');
-  return { leaseUntil, kill };
+  return { leaseUntil, kill, process: heart };
 }
 
 test('at the end of the lease the guard stops what needs it, also outside its group, and nothing else', async () => {
@@ -94,9 +94,21 @@ test.each([
   expect(gate.gates().toSorted((a, b) => a - b)).toEqual(open);
 });
 
-test('it does nothing while its heart lives, or after a heart without a guard has taken over', async () => {
+test('it stops the resources of a heart that stands still, which exits when it wakes up', async () => {
+  const plain = await service(5, 'plain');
   const heart = await startHeart();
-  await until(() => clock.now() > heart.leaseUntil + 500);
+  heart.process.kill('SIGSTOP');
+  await once(plain, 'exit');
+  expect(clock.now()).toBeGreaterThanOrEqual(heart.leaseUntil);
+  heart.process.kill('SIGCONT');
+  expect(await once(heart.process, 'close')).toEqual([75, null]);
+  expect(readFileSync(at('reset'), 'utf8')).toBe('');
+});
+
+test('it does nothing while its heart works, or after a heart without a guard has taken over', async () => {
+  await service(5, 'plain');
+  const heart = await startHeart();
+  await until(() => clock.now() > heart.leaseUntil + 1500);
   writeFileSync(at('heart.json'), '{"boot":"this","memory":{}}');
   await heart.kill();
   expect(existsSync(gate.pathWhileOpen(5) ?? '')).toBe(true);

@@ -14,10 +14,12 @@ const guard = new Guard({
   gates: new ControlGroupGate(root, new Descendants(`${path}/operations`)),
   writes: new DeferredWrites(),
   now: () => clock.now(),
+  onOvertaken: () => process.exit(75),
 });
 const memory = { ...JSON.parse(text), leaseUntil: clock.now() + 1000 };
 guard.start();
 guard.remember(memory);
 new HeartMemoryFile(path).store(memory);
 console.log(memory.leaseUntil);
+setInterval(() => guard.beforePass(), 25).unref();
 process.stdin.resume();

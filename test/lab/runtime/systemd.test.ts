@@ -1,15 +1,12 @@
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { findUnifiedMount } from '../../../src/runtime/gate/control-group.ts';
-import { SystemdMachine } from './machine.ts';
+import { bootedUnits } from './booted-units.ts';
 import { promptMs, until } from './support.ts';
 
 const groups = String(findUnifiedMount());
-const root = join(groups, 'holdfast-test');
 
 /** For operations while systemd is hardly ever there. */
 const busyMs = 60_000;
@@ -19,15 +16,9 @@ function run([file, ...argv]: readonly [string, ...string[]]): Promise<unknown> 
 }
 
 describe('units of a booted systemd', () => {
-  let machine: SystemdMachine;
-  let worker: ChildProcess;
-  let answers: unknown[];
-  let journal: string;
-  let events: { instance?: string; detail?: string; appeared?: string }[];
+  const { machine, events, journal, call, perform, show, killMain, writeUnit } = bootedUnits();
 
-  beforeAll(async () => {
-    machine = new SystemdMachine();
-    await machine.booted();
+  beforeAll(() => {
     writeUnit('web', 'ExecStart=/bin/sh -c "sleep 1001 & exec sleep 1000"');
     writeUnit('stray', 'KillMode=process\nExecStart=/bin/sh -c "sleep 1001 & exec sleep 1000"');
     writeUnit('bad', 'Type=oneshot\nExecStart=/bin/sh -c "exit 3"');
@@ -52,61 +43,11 @@ describe('units of a booted systemd', () => {
     writeUnit('eager', 'Restart=always\nRestartSec=0\nExecStart=/bin/sleep 1000');
     machine.run('systemctl', 'daemon-reload');
   });
-  afterAll(() => machine.remove());
-
-  beforeEach(async () => {
-    answers = [];
-    events = [];
-    const script = join(import.meta.dirname, 'systemd-worker.ts');
-    const [file, ...argv] = machine.in(process.execPath, script, root);
-    worker = spawn(file, argv, { stdio: ['pipe', 'pipe', 'pipe'] });
-    journal = '';
-    worker.stderr?.on('data', (text: Buffer) => {
-      journal += String(text);
-      process.stderr.write(text);
-    });
-    if (worker.stdout === null) throw new Error('no output of the worker');
-    createInterface({ input: worker.stdout }).on('line', (line) => {
-      const { answer, event } = JSON.parse(line);
-      if (event === undefined) answers.push(answer);
-      else events.push(event);
-    });
-    await call('open', 5);
-  });
 
   afterEach(async () => {
     for (const unit of ['web', 'stray', 'bad', 'sorry', 'slow', 'eager', 'lazy'])
       await perform('stop', unit);
-    worker.stdin?.end();
-    await until(() => worker.exitCode !== null);
   });
-
-  function writeUnit(name: string, lines: string): void {
-    const text = `[Service]\n${lines}\n`;
-    writeFileSync(join(machine.root, `etc/systemd/system/${name}.service`), text);
-  }
-
-  async function call(name: string, ...args: unknown[]): Promise<unknown> {
-    worker.stdin?.write(`${JSON.stringify({ call: name, args })}\n`);
-    const count = answers.length + 1;
-    await until(() => answers.length >= count || worker.exitCode !== null, 2 * busyMs);
-    if (answers.length < count) throw new Error(`the worker ended with ${worker.exitCode}`);
-    return answers.at(-1);
-  }
-
-  function perform(action: string, unit: string, timeoutMs: number = 10_000): Promise<unknown> {
-    return call('perform', action, unit, 5, timeoutMs);
-  }
-
-  function show(unit: string, property: string): string {
-    return machine.run('systemctl', 'show', unit, '--value', '-p', property);
-  }
-
-  function killMain(unit: string): void {
-    const pid = Number(show(unit, 'MainPID'));
-    if (pid <= 1) throw new Error(`${unit} does not run`); // For `kill 0` would end this test too.
-    machine.run('kill', '-KILL', String(pid));
-  }
 
   test('a unit starts, runs and stops', async () => {
     expect(await perform('monitor', 'web')).toMatchObject({ exitCode: 7 });
@@ -159,7 +100,7 @@ describe('units of a booted systemd', () => {
     await perform('stop', 'web');
     expect(machine.tryRun('systemctl', 'start', 'web')).toBe(false);
     await expect
-      .poll(() => journal, { timeout: busyMs })
+      .poll(journal, { timeout: busyMs })
       .toContain('the start of web.service was refused: holdfast decides');
   });
 
@@ -389,7 +330,7 @@ describe('units of a booted systemd', () => {
   test('events go on after a restart of the bus and of systemd itself', async () => {
     for (const restart of [['restart', 'dbus'], ['daemon-reexec']]) {
       await perform('start', 'web');
-      events = [];
+      events.length = 0;
       machine.run('systemctl', ...restart);
       killMain('web');
       await until(() => events.length > 0);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { unitName } from '../../../src/model/agents/unit-name.ts';
 import { findAgents, writableByOthers } from '../../../src/runtime/resources/find-agents.ts';
-import { slicePath } from '../../../src/runtime/resources/unit-groups.ts';
+import { slicePath } from '../../../src/runtime/systemd/unit-groups.ts';
 import { UserPaths } from '../../../src/runtime/user-paths/user-paths.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 

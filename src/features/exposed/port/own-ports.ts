@@ -48,15 +48,21 @@ export class OwnPorts {
     return isBusy || this.#doubts.size > 0 || ageMs < NEW_MS ? BUSY_MS : QUIET_MS;
   }
 
-  /** @param known the ports of the server in the log */
+  /**
+   * @param known the ports of the server in the log
+   * @param units all systemd units that make up the server
+   */
   listed(
     service: Service,
     sockets: readonly Listening[],
     known: readonly ExposedPort[],
     nowMs: number,
+    units: readonly string[] = [],
   ): readonly PortNews[] {
     const { primitive } = service.server;
-    const own = sockets.filter(({ holder }) => isOf(primitive, holder));
+    const own = sockets.filter(
+      ({ holder }) => isOf(primitive, holder) || units.includes(holder ?? ''),
+    );
     const places = placesOf(own, service.addresses);
     this.#hasListened ||= places.length > 0;
     const isSteady = this.#lastPlaces === places.map(placeKey).join();

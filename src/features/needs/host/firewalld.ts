@@ -7,7 +7,7 @@ import {
   propertiesInterface,
   signalsOf,
   systemBus,
-} from '../../../runtime/resources/systemd-connection.ts';
+} from '../../../runtime/systemd/systemd-connection.ts';
 import { isInRange } from './port-range.ts';
 
 const name = 'org.fedoraproject.FirewallD1';

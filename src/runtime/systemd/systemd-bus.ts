@@ -1,4 +1,4 @@
-import type { BusSignal, BusSocket } from '../dbus/bus-client.ts';
+import type { BusSignal } from '../dbus/bus-client.ts';
 import {
   managerInterface,
   managerPath,
@@ -10,13 +10,14 @@ import {
   signalsOf,
   systemdService,
 } from './systemd-connection.ts';
+import { listIn, settingsIn, stateIn, typeOf, type UnitSettings, type UnitState } from './unit.ts';
 
 const unitInterface = 'org.freedesktop.systemd1.Unit';
 const jobInterface = 'org.freedesktop.systemd1.Job';
 const serviceInterface = 'org.freedesktop.systemd1.Service';
 
 /** A service has some hundred properties: to get all takes four times as long as to get these. */
-const serviceProperties = ['RemainAfterExit', 'ControlGroup', 'Slice', 'Result', 'ExecMainStatus'];
+const serviceProperties = ['Result', 'ExecMainStatus'];
 
 /** The unit of this node: those that the cluster runs are ordered before it. */
 const ownUnit = 'holdfast.service';
@@ -27,48 +28,21 @@ const ownUnit = 'holdfast.service';
  */
 export type JobResult = string;
 
-export interface UnitState {
-  /** The unit's real name, whatever alias was asked for. */
-  readonly id: string;
-  /** Units that are part of it (`PartOf=`): systemd stops them with it. */
-  readonly parts: readonly string[];
-  /** Timers, sockets and paths that start it. */
-  readonly triggers: readonly string[];
-  /** The unit counts as active when its command has ended (`RemainAfterExit=`). */
-  readonly remains: boolean;
-  /** `loaded`, `not-found`, `masked`, `error`… */
-  readonly loadState: string;
-  /** `active`, `reloading`, `refreshing`, `inactive`, `failed`, `activating`, `deactivating`, `maintenance`. */
-  readonly activeState: string;
-  readonly subState: string;
-  /** Below the root of control groups; empty while nothing runs. */
-  readonly controlGroup: string;
-  readonly slice: string;
-  /** Why a service failed: `exit-code`, `signal`, `timeout`… */
-  readonly result: string;
-  readonly exitStatus: number;
-  readonly needsReload: boolean;
-  /** `enabled`, `disabled`, `static`…: what systemd would do with it at boot. */
-  readonly fileState: string;
-  /** The id of its newest run, which its lines in the journal have; empty where there was none. */
-  readonly invocation: string;
-  /** The job of systemd for it at that moment, or the last one: `start`, `stop`, `restart`… */
-  readonly job: string | undefined;
-}
-
-export function isDown({ activeState }: Pick<UnitState, 'activeState'>): boolean {
-  return activeState === 'inactive' || activeState === 'failed';
-}
-
 export interface SystemdBusEvents {
+  /** The unit with this object path has changed. */
   readonly onUnit: (path: string) => void;
-  /** A start of this unit has ended at one of its assertions. */
-  readonly onAssertion?: ((unit: string) => void) | undefined;
-  /** systemd is there, for the first time or again: events may have been missed. */
-  readonly onConnected: () => void;
+  /** A job for a unit has ended, even one of another program. */
+  readonly onJob: (unit: string, end: JobResult) => void;
+  /** systemd has read its files again, or signals may have been missed. */
+  readonly onReloaded: () => void;
 }
 
-const jobRule = `${signalsOf(systemdService)},interface='${managerInterface}',member='JobRemoved'`;
+/** One rule serves all units, because the bus allows only 512. */
+const rules = [
+  `interface='${managerInterface}',member='JobRemoved'`,
+  `interface='${managerInterface}',member='Reloading'`,
+  `interface='${propertiesInterface}',arg0='${unitInterface}'`,
+].map((rule) => `${signalsOf(systemdService)},${rule}`);
 const jobLookMs = 10_000;
 const rememberedMax = 64;
 
@@ -82,11 +56,11 @@ export class SystemdBus {
    * Jobs that ended before their caller waited for them, because a signal can arrive before the answer of the call.
    */
   readonly #ended = new Map<string, JobResult>();
-  readonly #followed = new Set<string>();
   /** Object paths of the units that this connection keeps loaded. */
   readonly #kept = new Set<string>();
+  #reloads = 0;
 
-  constructor(events: SystemdBusEvents, sockets?: readonly BusSocket[]) {
+  constructor(events: SystemdBusEvents) {
     this.#events = events;
     this.#connection = new SystemdConnection(
       {
@@ -94,10 +68,10 @@ export class SystemdBus {
         onConnected: () => {
           this.#kept.clear();
           for (const job of this.#jobs.values()) void this.#lookForJob(job);
-          events.onConnected();
+          events.onReloaded();
         },
       },
-      sockets,
+      rules,
     );
   }
 
@@ -107,46 +81,28 @@ export class SystemdBus {
   }
 
   async unitState(path: string, patience: Patience): Promise<UnitState> {
-    const [[unit, job], main] = await Promise.all([
+    const isService = path.endsWith('_2eservice');
+    const [[unit, job], service] = await Promise.all([
       this.#unitAndJob(path, patience),
-      this.#serviceProperties(path, patience),
+      isService ? this.#someProperties(path, serviceInterface, serviceProperties, patience) : {},
     ]);
-    const all: Readonly<Record<string, unknown>> = { ...unit, ...main };
-    const text = (name: string): string => String(all[name] ?? '');
-    return {
-      id: text('Id'),
-      parts: Array.isArray(all.ConsistsOf) ? all.ConsistsOf.map(String) : [],
-      triggers: Array.isArray(all.TriggeredBy) ? all.TriggeredBy.map(String) : [],
-      remains: all.RemainAfterExit === true,
-      loadState: text('LoadState'),
-      activeState: text('ActiveState'),
-      subState: text('SubState'),
-      controlGroup: text('ControlGroup'),
-      slice: text('Slice'),
-      result: text('Result'),
-      exitStatus: Number(all.ExecMainStatus ?? 0),
-      needsReload: all.NeedDaemonReload === true,
-      fileState: text('UnitFileState'),
-      invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),
-      job,
-    };
+    return stateIn({ ...unit, ...service }, job);
   }
 
-  /**
-   * All units that systemd stops together with a unit, because they are part of it. For example, `postgresql.service`
-   * of Debian runs nothing itself; its servers are units such as `postgresql@15-main.service`.
-   */
-  async partsOf(whole: UnitState, patience: Patience): Promise<readonly UnitState[]> {
-    const found = new Map<string, UnitState>([[whole.id, whole]]);
-    for (const { parts } of found.values()) {
-      for (const name of parts) {
-        if (found.has(name)) continue;
-        const path = await this.loadUnit(name, patience);
-        found.set(name, await this.unitState(path, patience));
-      }
-    }
-    found.delete(whole.id);
-    return [...found.values()];
+  async unitSettings(path: string, id: string, patience: Patience): Promise<UnitSettings> {
+    const type = typeOf(id).replace(/^./, (letter) => letter.toUpperCase());
+    return settingsIn(
+      (await this.#propertiesIfAny(path, `${systemdService}.${type}`, patience)) ?? {},
+    );
+  }
+
+  /** The units with which systemd stops a unit. Throws if it is no longer loaded. */
+  async wholesOf(unit: string, patience: Patience): Promise<readonly string[]> {
+    const path = String(await this.#call('GetUnit', [unit], patience));
+    const found = await this.#someProperties(path, unitInterface, ['PartOf', 'BindsTo'], patience);
+    return Object.values(found ?? {})
+      .flatMap(listIn)
+      .map(String);
   }
 
   /**
@@ -162,7 +118,6 @@ export class SystemdBus {
   ): Promise<JobResult | 'timed-out' | 'cancelled'> {
     const isHeldBack = method === 'StopUnit' && (await this.#isHeldBack(unit, patience));
     const mode = isHeldBack ? 'ignore-dependencies' : 'replace';
-    await this.#connection.listen(jobRule);
     const job = String(await this.#call(method, [unit, mode], patience));
     let end = await this.#endOf(job, patience);
     while (end === 'timed-out' && renew !== undefined) {
@@ -174,6 +129,15 @@ export class SystemdBus {
       end = await this.#endOf(job, renew());
     }
     return end;
+  }
+
+  /** Stops a unit without waiting for any other, and stops no other: those may be frozen. */
+  async stopAlone(unit: string, patience: Patience): Promise<void> {
+    const job = await ifAny(
+      this.#call('StopUnit', [unit, 'ignore-dependencies'], patience),
+      patience,
+    );
+    if (job !== undefined) await this.#endOf(String(job), patience);
   }
 
   async #endOf(job: string, patience: Patience): Promise<JobResult> {
@@ -208,22 +172,19 @@ export class SystemdBus {
 
   /** Makes systemd read its unit files again. */
   async reload(patience: Patience): Promise<void> {
+    const before = this.#reloads;
     await this.#call('Reload', [], patience);
+    // The answer comes before the signal, and the caller must not see the old units.
+    if (this.#reloads === before) this.#events.onReloaded();
   }
 
   async resetFailed(unit: string, patience: Patience): Promise<void> {
     await this.#call('ResetFailedUnit', [unit], patience);
   }
 
-  /** From now on changes of this unit are reported, and starts that end at an assertion. */
-  async follow(path: string): Promise<void> {
-    this.#followed.add(path);
-    await Promise.all([this.#connection.listen(ruleOf(path)), this.#connection.listen(jobRule)]);
-  }
-
   /**
    * systemd forgets a stopped unit, and reads its files and those of its dependencies again for each question about it: a
-   * start would wait for a dozen of these. A reference prevents that, until `unfollow` or the end of the connection.
+   * start would wait for a dozen of these. A reference prevents that, until `letUnload` or the end of the connection.
    */
   keepLoaded(path: string): void {
     if (this.#kept.has(path)) return;
@@ -237,10 +198,8 @@ export class SystemdBus {
     this.#connection.invoke(call, patienceOf(jobLookMs)).catch(() => {});
   }
 
-  async unfollow(path: string): Promise<void> {
+  letUnload(path: string): void {
     if (this.#kept.delete(path)) this.#refer(path, 'Unref');
-    this.#followed.delete(path);
-    await this.#connection.ignore(ruleOf(path));
   }
 
   close(): void {
@@ -265,17 +224,18 @@ export class SystemdBus {
     }
   }
 
-  /** Undefined: the unit is no service. */
-  async #serviceProperties(
+  async #someProperties(
     path: string,
+    interfaceName: string,
+    names: readonly string[],
     patience: Patience,
   ): Promise<Record<string, unknown> | undefined> {
-    const entries = serviceProperties.map(async (name) => {
+    const entries = names.map(async (name) => {
       const call = {
         path,
         interface: propertiesInterface,
         member: 'Get',
-        args: [serviceInterface, name],
+        args: [interfaceName, name],
       };
       return [name, await this.#connection.invoke(call, patience)] as const;
     });
@@ -314,9 +274,12 @@ export class SystemdBus {
   #read({ member, path, body }: BusSignal): void {
     if (member === 'JobRemoved' && path === managerPath) {
       const [, job, unit, result] = body;
-      if (result === 'assert') this.#events.onAssertion?.(String(unit));
+      this.#events.onJob(String(unit), String(result));
       this.#finish(String(job), String(result));
-    } else if (member === 'PropertiesChanged' && this.#followed.has(path)) {
+    } else if (member === 'Reloading' && body[0] === false) {
+      this.#reloads += 1;
+      this.#events.onReloaded();
+    } else if (member === 'PropertiesChanged') {
       // Each change is signalled twice: for the type of the unit, then for the unit.
       if (body[0] === unitInterface) this.#events.onUnit(path);
     }
@@ -338,8 +301,4 @@ async function ifAny<T>(answer: Promise<T>, { signal }: Patience): Promise<T | u
     if (error instanceof NoAnswer || signal?.aborted === true) throw error;
     return undefined;
   }
-}
-
-function ruleOf(path: string): string {
-  return `${signalsOf(systemdService)},path='${path}',interface='${propertiesInterface}'`;
 }

@@ -13,6 +13,15 @@ import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { Gate } from '../gate/gate.ts';
 import { timerSlackNs } from '../gate/timer-slack.ts';
 import { removeIfEmpty } from '../remove-if-empty.ts';
+import {
+  allowCommands,
+  endCommands,
+  hasCommandPermit,
+  hasEndedWithLease,
+  removeCommandPermit,
+} from './command-permits.ts';
+import { typeOf } from './unit.ts';
+import { type Family, otherNames } from './unit-family.ts';
 
 /** The file in `UNIT.d` with which a unit is tied to the cluster. */
 export const dropInName = '50-holdfast.conf';
@@ -28,7 +37,7 @@ export function needsPath(path: string): string {
   return `AssertPathExists=${path}`;
 }
 
-/** Begins the line that names the whole unit in the text of a part. */
+/** Begins the line that names the main units in the text of another member of their families. */
 export const partMark = '# Part of ';
 
 /** The size of a permit says what it is for, because a size needs no room in a full directory. */
@@ -53,7 +62,8 @@ export class UnitTies {
 
   constructor(options: UnitTiesOptions) {
     this.#options = options;
-    mkdirSync(options.permitDirectory, { recursive: true, mode: 0o700 });
+    for (const directory of [options.permitDirectory, this.#ofRun('')])
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
   }
 
   hasAddition(unit: string): boolean {
@@ -72,26 +82,35 @@ export class UnitTies {
   tie(unit: string, gate: GateNumber | undefined): boolean {
     if (this.isTied(unit, gate)) return false;
     this.revoke(unit);
-    this.#write(unit, this.#text(unit, gate));
+    this.#write(unit, this.#text(unit, gate), gate);
     return true;
   }
 
   /**
-   * The same for a part of a unit (`PartOf=`): it needs the permit of the whole, so it starts only where the cluster runs
-   * that. While there is a permit systemd may restart it.
+   * The same for another member of families: it needs the permit of one of their main units, so it starts only where the
+   * cluster runs that. While there is a permit systemd may restart it.
    */
-  tiePart(unit: string, whole: string, gate: GateNumber | undefined): boolean {
-    const lines = [`${partMark}${whole}`, ...this.#conditions(whole, gate), ...serviceLines(gate)];
-    const text = dropInText(lines);
+  tiePart(unit: string, wholes: readonly string[], gate: GateNumber | undefined): boolean {
+    const mark = `${partMark}${wholes.join(' ')}`;
+    const text = dropInText([
+      mark,
+      ...this.#conditions(wholes, gate),
+      ...this.#serviceLines(unit, gate),
+    ]);
     if (this.#present(unit) === text) return false;
-    this.#write(unit, text);
+    this.#write(unit, text, gate);
     return true;
   }
 
-  /** The unit of which this one was tied as a part. */
-  wholeOf(unit: string): string | undefined {
+  /** The main units for which this one was tied. */
+  wholesOf(unit: string): readonly string[] {
     const lines = this.#present(unit)?.split('\n') ?? [];
-    return lines.find((line) => line.startsWith(partMark))?.slice(partMark.length);
+    return (
+      lines
+        .find((line) => line.startsWith(partMark))
+        ?.slice(partMark.length)
+        .split(' ') ?? []
+    );
   }
 
   /** Takes the addition back. */
@@ -99,6 +118,52 @@ export class UnitTies {
     rmSync(join(this.#directory(unit), dropInName), { force: true });
     this.revoke(unit);
     removeIfEmpty(this.#directory(unit));
+    // Until its next reload systemd still reads the file.
+    allowCommands(this.#ofRun(unit));
+  }
+
+  /** Removes the files of a unit that was untied, after systemd has forgotten its addition. */
+  tidy(unit: string): void {
+    if (this.hasAddition(unit)) return;
+    removeCommandPermit(this.#ofRun(unit));
+    rmSync(this.#ofRun(`${unit}.servers`), { force: true });
+  }
+
+  commandPermits(family: Family): readonly string[] {
+    return [family.name, ...otherNames(family)].map((unit) => this.#ofRun(unit));
+  }
+
+  allowCommands(family: Family): void {
+    for (const permit of this.commandPermits(family)) allowCommands(permit);
+  }
+
+  endCommands(family: Family): void {
+    for (const permit of this.commandPermits(family)) endCommands(permit);
+  }
+
+  hasEndedWithLease(unit: string): boolean {
+    // An earlier release may have started the unit since then. Its additions do not name the file.
+    const permit = this.#ofRun(unit);
+    return hasEndedWithLease(permit) && this.#obeysPermit(unit);
+  }
+
+  #obeysPermit(unit: string): boolean {
+    const text = this.#present(unit);
+    return text !== undefined && (!text.includes('[Service]') || text.includes('EnvironmentFile='));
+  }
+
+  /** Notes for the next agent what does the work in one run of a unit. systemd does not remember that a wrapper had processes. */
+  noteServers(unit: string, invocation: string, servers: ReadonlySet<string>): void {
+    try {
+      writeFileSync(this.#ofRun(`${unit}.servers`), [invocation, ...servers].join('\n'));
+    } catch {
+      // A full run directory must not fail a service.
+    }
+  }
+
+  serversOf(unit: string, invocation: string): ReadonlySet<string> {
+    const [noted, ...servers] = textIn(this.#ofRun(`${unit}.servers`))?.split('\n') ?? [];
+    return new Set(noted === invocation ? servers : []);
   }
 
   tied(): readonly string[] {
@@ -155,23 +220,44 @@ export class UnitTies {
    */
   #text(unit: string, gate: GateNumber | undefined): string {
     const order = ['Before=before-holdfast.target', 'StartLimitIntervalSec=0'];
-    const service = serviceLines(gate, ['Restart=no']);
-    return dropInText([...order, ...this.#conditions(unit, gate), ...service]);
+    const service = this.#serviceLines(unit, gate, ['Restart=no']);
+    return dropInText([...order, ...this.#conditions([unit], gate), ...service]);
   }
 
-  #conditions(unit: string, gate: GateNumber | undefined): readonly string[] {
+  #conditions(units: readonly string[], gate: GateNumber | undefined): readonly string[] {
     const open = gate === undefined ? undefined : this.#options.gate.pathWhileOpen(gate);
-    return [...(open === undefined ? [] : [open]), this.#permit(unit)].map(needsPath);
+    // Of the conditions that begin with `|`, one is enough.
+    const permits = units.map((unit) => `${units.length > 1 ? '|' : ''}${this.#permit(unit)}`);
+    return [...(open === undefined ? [] : [open]), ...permits].map(needsPath);
   }
 
-  #write(unit: string, text: string): void {
+  /** The mark by which the heart finds processes that leave the unit's cgroup, and the command permit. */
+  #serviceLines(
+    unit: string,
+    gate: GateNumber | undefined,
+    others: readonly string[] = [],
+  ): readonly string[] {
+    // systemd takes the path for a pattern, and escaped names contain backslashes.
+    const permit = this.#ofRun(unit).replaceAll('\\', '?');
+    const gated =
+      gate === undefined
+        ? []
+        : [`TimerSlackNSec=${timerSlackNs(gate)}`, `EnvironmentFile=${permit}`];
+    const lines = typeOf(unit) === 'service' ? [...others, ...gated] : [];
+    return lines.length === 0 ? [] : ['[Service]', ...lines];
+  }
+
+  #write(unit: string, text: string, gate: GateNumber | undefined): void {
+    // The commands of a unit that runs already, or needs no lease any more, must keep working.
+    const permit = this.#ofRun(unit);
+    if (gate === undefined || !this.#obeysPermit(unit) || !hasCommandPermit(permit))
+      allowCommands(permit);
     mkdirSync(this.#directory(unit), { recursive: true });
     writeFileSync(join(this.#directory(unit), dropInName), text);
   }
 
   #present(unit: string): string | undefined {
-    const path = join(this.#directory(unit), dropInName);
-    return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+    return textIn(join(this.#directory(unit), dropInName));
   }
 
   #directory(unit: string): string {
@@ -181,14 +267,13 @@ export class UnitTies {
   #permit(unit: string): string {
     return join(this.#options.permitDirectory, unit);
   }
+
+  /** A file about the present run of a unit. Its directory is beside that of the permits, in which each name is a unit. */
+  #ofRun(name: string): string {
+    return join(`${this.#options.permitDirectory}-runs`, name);
+  }
 }
 
-/** The lines with the mark by which the heart finds processes that leave the unit's control group. */
-function serviceLines(
-  gate: GateNumber | undefined,
-  others: readonly string[] = [],
-): readonly string[] {
-  const mark = gate === undefined ? [] : [`TimerSlackNSec=${timerSlackNs(gate)}`];
-  const lines = [...others, ...mark];
-  return lines.length === 0 ? [] : ['[Service]', ...lines];
+function textIn(path: string): string | undefined {
+  return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }

@@ -8,6 +8,7 @@ import {
   busDriver,
 } from '../dbus/bus-client.ts';
 import type { MethodCall } from '../dbus/bus-message.ts';
+import { CallWindow, type Urgency } from './call-window.ts';
 
 export const systemdService = 'org.freedesktop.systemd1';
 export const managerPath = '/org/freedesktop/systemd1';
@@ -19,6 +20,8 @@ export interface Patience {
   /** The time on the clock of `performance.now()`. */
   readonly untilMs: number;
   readonly signal?: AbortSignal | undefined;
+  /** Default: `operation`. */
+  readonly urgency?: Urgency | undefined;
 }
 
 export function patienceOf(timeoutMs: number, signal?: AbortSignal): Patience {
@@ -63,24 +66,32 @@ const pingMs = 30;
  */
 export class SystemdConnection {
   readonly #events: ConnectionEvents;
-  readonly #sockets: readonly BusSocket[];
-  /** Rules for the signals that are wanted (D-Bus specification, "Match Rules"). */
-  readonly #rules = new Set<string>([ownerRule]);
+  readonly #rules: readonly string[];
+  readonly #window = new CallWindow();
   #bus: Promise<BusClient> | undefined;
-  /** Whether the connection leads to systemd itself: then there is no bus that chooses messages. */
-  #direct = false;
   /** Since when no call has been answered on this connection. */
   #silentSince: number | undefined;
   #isReopening = false;
   #isClosed = false;
 
-  constructor(events: ConnectionEvents, sockets: readonly BusSocket[] = systemdSockets) {
+  /** @param rules for the signals that are wanted (D-Bus specification, "Match Rules") */
+  constructor(events: ConnectionEvents, rules: readonly string[]) {
     this.#events = events;
-    this.#sockets = sockets;
+    this.#rules = [ownerRule, ...rules];
   }
 
   /** Returns the first value of the reply. Throws what systemd answered, or `NoAnswer`; where the signal aborts, anything. */
   async invoke(call: MethodCall, patience: Patience): Promise<unknown> {
+    const turn = this.#window.enter(patience.urgency ?? 'operation');
+    try {
+      await withPatience(turn.begun, patience);
+      return await this.#askUntilAnswered(call, patience);
+    } finally {
+      turn.end();
+    }
+  }
+
+  async #askUntilAnswered(call: MethodCall, patience: Patience): Promise<unknown> {
     for (;;) {
       try {
         return await this.#ask(call, patience);
@@ -92,17 +103,6 @@ export class SystemdConnection {
       }
       await pause(retryMs);
     }
-  }
-
-  /** From now on signals that fit this rule are received, over all connections. */
-  async listen(rule: string): Promise<void> {
-    if (this.#rules.has(rule)) return;
-    this.#rules.add(rule);
-    await this.#changeRule('AddMatch', rule);
-  }
-
-  async ignore(rule: string): Promise<void> {
-    if (this.#rules.delete(rule)) await this.#changeRule('RemoveMatch', rule);
   }
 
   close(): void {
@@ -129,16 +129,6 @@ export class SystemdConnection {
     if (performance.now() - this.#silentSince > absentMaxMs) bus.close();
   }
 
-  /** A connection that is just lost gets all rules when it is made again. */
-  async #changeRule(member: 'AddMatch' | 'RemoveMatch', rule: string): Promise<void> {
-    try {
-      const bus = await this.#connect();
-      if (!this.#direct) await busCall(bus, member, rule);
-    } catch {
-      this.#reopen();
-    }
-  }
-
   #connect(): Promise<BusClient> {
     this.#bus ??= this.#open();
     return this.#bus;
@@ -146,7 +136,7 @@ export class SystemdConnection {
 
   async #open(): Promise<BusClient> {
     let first: unknown;
-    for (const socket of this.#sockets) {
+    for (const socket of systemdSockets) {
       try {
         return await this.#openSocket(socket);
       } catch (error) {
@@ -176,7 +166,6 @@ export class SystemdConnection {
       throw error;
     }
     isOpen = true;
-    this.#direct = direct;
     this.#silentSince = undefined;
     this.#events.onConnected();
     return bus;
@@ -184,7 +173,7 @@ export class SystemdConnection {
 
   async #subscribe(bus: BusClient, direct: boolean): Promise<void> {
     if (direct) await firstAnswer(bus);
-    else await Promise.all([...this.#rules].map((rule) => busCall(bus, 'AddMatch', rule)));
+    else await Promise.all(this.#rules.map((rule) => busCall(bus, 'AddMatch', rule)));
     await subscribe(bus);
   }
 

@@ -2,15 +2,16 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { UnitState } from '../../../src/runtime/resources/systemd-bus.ts';
 import {
   NoAnswer,
   type Patience,
   patienceOf,
-} from '../../../src/runtime/resources/systemd-connection.ts';
-import { UnitProtection } from '../../../src/runtime/resources/unit-protection.ts';
-import { dropInText, needsPath, UnitTies } from '../../../src/runtime/resources/unit-ties.ts';
+} from '../../../src/runtime/systemd/systemd-connection.ts';
+import { readFamily } from '../../../src/runtime/systemd/unit-family.ts';
+import { UnitProtection } from '../../../src/runtime/systemd/unit-protection.ts';
+import { dropInText, needsPath, UnitTies } from '../../../src/runtime/systemd/unit-ties.ts';
 import { removeScratch } from '../../remove-scratch.ts';
+import { unitOf } from './units.ts';
 
 const patience = patienceOf(60_000);
 const parts: Readonly<Record<string, readonly string[]>> = {
@@ -19,7 +20,6 @@ const parts: Readonly<Record<string, readonly string[]>> = {
 
 let directory: string;
 let running: Set<string>;
-let watched: Set<string>;
 /** What systemd does when it is asked; for tests that disturb it. */
 let answer: (unit: string) => void;
 let reload: (patience: Patience) => Promise<void>;
@@ -31,31 +31,28 @@ beforeEach(() => {
   mkdirSync(join(directory, 'system'));
   writeFileSync(join(directory, 'gate'), '');
   running = new Set();
-  watched = new Set();
   answer = () => {};
   reload = async () => {};
   reloads = 0;
   protection = new UnitProtection({
-    bus: {
-      loadUnit: async (unit) => {
+    table: {
+      read: async (unit) => {
         answer(unit);
-        return unit;
+        return await familyOf(unit);
       },
-      unitState: async (path) => stateOf(path),
-      partsOf: async ({ id }) => (parts[id] ?? []).map(stateOf),
-      reload: (given) => {
-        reloads += 1;
-        return reload(given);
-      },
+      setResources: () => {},
     },
+    reload: (given) => {
+      reloads += 1;
+      return reload(given);
+    },
+    onReleased: () => {},
     ties: new UnitTies({
       gate: { pathWhileOpen: () => join(directory, 'gate') },
       unitDirectory: join(directory, 'system'),
       permitDirectory: join(directory, 'permits'),
     }),
     isFollowed: (path) => running.has(path),
-    watch: async (unit) => void watched.add(unit),
-    unwatch: async (path) => void watched.delete(path),
   });
 });
 afterEach(() => {
@@ -63,24 +60,12 @@ afterEach(() => {
   removeScratch(directory);
 });
 
-function stateOf(id: string): UnitState {
-  return {
-    id,
-    parts: parts[id] ?? [],
-    triggers: [],
-    remains: false,
-    loadState: 'loaded',
-    activeState: running.has(id) ? 'active' : 'inactive',
-    subState: '',
-    controlGroup: '',
-    slice: '',
-    result: '',
-    exitStatus: 0,
-    needsReload: false,
-    fileState: 'disabled',
-    invocation: '',
-    job: undefined,
-  };
+function familyOf(name: string) {
+  return readFamily(name, {
+    unit: async (id) =>
+      unitOf(id, { parts: parts[id] ?? [], activeState: running.has(id) ? 'active' : 'inactive' }),
+    isResource: () => false,
+  });
 }
 
 /** Whether systemd would start a unit that somebody asks for. */
@@ -90,9 +75,9 @@ function mayStart(unit: string): boolean {
   return [...text.matchAll(/^AssertPathExists=(.*)$/gm)].every(([, path = '']) => existsSync(path));
 }
 
-function start(unit: string, given: Patience = patience): Promise<void> {
-  const partsOfIt = (parts[unit] ?? []).map(stateOf);
-  return protection.permit(unit, stateOf(unit), partsOfIt, 5, given);
+async function start(unit: string, given: Patience = patience): Promise<void> {
+  await protection.tie(await familyOf(unit), 5, given);
+  protection.permit(unit);
 }
 
 describe('a unit that consists of parts', () => {
@@ -106,7 +91,7 @@ describe('a unit that consists of parts', () => {
     await protection.prepare(new Map([[whole, 5]]));
     expect([mayStart(whole), mayStart(part)]).toEqual([true, true]);
     protection.revoke(whole);
-    await protection.stopped(whole, [stateOf(part)], patience);
+    await protection.stopped(await familyOf(whole), patience);
     expect([mayStart(whole), mayStart(part)]).toEqual([false, false]);
     expect(reloads).toBe(1);
   });
@@ -119,7 +104,7 @@ describe('a unit that consists of parts', () => {
     running.clear();
     protection.revoke(whole);
     expect([mayStart(whole), mayStart(part)]).toEqual([false, false]);
-    await protection.stopped(whole, [stateOf(part)], patience);
+    await protection.stopped(await familyOf(whole), patience);
     expect([mayStart(whole), mayStart(part)]).toEqual([true, true]);
     expect(reloads).toBe(2);
   });
@@ -167,7 +152,6 @@ describe('the units of the configuration', () => {
     };
     await protection.prepare(all);
     expect([mayStart('web.service'), mayStart('db.service')]).toEqual([false, false]);
-    expect([...watched]).toEqual(['web.service', 'db.service']);
     expect(reloads).toBe(1);
   });
 
@@ -182,7 +166,6 @@ describe('the units of the configuration', () => {
     };
     await protection.prepare(all);
     expect([...all.keys()].map(mayStart)).toEqual([false, false, false]);
-    expect([...watched]).toEqual([...all.keys()]);
     expect(reloads).toBe(2);
   });
 });

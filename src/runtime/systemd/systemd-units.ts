@@ -1,0 +1,255 @@
+import { existsSync } from 'node:fs';
+import { isSameData } from '../../base/same-data.ts';
+import type { GuardEntry } from '../../core/membership/heart-protocol.ts';
+import { unitName } from '../../model/agents/unit-name.ts';
+import type { InstanceId } from '../../model/ids.ts';
+import type { GateNumber } from '../../model/lease/gate-number.ts';
+import type { Hazards } from '../../model/lease/hazards.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
+import { processesBelow } from '../gate/control-group.ts';
+import type { Gate } from '../gate/gate.ts';
+import type { Mount } from '../hazards/mounts.ts';
+import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
+import { ocf, result } from '../resources/result.ts';
+import { type Footprint, Footprints } from './footprints.ts';
+import { LeaseEnds } from './lease-ends.ts';
+import { SystemdBus } from './systemd-bus.ts';
+import { isWorking } from './unit.ts';
+import { type Family, unitsOf } from './unit-family.ts';
+import { groupsByName } from './unit-groups.ts';
+import { isOutOfReach, unitHazards } from './unit-hazards.ts';
+import { UnitJobs } from './unit-jobs.ts';
+import { UnitOperation, type UnitParts } from './unit-operation.ts';
+import { UnitProtection } from './unit-protection.ts';
+import { UnitRuns } from './unit-runs.ts';
+import { UnitTable } from './unit-table.ts';
+import { UnitTies } from './unit-ties.ts';
+
+export interface SystemdOptions {
+  readonly gate: Gate;
+  readonly onExited: (instance: InstanceId, detail: string) => void;
+  /** A unit of the configuration runs, and this node has not started it. */
+  readonly onAppeared: (unit: string) => void;
+  readonly guard?: UnitGuard | undefined;
+  /** A directory in memory, cleared at boot: for the permits of units. */
+  readonly permitDirectory: string;
+  readonly places?: AgentPlaces;
+}
+
+/** The way of `reachOf` to the heart. */
+export interface UnitGuard {
+  /** The reach of a unit has changed. */
+  changed(): void;
+  /** Resolves when the heart has acknowledged all changes so far. */
+  settled(): Promise<void>;
+}
+
+/** What the heart needs to pause or stop the units of one resource. */
+export type Reach = Pick<
+  GuardEntry,
+  'controlGroups' | 'commandPermits' | 'cleansUp' | 'isIncomplete'
+>;
+
+/** A unit of the configuration, and the gate that has to be open when it starts; undefined: none. */
+export interface GatedUnit {
+  readonly unit: string;
+  readonly gate: GateNumber | undefined;
+}
+
+/** Where units of this boot get their drop-ins. */
+const unitDirectory = '/run/systemd/system';
+
+/** The class `systemd`: units that systemd runs and holdfast decides about. Other folders know units only through this object. */
+export class SystemdUnits {
+  readonly #options: SystemdOptions;
+  readonly #parts: UnitParts;
+  /** The last reach of each unit, and when there was last any news of it. */
+  readonly #reaches = new Map<string, { readonly reach: Reach; readonly newsMs: number }>();
+
+  constructor(options: SystemdOptions) {
+    const { gate, permitDirectory, onExited, guard, places = agentPlaces } = options;
+    const ties = new UnitTies({ gate, permitDirectory, unitDirectory });
+    const bus: SystemdBus = new SystemdBus({
+      onUnit: (path) => table.changed(path),
+      onReloaded: () => table.reloaded(),
+      onJob(unit, end) {
+        if (end === 'assert') protection.explainRefusal(unit);
+        if (end === 'done') void table.hadJob(unit);
+      },
+    });
+    const table = new UnitTable({
+      bus,
+      onRead: (family, isAsked) => this.#changed(family, isAsked),
+    });
+    const footprints = new Footprints({
+      isResource: (id) => table.isResource(id),
+      onChange: (name) => this.#containersChanged(name),
+    });
+    const runs = new UnitRuns({ table, footprints, ties, onExited });
+    const jobs = new UnitJobs(bus, table, footprints);
+    const protection = new UnitProtection({
+      table,
+      ties,
+      reload: (patience) => bus.reload(patience),
+      isFollowed: (name) => runs.has(name),
+      onReleased: (name) => {
+        for (const part of [table, footprints, jobs]) part.forget(name);
+        this.#reaches.delete(name);
+      },
+    });
+    const parts = { bus, table, footprints, ties, protection, runs, jobs, places };
+    const whenGuarded = async (): Promise<void> => await guard?.settled();
+    this.#options = options;
+    this.#parts = { ...parts, leaseEnds: new LeaseEnds(parts), whenGuarded };
+  }
+
+  async perform(
+    operation: Operation,
+    unit: string,
+    signal?: AbortSignal,
+  ): Promise<OperationResult> {
+    if (!existsSync(unitDirectory))
+      return result('refused', ocf.notInstalled, 'systemd does not run on this host');
+    const begun = performance.now();
+    const work = new UnitOperation(this.#parts, operation, unitName(unit), signal);
+    const [exitCode, reason, status = 'done'] = await work.answer();
+    const family = this.#parts.table.last(unitName(unit));
+    if (family !== undefined) this.#changed(family, true);
+    return result(status, exitCode, reason, performance.now() - begun);
+  }
+
+  /**
+   * Ties units to their gates before they are started, so that only the cluster starts them, and no start has to wait until
+   * systemd has read its files again (0.1 s and more). To be called when the gates of an incarnation have opened, and when
+   * the configuration changes.
+   * @param units all of the configuration: others are the administrator's again
+   */
+  async prepare(units: readonly GatedUnit[]): Promise<void> {
+    const { protection, table } = this.#parts;
+    const gates = new Map(units.map(({ unit, gate }) => [unitName(unit), gate]));
+    const fresh = [...gates.keys()].filter((name) => !protection.isProtected(name));
+    await protection.prepare(gates);
+    for (const family of fresh.flatMap((name) => table.last(name) ?? []))
+      this.#reportIfUnordered(family);
+  }
+
+  /** From now on exactly these units may be started by others, which is reported. */
+  invite(units: readonly string[]): void {
+    this.#parts.protection.invite(units);
+  }
+
+  /** Units that resource agents have started and left running for others. */
+  abandon(units: readonly string[]): void {
+    this.#parts.protection.abandon(units);
+  }
+
+  /** The unit may no longer start on this node. */
+  revoke(unit: string): void {
+    this.#parts.ties.revoke(unitName(unit));
+  }
+
+  /** Answers immediately, with the last that systemd has said. No unit is started while its reach is incomplete. */
+  reachOf(unit: string): Reach {
+    const name = unitName(unit);
+    const known = this.#reaches.get(name);
+    if (known !== undefined || !existsSync(unitDirectory))
+      return known?.reach ?? { controlGroups: [] };
+    this.#parts.table.track(name);
+    return { controlGroups: groupsByName(name), isIncomplete: true };
+  }
+
+  /** The heart is stopping the unit, because the lease has ended. */
+  endWithLease(unit: string): void {
+    this.#parts.leaseEnds.begin(unitName(unit));
+  }
+
+  /** Undefined: the instance does not work at present, so the host says nothing about what it consists of. */
+  hazardsOf(instance: InstanceId, mounts: readonly Mount[]): Hazards | undefined {
+    const family = this.#familyOf(instance);
+    if (family === undefined) return undefined;
+    const footprint = this.#changed(family, true);
+    this.#parts.runs.look(footprint);
+    return this.#works(footprint) ? unitHazards(footprint, mounts) : undefined;
+  }
+
+  /** When systemd or Docker has last reported a change of an instance, by `performance.now()`. */
+  changedAtMs(instance: InstanceId): number {
+    return this.#reaches.get(this.#parts.runs.nameOf(instance) ?? '')?.newsMs ?? 0;
+  }
+
+  /** The real names of all units that make up a unit of the configuration. */
+  unitsIn(unit: string): readonly string[] {
+    const family = this.#parts.table.last(unitName(unit));
+    return family === undefined ? [] : [...unitsOf(family), ...family.sockets].map(({ id }) => id);
+  }
+
+  processesOf(instance: InstanceId): readonly number[] {
+    const known = this.#reaches.get(this.#parts.runs.nameOf(instance) ?? '');
+    return known?.reach.controlGroups.flatMap(processesBelow) ?? [];
+  }
+
+  restartedAtMs(instance: InstanceId): number | undefined {
+    return this.#parts.runs.restartedAtMs(instance);
+  }
+
+  close(): void {
+    const { protection, table, footprints, bus } = this.#parts;
+    for (const part of [protection, table, footprints, bus]) part.close();
+  }
+
+  #familyOf(instance: InstanceId): Family | undefined {
+    return this.#parts.table.last(this.#parts.runs.nameOf(instance) ?? '');
+  }
+
+  #works(footprint: Footprint): boolean {
+    const { runs, ties } = this.#parts;
+    const { name, main } = footprint.family;
+    const isCalm =
+      isWorking(main) &&
+      unitsOf(footprint.family).every(({ job }) => job !== 'stop' && job !== 'restart');
+    return isCalm && !ties.hasEndedWithLease(name) && runs.faultOf(footprint) === undefined;
+  }
+
+  /** `isAsked`: the caller draws its own conclusions. */
+  #changed(family: Family, isAsked: boolean): Footprint {
+    const { footprints, protection, runs, jobs } = this.#parts;
+    const { name } = family;
+    const footprint = footprints.of(family);
+    const before = this.#reaches.get(name);
+    const reach = this.#reach(footprint);
+    this.#reaches.set(name, { reach, newsMs: isAsked ? (before?.newsMs ?? 0) : performance.now() });
+    if (!isSameData(before?.reach, reach)) this.#options.guard?.changed();
+    if (runs.has(name) && this.#works(footprint)) jobs.noteRunning(family);
+    if (isAsked) return footprint;
+    protection.follow(family);
+    runs.look(footprint);
+    this.#reportIfUnordered(family);
+    return footprint;
+  }
+
+  #reportIfUnordered({ name, main }: Family): void {
+    const { protection, runs, ties, table } = this.#parts;
+    if (!isWorking(main) || main.job === 'stop' || !protection.isProtected(name)) return;
+    const isExpected = runs.has(name) || ties.isPermitted(name) || table.hasOperation(name);
+    if (!isExpected) this.#options.onAppeared(name);
+  }
+
+  /** A unit that is out of reach keeps its commands, because only its `ExecStop=` can end its work. */
+  #reach(footprint: Footprint): Reach {
+    const { family, groups } = footprint;
+    if (isOutOfReach(footprint) && this.#works(footprint)) return { controlGroups: [] };
+    const cleansUp = unitsOf(family).some((it) => it.execStop.length + it.execStopPost.length > 0);
+    const commandPermits = this.#parts.ties.commandPermits(family);
+    return { controlGroups: groups, commandPermits, ...(cleansUp && { cleansUp }) };
+  }
+
+  #containersChanged(name: string): void {
+    const { table, ties, footprints } = this.#parts;
+    const family = table.last(name);
+    if (family === undefined) return;
+    const footprint = this.#changed(family, false);
+    // Docker can complete a start that a client had asked for just before it was killed.
+    const isLate = ties.hasEndedWithLease(name) && footprint.containers.some((it) => it.isRunning);
+    if (isLate) void footprints.stopContainers(footprint, 0);
+  }
+}

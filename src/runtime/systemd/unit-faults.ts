@@ -1,0 +1,70 @@
+/** Whether a resource works while systemd calls its main unit active. A wrapper stays active after its server has died. */
+
+import { handedWork } from '../hazards/handed-work.ts';
+import { type Footprint, hasProcesses } from './footprints.ts';
+import { isOver, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
+import { failureText } from './unit-failure.ts';
+import { isWrapper, unitsOf } from './unit-family.ts';
+
+/** What a one-shot command leaves running for less than this is a helper, and no server. */
+const HELPER_MS = 5000;
+
+/**
+ * The names of the units and containers that do the work at present.
+ * @param nowMs CLOCK_MONOTONIC
+ */
+export function serversIn(footprint: Footprint, nowMs: number): readonly string[] {
+  const { family, populated, strays, containers } = footprint;
+  const isServer = (unit: Unit): boolean =>
+    isDaemon(unit) ||
+    unit.type === 'forking' ||
+    (unit.type === 'oneshot' && nowMs - unit.activeSinceMs >= HELPER_MS);
+  const units = family.members
+    .filter(({ role, unit }) => role !== 'triggered' && populated.has(unit.id) && isWorking(unit))
+    .flatMap(({ unit }) => (isServer(unit) ? unit.id : []));
+  // The containers of a job, or of a server that starts them on demand, may come and go.
+  const launches = family.main.execStart.some((argv) => handedWork({ argv, directory: '/' }));
+  const handed = [...strays, ...containers.flatMap((it) => (it.isRunning ? it.name : []))];
+  return [...(isWrapper(family) ? units : []), ...(launches ? handed : [])];
+}
+
+/**
+ * Why the resource has failed; undefined: it works, or systemd is busy with it.
+ * @param servers all that `serversIn` has named in this run
+ */
+export function faultOf(footprint: Footprint, servers: ReadonlySet<string>): string | undefined {
+  const { family, populated, containers } = footprint;
+  const units = unitsOf(family);
+  const crashed = containers.find(
+    (it) => servers.has(it.name) && !it.isRunning && it.exitCode !== 0,
+  );
+  if (crashed) return `the container ${crashed.name} has exited with status ${crashed.exitCode}`;
+  if (!isWrapper(family) || family.main.job !== undefined) return undefined;
+  for (const unit of units.filter(({ id, job }) => servers.has(id) && job === undefined)) {
+    if (unit.activeState === 'failed') return failureText(unit.id, 'ended', unit);
+    if (unit.subState === 'exited' && !populated.has(unit.id))
+      return `${unit.id} is active, but its processes have exited`;
+  }
+  const isIdle = (unit: Unit): boolean =>
+    isOver(unit) || (isWorking(unit) && unit.job === undefined && unit.subState !== 'running');
+  const runs = hasProcesses(footprint) || containers.some((it) => it.isRunning && it.restarts);
+  if (runs || !units.every(isIdle)) return undefined;
+  const [dead] = family.members.filter(({ role, unit }) => role === 'part' && isDaemon(unit));
+  if (dead !== undefined) return failureText(dead.unit.id, 'ended', dead.unit);
+  return servers.size > 0 ? `${[...servers].join(', ')} no longer runs` : undefined;
+}
+
+/** A failed member that the service can do without. systemd alone would not restart the service for it, and neither does holdfast. */
+export function complaintOf({ family }: Footprint): string | undefined {
+  const [broken] = family.members.filter(
+    ({ role, unit }) =>
+      (role === 'part' && unit.activeState === 'failed') ||
+      (role === 'part' && isTrigger(unit.id) && isOver(unit)) ||
+      (role !== 'triggered' && unit.subState.startsWith('auto-restart')),
+  );
+  return broken && failureText(broken.unit.id, 'stopped', broken.unit);
+}
+
+function isDaemon({ id, type, remains }: Unit): boolean {
+  return typeOf(id) === 'service' && type !== 'oneshot' && !remains;
+}

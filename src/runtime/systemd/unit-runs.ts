@@ -1,0 +1,139 @@
+import type { InstanceId } from '../../model/ids.ts';
+import { pause } from '../resources/command.ts';
+import type { Footprint, Footprints } from './footprints.ts';
+import { type Patience, patienceOf } from './systemd-connection.ts';
+import { isOnItsWayUp, isWorking } from './unit.ts';
+import { deathText } from './unit-failure.ts';
+import { type Family, isWrapper } from './unit-family.ts';
+import { faultOf, serversIn } from './unit-faults.ts';
+import type { UnitTable } from './unit-table.ts';
+import type { UnitTies } from './unit-ties.ts';
+
+export interface UnitRunsOptions {
+  readonly table: UnitTable;
+  readonly footprints: Footprints;
+  readonly ties: UnitTies;
+  readonly onExited: (instance: InstanceId, detail: string) => void;
+}
+
+interface Run {
+  instance: InstanceId;
+  /** The id of the main unit's run at the last look, and the same of all units that do the work. */
+  invocation: string;
+  invocations?: string;
+  /** When a restart without an order has ended; infinite while it lasts. */
+  restartedAtMs?: number;
+  servers: ReadonlySet<string>;
+  /** A fault is being confirmed. */
+  isDoubted?: boolean;
+}
+
+/** Docker has no jobs, so only time separates `docker restart` and the replacement of a container from its death. */
+const CONTAINER_RESTART_MS = 2000;
+const answerMs = 20_000;
+
+/** The units that the cluster runs on this node. Reports once when one of them no longer works. */
+export class UnitRuns {
+  readonly #options: UnitRunsOptions;
+  readonly #runs = new Map<string, Run>();
+
+  constructor(options: UnitRunsOptions) {
+    this.#options = options;
+  }
+
+  has(name: string): boolean {
+    return this.#runs.has(name);
+  }
+
+  nameOf(instance: InstanceId): string | undefined {
+    return this.#runs.entries().find(([, run]) => run.instance === instance)?.[0];
+  }
+
+  restartedAtMs(instance: InstanceId): number | undefined {
+    const atMs = this.#runs.get(this.nameOf(instance) ?? '')?.restartedAtMs;
+    return atMs && Math.min(atMs, performance.now());
+  }
+
+  follow(footprint: Footprint, instance: InstanceId): void {
+    const { name, main } = footprint.family;
+    const servers = this.#servers(footprint.family);
+    const run = this.#runs.get(name) ?? { instance, invocation: main.invocation, servers };
+    this.#runs.set(name, Object.assign(run, { instance }));
+    this.#options.ties.noteStarted(name);
+    this.look(footprint);
+  }
+
+  forget(name: string): void {
+    this.#runs.delete(name);
+  }
+
+  /** Why a resource whose main unit is active does not work. */
+  faultOf(footprint: Footprint): string | undefined {
+    return faultOf(footprint, this.#servers(footprint.family));
+  }
+
+  /** The same, if a second look agrees. The members are read one after the other, so a restart can look like a death. */
+  async confirmedFault(footprint: Footprint, patience: Patience): Promise<string | undefined> {
+    if (this.faultOf(footprint) === undefined) return undefined;
+    if (footprint.handed.some((work) => work.containers)) await pause(CONTAINER_RESTART_MS);
+    const { table, footprints } = this.#options;
+    const family = await table.read(footprint.family.name, patience, 0);
+    return isWorking(family.main) ? this.faultOf(await footprints.fresh(family)) : undefined;
+  }
+
+  /** The table or Docker has news of a family. */
+  look(footprint: Footprint): void {
+    const { name, main } = footprint.family;
+    const run = this.#runs.get(name);
+    if (run === undefined) return;
+    this.#note(run, footprint);
+    // An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs.
+    if (isOnItsWayUp(main)) return;
+    if (isWorking(main)) return void this.#confirm(run, footprint);
+    this.#runs.delete(name);
+    void deathText(name, main).then((text) => {
+      if (!this.#runs.has(name)) this.#options.onExited(run.instance, text);
+    });
+  }
+
+  async #confirm(run: Run, footprint: Footprint): Promise<void> {
+    if (run.isDoubted || this.faultOf(footprint) === undefined) return;
+    run.isDoubted = true;
+    // Without an answer of systemd, the next monitor decides.
+    const fault = await this.confirmedFault(footprint, patienceOf(answerMs)).catch(() => undefined);
+    run.isDoubted = false;
+    if (fault === undefined || this.#runs.get(footprint.family.name) !== run) return;
+    this.#runs.delete(footprint.family.name);
+    this.#options.onExited(run.instance, fault);
+  }
+
+  #note(run: Run, footprint: Footprint): void {
+    const { family } = footprint;
+    const { name, main, members } = family;
+    const before = this.#servers(family);
+    const present = isWorking(main)
+      ? serversIn(footprint, Number(process.hrtime.bigint()) / 1e6)
+      : [];
+    run.servers = new Set([...before, ...present]);
+    run.invocation = main.invocation;
+    if (run.servers.size > before.size)
+      this.#options.ties.noteServers(name, main.invocation, run.servers);
+    const workers = members.flatMap(({ unit, role }) =>
+      role === 'main' || (role === 'part' && isWrapper(family)) ? unit : [],
+    );
+    // A quick restart may be over before the first look, which then finds another run.
+    const invocations = workers.map(({ invocation }) => invocation).join();
+    const isOtherRun = (run.invocations ?? invocations) !== invocations;
+    run.invocations = invocations;
+    if (workers.some(isOnItsWayUp)) run.restartedAtMs = Infinity;
+    else if (isOtherRun || run.restartedAtMs === Infinity) run.restartedAtMs = performance.now();
+  }
+
+  /** What has done the work in the present run of the main unit, also under an earlier agent. */
+  #servers({ name, main }: Family): ReadonlySet<string> {
+    const run = this.#runs.get(name);
+    return run?.invocation === main.invocation
+      ? run.servers
+      : this.#options.ties.serversOf(name, main.invocation);
+  }
+}

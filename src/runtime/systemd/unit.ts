@@ -1,0 +1,140 @@
+/** One row of the table of units, from the properties of org.freedesktop.systemd1(5). */
+
+export type Properties = Readonly<Record<string, unknown>>;
+
+/** What changes while a unit runs, and its relations, which also change when systemd loads another unit. */
+export interface UnitState {
+  /** The unit's real name, whatever alias was asked for. */
+  readonly id: string;
+  /** `loaded`, `not-found`, `masked`, `error`… */
+  readonly loadState: string;
+  /** `active`, `reloading`, `refreshing`, `inactive`, `failed`, `activating`, `deactivating`, `maintenance`. */
+  readonly activeState: string;
+  readonly subState: string;
+  /** Why a service failed: `exit-code`, `signal`, `timeout`… */
+  readonly result: string;
+  readonly exitStatus: number;
+  readonly needsReload: boolean;
+  /** `enabled`, `disabled`, `static`…: what systemd would do with it at boot. */
+  readonly fileState: string;
+  /** The id of its newest run, which its lines in the journal have; empty where there was none. */
+  readonly invocation: string;
+  /** When it last became active, in ms of CLOCK_MONOTONIC. */
+  readonly activeSinceMs: number;
+  /** The job of systemd for it at that moment: `start`, `stop`, `restart`… */
+  readonly job: string | undefined;
+  /** Units that systemd stops with it: `PartOf=`, `BindsTo=` and `StopPropagatedFrom=`. */
+  readonly parts: readonly string[];
+  /** Units that systemd starts with it. */
+  readonly pulls: readonly string[];
+  readonly pulledBy: readonly string[];
+  readonly requiredBy: readonly string[];
+  /** For a timer, socket, path or automount: the units that it starts. */
+  readonly triggers: readonly string[];
+  readonly triggeredBy: readonly string[];
+  /** Units that systemd starts when it fails. */
+  readonly onFailure: readonly string[];
+  readonly stopsWhenUnneeded: boolean;
+}
+
+/** What stays the same during one run, unless systemd reads the unit's files again. */
+export interface UnitSettings {
+  /** `Type=`: of a service `simple`, `forking`, `oneshot`…; of a mount its file system. */
+  readonly type: string;
+  /** The unit counts as active when its command has ended (`RemainAfterExit=`). */
+  readonly remains: boolean;
+  /** Below the root of cgroups; empty while nothing runs. */
+  readonly controlGroup: string;
+  /** Empty for units that never have a process, such as timers. */
+  readonly slice: string;
+  readonly mainPid: number;
+  /** Each command with its arguments. Variables are not replaced. */
+  readonly execStart: readonly (readonly string[])[];
+  readonly execStop: readonly (readonly string[])[];
+  readonly execStopPost: readonly (readonly string[])[];
+  readonly workingDirectory: string;
+  readonly pidFile: string;
+  /** A socket that starts one instance of a template for each connection (`Accept=`). */
+  readonly accepts: boolean;
+}
+
+export interface Unit extends UnitState, UnitSettings {}
+
+export function stateIn(all: Properties, job: string | undefined): UnitState {
+  const text = (name: string): string => String(all[name] ?? '');
+  const names = (...keys: readonly string[]): readonly string[] =>
+    [...new Set(keys.flatMap((key) => listIn(all[key]).map(String)))].sort();
+  return {
+    id: text('Id'),
+    loadState: text('LoadState'),
+    activeState: text('ActiveState'),
+    subState: text('SubState'),
+    result: text('Result'),
+    exitStatus: Number(all.ExecMainStatus ?? 0),
+    needsReload: all.NeedDaemonReload === true,
+    fileState: text('UnitFileState'),
+    invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),
+    activeSinceMs: Number(all.ActiveEnterTimestampMonotonic ?? 0) / 1000,
+    job,
+    parts: names('ConsistsOf', 'BoundBy', 'PropagatesStopTo'),
+    pulls: names('Wants', 'Requires', 'BindsTo', 'Upholds'),
+    pulledBy: names('WantedBy', 'RequiredBy', 'BoundBy', 'UpheldBy'),
+    requiredBy: names('RequiredBy'),
+    triggers: names('Triggers'),
+    triggeredBy: names('TriggeredBy'),
+    onFailure: names('OnFailure'),
+    stopsWhenUnneeded: all.StopWhenUnneeded === true,
+  };
+}
+
+export function settingsIn(all: Properties): UnitSettings {
+  const text = (name: string): string => String(all[name] ?? '');
+  const commands = (name: string): readonly (readonly string[])[] =>
+    listIn(all[name]).map((command) => listIn(listIn(command)[1]).map(String));
+  return {
+    type: text('Type'),
+    remains: all.RemainAfterExit === true,
+    controlGroup: text('ControlGroup'),
+    slice: text('Slice'),
+    mainPid: Number(all.MainPID ?? 0),
+    execStart: commands('ExecStart'),
+    execStop: commands('ExecStop'),
+    execStopPost: commands('ExecStopPost'),
+    // `!` marks a directory that may be missing.
+    workingDirectory: text('WorkingDirectory').replace(/^!/, '') || '/',
+    pidFile: text('PIDFile'),
+    accepts: all.Accept === true,
+  };
+}
+
+export function listIn(value: unknown): readonly unknown[] {
+  return Array.isArray(value) ? value : [];
+}
+
+/** `service`, `timer`, `mount`… */
+export function typeOf(name: string): string {
+  return name.slice(name.lastIndexOf('.') + 1);
+}
+
+/** Whether a unit only waits for the moment to start another one. */
+export function isTrigger(name: string): boolean {
+  return ['timer', 'socket', 'path'].includes(typeOf(name));
+}
+
+export function isDown({ activeState }: Pick<UnitState, 'activeState'>): boolean {
+  return activeState === 'inactive' || activeState === 'failed';
+}
+
+/** Whether it is down, and systemd has no job that would change that. */
+export function isOver(unit: UnitState): boolean {
+  return isDown(unit) && unit.job === undefined;
+}
+
+/** systemd has `refreshing` since version 257 (unit-def.h). */
+export function isWorking({ activeState }: UnitState): boolean {
+  return ['active', 'reloading', 'refreshing'].includes(activeState);
+}
+
+export function isOnItsWayUp({ activeState, job }: UnitState): boolean {
+  return activeState !== 'active' && (job === 'restart' || job === 'start');
+}
