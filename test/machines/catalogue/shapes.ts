@@ -68,7 +68,7 @@ export const shapes: readonly Row[] = [
     writers: ['main', 'second'],
   },
   {
-    ...shape('exec-stop', 'pause', 'a service whose `ExecStop=` writes to shared storage'),
+    ...shape('exec-stop', 'stop', 'a service whose `ExecStop=` writes to shared storage'),
     units: { 'exec-stop.service': `${service('exec-stop')} | ExecStop=${cleanUp('exec-stop')}` },
   },
   {
@@ -85,7 +85,7 @@ export const shapes: readonly Row[] = [
     client: `cat ${shared}/pid`,
   },
   {
-    ...shape('watchdog-sec', 'stop', 'a service with `WatchdogSec=`'),
+    ...shape('watchdog-sec', 'pause', 'a service with `WatchdogSec=`'),
     units: { 'watchdog-sec.service': `${service('watchdog-sec')} | WatchdogSec=20` },
   },
   {
@@ -93,7 +93,7 @@ export const shapes: readonly Row[] = [
     units: { 'flock.service': `[Service] | ExecStart=flock -F ${shared}/lock ${write('flock')}` },
   },
   {
-    ...shape('fuse', 'stop', 'a service that writes to a FUSE file system'),
+    ...shape('fuse', 'pause', 'a service that writes to a FUSE file system'),
     packages: ['bindfs', 'fuse3', 'kmod', 'psmisc'],
     units: { 'fuse.service': `[Service] | ExecStart=${writer} /srv/fuse/fuse main busy` },
     setUp: 'mkdir /srv/fuse',
