@@ -29,6 +29,7 @@ import { guardPlan, guardTimes } from './guard-plan.ts';
 import { enterScope } from './guard-scope.ts';
 import { guardScript } from './guard-script.ts';
 
+const LIFE_MS = 20;
 const AGAIN_MS = 250;
 const AGAIN_MAX_MS = 60_000;
 
@@ -53,6 +54,7 @@ export class Guard {
   #timesFile: number | undefined;
   #hasEndedFormer = false;
   #passes = 0;
+  #lifeTimer: NodeJS.Timeout | undefined;
   /** The earliest time in the file of the guard. */
   #dueAt: number = Number.POSITIVE_INFINITY;
 
@@ -107,8 +109,16 @@ export class Guard {
   /** Call it before each pass of a stop or pause. */
   beforePass(): void {
     this.#endFormer();
+    this.#showLife();
+  }
+
+  /** The passes over a quiet gate can be further apart than the guard waits, so this repeats until the stop is over. */
+  #showLife(): void {
     this.#passes += 1;
     this.#writeTimes();
+    clearTimeout(this.#lifeTimer);
+    if (this.#options.now() >= this.#dueAt)
+      this.#lifeTimer = setTimeout(() => this.#showLife(), LIFE_MS).unref();
   }
 
   /** Also before this heart stops anything: no late step of a former guard may hit a gate that opens again. */
