@@ -87,7 +87,7 @@ describe('systemctl of a resource agent', () => {
 
   test.each([
     ['a unit that the configuration has', '[Service]\nRestart=no\n'],
-    ['a part of one', '[Unit]\n# Part of all.service\nAssertPathExists=/permits/all.service\n'],
+    ['a part of one', '[Unit]\n# Belongs to all.service\nAssertPathExists=/permits/all.service\n'],
   ])('does not touch %s', (_, text) => {
     mkdirSync(join(directory, 'units/new.service.d'));
     const file = join(directory, 'units/new.service.d/50-holdfast.conf');

@@ -92,10 +92,7 @@ export class SystemdUnits {
       ties,
       reload: (patience) => bus.reload(patience),
       isFollowed: (name) => runs.has(name),
-      onReleased: (name) => {
-        for (const part of [table, footprints, jobs]) part.forget(name);
-        this.#reaches.delete(name);
-      },
+      onReleased: (name) => this.#forget(name),
     });
     const parts = { bus, table, footprints, ties, protection, runs, jobs, places };
     const whenGuarded = async (): Promise<void> => await guard?.settled();
@@ -113,7 +110,10 @@ export class SystemdUnits {
     const begun = performance.now();
     const work = new UnitOperation(this.#parts, operation, unitName(unit), signal);
     const [exitCode, reason, status = 'done'] = await work.answer();
-    const family = this.#parts.table.last(unitName(unit));
+    const { table, ties } = this.#parts;
+    const isTrial = operation.action === 'validate-all' && !table.isResource(unitName(unit));
+    if (isTrial && !ties.hasAddition(unitName(unit))) this.#forget(unitName(unit));
+    const family = table.last(unitName(unit));
     if (family !== undefined) this.#changed(family, true);
     return result(status, exitCode, reason, performance.now() - begun);
   }
@@ -195,6 +195,12 @@ export class SystemdUnits {
   close(): void {
     const { protection, table, footprints, bus } = this.#parts;
     for (const part of [protection, table, footprints, bus]) part.close();
+  }
+
+  #forget(name: string): void {
+    const { table, footprints, jobs } = this.#parts;
+    for (const part of [table, footprints, jobs]) part.forget(name);
+    this.#reaches.delete(name);
   }
 
   #familyOf(instance: InstanceId): Family | undefined {

@@ -37,8 +37,11 @@ export function needsPath(path: string): string {
   return `AssertPathExists=${path}`;
 }
 
-/** Begins the line that names the main units in the text of another member of their families. */
-export const partMark = '# Part of ';
+/**
+ * Begins the line that names the main units in the text of another member of their families. Releases up to feature level 27 write
+ * `# Part of`. They do not know this mark, so after a downgrade they remove the additions that they would not keep current.
+ */
+export const partMark = '# Belongs to ';
 
 /** The size of a permit says what it is for, because a size needs no room in a full directory. */
 const permitSizes = { ordered: 0, started: 1, invited: 2 } as const;
@@ -104,12 +107,8 @@ export class UnitTies {
 
   /** The main units for which this one was tied. */
   wholesOf(unit: string): readonly string[] {
-    const lines = this.#present(unit)?.split('\n') ?? [];
     return (
-      lines
-        .find((line) => line.startsWith(partMark))
-        ?.slice(partMark.length)
-        .split(' ') ?? []
+      /^# (?:Belongs to|Part of) (.+)$/m.exec(this.#present(unit) ?? '')?.[1]?.split(' ') ?? []
     );
   }
 
