@@ -27,6 +27,25 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
+          'A service that [cannot be paused safely](../concepts/protection.md#the-three-classes) is stopped when its node loses the lease',
+        remedy:
+          '`holdfast resource show` gives the reason, and `on-lease-lost: pause` overrides it',
+        concerns: 'pausable',
+      },
+      {
+        change:
+          'A mount unit, or a unit without a process, gets the split-brain warning, and waits for a fence device if there is one',
+        remedy: 'set `accept-split-brain: true` if it may run twice',
+        concerns: 'units',
+      },
+      {
+        change:
+          'The [units that belong to a resource](resource-agents.md#units-that-belong-together), such as the service of a timer, start only on its node and stop with it',
+        remedy: 'to run one of them on every node, make it a clone of its own',
+        concerns: 'units',
+      },
+      {
+        change:
           'An exclusive service whose start the cluster has not measured, such as an adopted one, gets the [patience](../concepts/hiccups.md#patience) of a database, so its failover takes up to 5 s longer',
         remedy: 'if it starts quickly, restart it once or set `patience: 0s`',
       },
