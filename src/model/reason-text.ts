@@ -109,7 +109,7 @@ const texts: Texts = {
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
   'data-elsewhere': tieText,
   'data-outdated': ({ resource, node, current }) =>
-    `${resource} has written on ${listText(current)} without ${node}, which has old data`,
+    `${resource} has written on ${current.length > 0 ? listText(current) : 'another node'} without ${node}, which may have old data`,
   unfit: ({ instance, node, text }) => `${instance} on ${node} is not fit: ${text}`,
 
   failed: failureText,

@@ -2,6 +2,8 @@ import { type ArgumentsOf, declared, type RequestName } from '../api/declared/de
 import { routed } from '../api/declared/declared-route.ts';
 import type { ApiRequest, ApiResponse, LocalReport } from '../api/requests.ts';
 import { ClusterError } from '../client/cluster-error.ts';
+import type { AttributeAccess } from '../client/stored-attribute.ts';
+import { setForAgent } from './confirmed-attribute.ts';
 import { type CommandAnswer, type CommandLine, runStandIn } from './run-stand-in.ts';
 
 /** Runs a stand-in inside the agent of this node, which `request` reaches without a socket. */
@@ -21,13 +23,17 @@ export function answerCommand(
     if (answer.kind !== 'error') return answer;
     throw new ClusterError(answer.code, answer.message, answer.hint ?? undefined);
   };
-  return runStandIn(line, {
+  const cluster: AttributeAccess = {
     local: async (): Promise<LocalReport> => {
       const answer = await ask('local', {});
       if (answer.kind === 'local') return answer.local;
       throw new ClusterError('internal', `the agent answered '${answer.kind}'`);
     },
     setAttribute: (what) => ask('set-attribute', what),
+  };
+  return runStandIn(line, {
+    local: cluster.local,
+    setAttribute: (what) => setForAgent(what, cluster),
     cleanup: (resource, node) => ask('cleanup', { resource, node }),
     refresh: (resource, node) => ask('refresh', { resource, node }),
   });

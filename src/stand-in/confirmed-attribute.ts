@@ -4,6 +4,7 @@ import {
   storeAttribute,
   type Waiting,
 } from '../client/stored-attribute.ts';
+import { knownAgents } from '../model/agents/known-agents.ts';
 import { exit, StandInError } from './stand-in.ts';
 
 /** In Pacemaker these attributes are orders. Here they would be stored and have no effect. */
@@ -39,4 +40,20 @@ export async function setConfirmed(
   if (await storeAttribute(change, cluster, waiting)) return;
   const message = `the cluster has not confirmed the change of ${name}; it may still happen. Check the quorum: holdfast status`;
   throw new StandInError(exit.timeout, message);
+}
+
+/** Sets an attribute for a resource agent, which waits for the log only where its `KnownAgent` says so. */
+export async function setForAgent(
+  change: AttributeChange,
+  cluster: AttributeAccess,
+): Promise<unknown> {
+  const { node, name, value, scope } = change;
+  if (scope === 'kept' && node !== undefined) {
+    const { facts, nodes } = await cluster.local();
+    const stored =
+      facts.kept?.[node]?.[name] ?? nodes.find((it) => it.node === node)?.configured[name];
+    if (knownAgents.some((it) => it.awaitsLog?.(name, stored, value)))
+      return setConfirmed(change, cluster);
+  }
+  return cluster.setAttribute(change);
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterError } from '../client/cluster-error.ts';
 import { ControlClient } from '../client/control-client.ts';
 import { socketPath } from '../client/socket-file.ts';
-import { setConfirmed } from './confirmed-attribute.ts';
+import { setConfirmed, setForAgent } from './confirmed-attribute.ts';
 import { runStandIn } from './run-stand-in.ts';
 import { exit, type StandInContext, StandInError } from './stand-in.ts';
 
@@ -35,7 +35,9 @@ async function main(): Promise<number> {
   };
   const { exitCode, stdout, stderr } = await runStandIn(
     { name, argv, environment: env },
-    isInstalled ? forOtherPrograms(cluster) : cluster,
+    isInstalled
+      ? forOtherPrograms(cluster)
+      : { ...cluster, setAttribute: (it) => setForAgent(it, cluster) },
   );
   // The reader may have ended, as `grep -q` does.
   process.stdout.on('error', () => {});

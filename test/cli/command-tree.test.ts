@@ -83,6 +83,9 @@ const trials: Readonly<Record<string, Trial>> = {
   'resource agents': { elsewhere: 'agents of this node: test/e2e/debian-agents.test.ts' },
   'resource describe': { elsewhere: 'as above' },
   'resource debug': { elsewhere: 'as above' },
+  'resource force-promote': {
+    elsewhere: 'a real PostgreSQL: test/machines/postgresql-lagging.test.ts',
+  },
   'resource reinit': { elsewhere: 'a real PostgreSQL: test/machines/postgresql.test.ts' },
   'resource data': { elsewhere: 'test/features/containers/data-commands.test.ts' },
   'resource commands': { elsewhere: 'changes /usr/sbin: test/e2e/pacemaker-commands.test.ts' },

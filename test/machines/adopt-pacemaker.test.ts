@@ -109,6 +109,9 @@ describe("the steps of docs/start/coming-from-pacemaker.md, with Debian's Pacema
     expect((await adoption.traces()).alpha).toMatch(
       /10\.77\.0\.150.*valid_lft \dsec[\s\S]*\/cgroup/,
     );
+    await expect
+      .poll(() => primary.execOrThrow(['holdfast', 'status', '--json']), { timeout: 60_000 })
+      .toMatch(/primary=alpha caught-up=\w+ doubted="/);
     await expectUnnoticed(await adoption.next('adopt undo --yes'));
     expect(await adoption.acting()).toEqual(['pacemaker']);
     await primary.execOrThrow(['crm_resource', '--wait']);

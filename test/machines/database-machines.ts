@@ -114,6 +114,13 @@ export class DatabaseMachines {
     return Math.round((commits[first]?.doneMs ?? Number.NaN) - (commits[first - 1]?.doneMs ?? 0));
   }
 
+  /** The number of confirmed commits that the copy on a host lacks. */
+  async lackingOn(host: Host): Promise<number> {
+    const confirmed = this.#writer.commits.map(({ number }) => String(number));
+    const there = new Set((await sql(host, 'select number from entries')).split('\n'));
+    return confirmed.filter((number) => !there.has(number)).length;
+  }
+
   /** Waits for three copies. Throws unless each has all confirmed commits, and there were never two primaries. */
   async whole(): Promise<Host> {
     const primary = await this.safePrimary();

@@ -37,6 +37,7 @@ async function untilReplicas(sync: string, other: string): Promise<void> {
   await page.untilCalm(({ facts }) => {
     const member = facts.members.find(({ node }) => node === page.host(sync).name);
     expect(member?.attributes?.['promotion-postgres']).toBe('100');
+    expect(facts.kept?.['']?.['pgsql-commits-postgres']).toContain(`caught-up=${member?.node} `);
   });
 }
 

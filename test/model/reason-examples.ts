@@ -258,7 +258,7 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
   ],
   'data-outdated': [
     { rule: 'data-outdated', resource: resourceId('web'), node: alpha, current: [nodeId('bravo')] },
-    'web has written on bravo without alpha, which has old data',
+    'web has written on bravo without alpha, which may have old data',
   ],
   unfit: [
     { rule: 'unfit', instance, node: alpha, text: 'only 3 % of the disk is free' },

@@ -84,6 +84,7 @@ export const withoutRemedy: readonly string[] = [
   'guard-held',
   'lease-awaited',
   'not-evicted',
+  'replica-behind',
   'update-running',
 ];
 

@@ -52,7 +52,15 @@ export const levelChanges: readonly LevelChanges[] = [
       {
         change:
           'A replica of PostgreSQL that has just become synchronous is not promoted until it has caught up',
-        remedy: 'before you take the primary down, check that `status` reports no problem',
+        remedy:
+          'before you take the primary down, check that `status` reports no problem. If it is lost for good before that, run `holdfast resource force-promote RESOURCE`',
+        concerns: 'pgsql',
+      },
+      {
+        change:
+          '`reinit: auto` keeps a copy of PostgreSQL that may hold the only confirmed commits. That includes a crashed primary with `rep_mode: async` or an older release, and all copies while another site has the primary',
+        remedy: 'run `holdfast resource reinit` when `status` asks for it',
+        concerns: 'pgsql',
       },
     ],
   },

@@ -4,6 +4,7 @@ import type { Texts } from '../../model/kinds/parameters.ts';
 import { wanted } from '../../model/kinds/wanted.ts';
 import type { Operation } from '../../model/operation.ts';
 import { reinitCommand, withSafeAdvice } from './model/advice.ts';
+import { releasesReplica } from './model/data-status.ts';
 
 export const knownAgents: readonly KnownAgent[] = [
   {
@@ -17,6 +18,7 @@ export const knownAgents: readonly KnownAgent[] = [
     ],
     isDatabase: true,
     variables: stopVariables,
+    awaitsLog: releasesReplica,
     withSafeAdvice,
     repairCommand: reinitCommand,
   },

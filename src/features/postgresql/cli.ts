@@ -2,7 +2,10 @@ import type { FeatureCommands } from '../../cli/feature-commands.ts';
 
 export const featureCommands: FeatureCommands = {
   noun: 'resource',
-  commands: { 'resource reinit': () => import('./cli/reinit.ts') },
+  commands: {
+    'resource reinit': () => import('./cli/reinit.ts'),
+    'resource force-promote': () => import('./cli/force-promote.ts'),
+  },
   before: 'resource manage',
   subject: 'resources',
 };

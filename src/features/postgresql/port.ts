@@ -4,6 +4,7 @@ import type { Operation } from '../../model/operation.ts';
 import type { LocalCopy } from './host/local-copy.ts';
 import { type PgsqlCopy, pgsqlCopy } from './model/pgsql-agent.ts';
 import { type Standing, standingOf } from './model/standing.ts';
+import type { CommitRecorder } from './port/commit-recorder.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new PostgresqlPort(around) };
 
@@ -11,6 +12,7 @@ export const featurePort: FeaturePort = { open: (around) => new PostgresqlPort(a
 class PostgresqlPort implements Port {
   readonly #around: PortAround;
   readonly #copies = new Map<ResourceId, LocalCopy>();
+  readonly #recorders = new Map<ResourceId, CommitRecorder>();
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -23,15 +25,25 @@ class PostgresqlPort implements Port {
 
   async #prepare(operation: Operation, copy: PgsqlCopy): Promise<unknown> {
     const { LocalCopy } = await import('./host/local-copy.ts');
+    const { CommitRecorder } = await import('./port/commit-recorder.ts');
     const resource = primitiveOf(operation.instance);
+    const recorder = this.#recorders.get(resource) ?? new CommitRecorder(this.#around, resource);
+    this.#recorders.set(resource, recorder);
+    const instead = await recorder.prepare(operation, copy);
+    if (instead !== undefined) return instead;
     const local = this.#copies.get(resource) ?? new LocalCopy(resource);
     this.#copies.set(resource, local);
     const standing = this.#standing(resource);
     return standing && local.prepare(operation, copy, standing);
   }
 
-  /** A refused start is repeated as soon as its answer may be another, so `status` has no outdated advice. */
   look(): void {
+    for (const recorder of this.#recorders.values()) void recorder.look();
+    this.#retryStarts();
+  }
+
+  /** A refused start is repeated as soon as its answer may be another, so `status` has no outdated advice. */
+  #retryStarts(): void {
     const { ask, self: node, state } = this.#around;
     for (const [resource, local] of this.#copies) {
       if (!local.isRefused) continue;

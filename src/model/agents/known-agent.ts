@@ -41,6 +41,8 @@ export interface KnownAgent {
   mountPoint?(parameters: Texts): string | undefined;
   /** Variables that the agent needs for an operation, beside those of the OCF standard. */
   variables?(operation: Operation): Texts;
+  /** Whether it must not continue after this change of a node's permanent attribute until a majority has stored it. */
+  awaitsLog?(name: string, from: string | undefined, to: string | undefined): boolean;
 
   // These get the messages of all agents, because a failure in the log does not name its agent.
 

@@ -98,7 +98,9 @@ export class DatabaseCluster {
     const synchronous = ({ facts }: StatusReport): string | undefined =>
       facts.members.find(
         ({ node, attributes = {} }) =>
-          node !== except?.name && attributes['promotion-postgres'] === '100',
+          node !== except?.name &&
+          attributes['promotion-postgres'] === '100' &&
+          facts.kept?.['']?.['pgsql-commits-postgres']?.includes(`caught-up=${node} `),
       )?.node;
     const status = await this.cluster.until(
       'a replica may be promoted',

@@ -290,6 +290,18 @@ describe('the exchange of the data', { timeout: 120_000 }, () => {
     },
   );
 
+  test('deletes only saved data that it has marked as superseded', () => {
+    const copy = locked(started(copyOf(template)));
+    const former = `${copy.dataDirectory}.former`;
+    mkdirSync(join(former, 'only-commits'), { recursive: true });
+    expect(replace(copy)).toMatchObject({ status: 0 });
+    writeFileSync(copy.lockFile, '');
+    expect(replace(copy)).toMatchObject({ status: 0 });
+    const kept = readdirSync(root).filter((name) => join(root, name).startsWith(`${former}-`));
+    expect(kept.map((name) => readdirSync(join(root, name)))).toEqual([['only-commits']]);
+    expect(filesOf(copy)).toBe('');
+  });
+
   test('does not begin without room', () => {
     const disk = join(root, 'disk');
     mkdirSync(disk);

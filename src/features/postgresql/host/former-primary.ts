@@ -122,7 +122,10 @@ function lacksText(leftAt: string, { position }: WalPlace): string {
 }
 
 /** Runs programs as the owner of the data; a text says why that is not possible. */
-async function runnerFor(copy: PgsqlCopy, signal: AbortSignal | undefined): Promise<Run | string> {
+export async function runnerFor(
+  copy: PgsqlCopy,
+  signal: AbortSignal | undefined,
+): Promise<Run | string> {
   const owner = await lookUpUser(copy.owner);
   if (typeof owner === 'string') return owner;
   return (...argv) =>
@@ -229,7 +232,7 @@ async function compareRecords(
 }
 
 /** A position in the WAL (LSN), such as `0/3000028`, as a number of bytes. */
-function positionOf(text: string): bigint {
+export function positionOf(text: string): bigint {
   const [high = '', low = ''] = text.split('/');
   return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 }

@@ -16,7 +16,7 @@ const SUCCESSOR_MS = 20_000;
 const COPY_MS = 7 * 86_400_000;
 
 /** What a locked copy does at its next start. */
-type Course = 'unlock' | 'wait' | 'compare' | 'compare-or-copy';
+type Course = 'unlock' | 'wait' | 'compare' | 'compare-or-keep' | 'compare-or-copy';
 
 /** The replicated database of one resource on this node: decides about its lock, and replaces its data (ADR 63). */
 export class LocalCopy {
@@ -72,8 +72,10 @@ export class LocalCopy {
     return undefined;
   }
 
-  #course({ isLastPrimary, hasSuccessor, hasPrimary, hasOtherSites, mayReinit }: Standing): Course {
-    if (hasPrimary || hasOtherSites) return mayReinit ? 'compare-or-copy' : 'compare';
+  #course(standing: Standing): Course {
+    const { isLastPrimary, hasSuccessor, hasPrimary, hasOtherSites, mayReinit } = standing;
+    if (standing.isSuperseded) return mayReinit ? 'compare-or-copy' : 'compare';
+    if (hasPrimary || hasOtherSites) return 'compare-or-keep';
     const lockedMs = this.#lockedSince === undefined ? 0 : performance.now() - this.#lockedSince;
     return isLastPrimary && (!hasSuccessor || lockedMs > SUCCESSOR_MS) ? 'unlock' : 'wait';
   }
@@ -95,6 +97,8 @@ export class LocalCopy {
     if (found.kind === 'contained')
       return unlock(`the primary has all its WAL, up to the shutdown at ${found.position}`);
     if (found.kind === 'unknown') return awaitsPrimaryText(found.why);
+    if (course === 'compare-or-keep')
+      return needsReinitText(`it may be the only copy of some confirmed commits: ${found.why}`);
     if (course === 'compare' || found.needsPerson) return needsReinitText(found.why);
     journal('notice', `${this.#resource}: copying the data of the primary, because ${found.why}`);
     void this.#replaceData(copy);

@@ -19,6 +19,8 @@ export interface PgsqlCopy {
   readonly connection: string;
   /** The variables for programs that use `connection`: a password must not be in the list of processes. */
   readonly environment: Readonly<Record<string, string>>;
+  /** The variables with which psql reaches the server on this host in the same way as the agent. */
+  readonly localEnvironment: Readonly<Record<string, string>>;
 }
 
 /** Where the agent looks without `pgdata`. */
@@ -26,7 +28,7 @@ export const REDHAT_DATA = '/var/lib/pgsql/data';
 
 const passwordOption = /(?:^|\s)password\s*=\s*(?:'([^']*)'|(\S+))/;
 
-function isPgsql(agent: AgentSpec): boolean {
+export function isPgsql(agent: AgentSpec): boolean {
   return /^ocf:[^:]*:pgsql$/.test(agentName(agent));
 }
 
@@ -42,15 +44,25 @@ export function pgsqlCopy(
   const options = (parameters.primary_conninfo_opt ?? '').replaceAll("''", "'");
   const [, quoted, password = quoted] = passwordOption.exec(options) ?? [];
   const place = `host=${primaryHost} port=${pgport} user=${repuser}`;
+  const { pgdba: owner = 'postgres', pglibs, monitor_password: localPassword } = parameters;
+  const localHost = parameters.pghost || parameters.socketdir;
   return {
     dataDirectory: parameters.pgdata ?? REDHAT_DATA,
     lockFile: `${parameters.tmpdir ?? '/var/lib/pgsql/tmp'}/PGSQL.lock`,
     programDirectory: pgctl.replace(/\/?[^/]*$/, ''),
     psql: parameters.psql ?? '/usr/bin/psql',
-    owner: parameters.pgdba ?? 'postgres',
+    owner,
     primaryHost,
     // With the name of a node the primary would count this connection as its synchronous replica.
     connection: `${place} ${options.replace(passwordOption, '')} application_name=holdfast connect_timeout=2`,
     environment: password === undefined ? {} : { PGPASSWORD: password },
+    localEnvironment: {
+      PGPORT: pgport,
+      PGUSER: owner,
+      PGDATABASE: parameters.pgdb ?? 'template1',
+      ...(localHost && { PGHOST: localHost }),
+      ...(localPassword && { PGPASSWORD: localPassword }),
+      ...(pglibs && { LD_LIBRARY_PATH: pglibs }),
+    },
   };
 }

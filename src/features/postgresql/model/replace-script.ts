@@ -9,9 +9,10 @@ export const replaceCodes = { notExchangeable: 10, running: 11, conflict: 12 } a
  * - The lock gets the inode of the new directory when that is complete. So the next run finishes the exchange, and does not
  *   keep the new data as the former one.
  *   The owner of the database may replace the lock by a link, so root writes only to the file that it has opened and checked.
+ * - Saved data is deleted only if it has the mark `holdfast-superseded`. Without it, it may have the only copy of some commits.
  * - timeout(1) passes the death of the script on to both processes of pg_basebackup.
  */
-const script = `data=$(readlink -f "$1" || echo "$1") lock=$2 programs=$3 owner=$4 connection=$5 needs_room=$7
+const script = `data=$(readlink -f "$1" || echo "$1") lock=$2 programs=$3 owner=$4 connection=$5 is_auto=$7
 fresh=$data.holdfast-new former=$data.$6
 fail() { echo "$2" >&2; exit "$1"; }
 as_owner() { HOME='' setpriv --reuid="$owner" --regid="$(id -g "$owner")" --init-groups --pdeathsig TERM timeout 0 "$@" 9<&-; }
@@ -32,7 +33,8 @@ if [ ! -e "$data" ] && is_complete "$fresh"; then mv -T "$fresh" "$data"; fi
 if ! is_complete "$data"; then
   [ -d "$data" ] && ! mountpoint -q "$data" || fail ${replaceCodes.notExchangeable} "$data is missing or a mount point, so it cannot be exchanged"
   remove "$fresh"
-  if [ -n "$needs_room" ]; then
+  if [ -e "$former" ] && [ ! -e "$former/holdfast-superseded" ]; then mv -T "$former" "$former-$(date -u +%Y%m%dT%H%M%SZ)"; fi
+  if [ -n "$is_auto" ]; then
     needed=$(($(megabytes "$data") * 11 / 10))
     free=$(($(df -Pk "$data" | awk 'END { print int($4 / 1024) }') + $(megabytes "$former")))
     [ "$free" -ge "$needed" ] || fail 1 "a copy beside $data needs $needed MB, and $free MB are free"
@@ -47,6 +49,7 @@ if ! is_complete "$data"; then
   mv -T "$data" "$former"
   trap - EXIT
   mv -T "$fresh" "$data"
+  [ -z "$is_auto" ] || mkdir -p "$former/holdfast-superseded"
 fi
 sync "$data/.."
 rm "$lock"
@@ -59,14 +62,15 @@ const keepalives = 'keepalives_idle=20 keepalives_interval=5 keepalives_count=4'
 /**
  * The command that replaces the data of a locked PostgreSQL by a copy of its primary, and removes the lock. It runs as root,
  * and prints the directory with the former data.
- * @param suffix of that directory; an existing one is deleted
- * @param needsRoom it does not begin without room for a copy of the size of the present data
+ * @param suffix of that directory
+ * @param isAuto the primary is proven to have all confirmed commits, so the next run may delete the saved data. The command
+ *   does not begin without room for a copy of the size of the present data
  */
 export function replaceCommand(
   { dataDirectory, lockFile, programDirectory, owner, connection }: PgsqlCopy,
   suffix: string,
-  needsRoom: boolean,
+  isAuto: boolean,
 ): readonly string[] {
   const copy = [dataDirectory, lockFile, programDirectory, owner, `${keepalives} ${connection}`];
-  return ['/bin/sh', '-c', script, 'sh', ...copy, suffix, needsRoom ? 'yes' : ''];
+  return ['/bin/sh', '-c', script, 'sh', ...copy, suffix, isAuto ? 'yes' : ''];
 }

@@ -4,6 +4,8 @@ import { isFoundPromoted } from '../../../model/lease/outside.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { type ClusterStatus, promotionAttribute } from '../../../model/status.ts';
+import { commitsOf } from './commits.ts';
+import { guardedDatabases } from './promotion-guard.ts';
 
 /** What the cluster knows about the copy of a database on one node, and about the other copies (ADR 63). */
 export interface Standing {
@@ -18,6 +20,8 @@ export interface Standing {
   /** The primary reports that this copy does not replicate from it. */
   readonly isDisconnected: boolean;
   readonly mayReinit: boolean;
+  /** The log proves that the running primary has every confirmed commit of this copy. */
+  readonly isSuperseded: boolean;
 }
 
 /**
@@ -31,16 +35,18 @@ const withoutReplication = /^(DISCONNECT|STARTUP)/;
 
 export function standingOf(
   config: ClusterConfig,
-  facts: Pick<ClusterStatus, 'members' | 'instances' | 'orders' | 'kept' | 'interrupted'>,
+  facts: ClusterStatus,
   resource: ResourceId,
   self: NodeId,
 ): Standing {
-  const dataStatus = (node: NodeId) => facts.kept?.[node]?.[`${resource}-data-status`];
+  const { statuses, primary, doubted } = commitsOf(config, facts, resource);
+  const dataStatus = (node: NodeId) => statuses.get(node);
+  const barred = guardedDatabases(config, facts).find((it) => it.resource === resource)?.barred;
   const others = facts.members.filter(({ node }) => node !== self);
   const running = facts.instances.flatMap(({ instance, node, role, failed }) => {
     const member = others.find((it) => it.node === node && it.presence === 'joined');
     if (primitiveOf(instance) !== resource || !member || role === 'stopped' || failed) return [];
-    return { role, score: Number(member.attributes?.[promotionAttribute(resource)]) };
+    return { node, role, score: Number(member.attributes?.[promotionAttribute(resource)]) };
   });
   const hasPrimary = running.some(({ role }) => role === 'promoted');
   const hasOtherSites = config.rules.some(
@@ -63,8 +69,12 @@ export function standingOf(
     hasPrimary,
     hasOtherSites,
     isLastPrimary: ofLastPrimary.includes(dataStatus(self)) && !isReplaced && !hasOtherSites,
-    hasSuccessor: !isRestored && running.some(({ score }) => score > 0),
+    hasSuccessor:
+      !isRestored && running.some(({ node, score }) => score > 0 && !barred?.includes(node)),
     isDisconnected: hasPrimary && withoutReplication.test(dataStatus(self) ?? ''),
     mayReinit: settingsOf(config, resource).reinit === 'auto',
+    isSuperseded:
+      !doubted.includes(self) &&
+      running.some(({ node, role }) => node === primary && role === 'promoted'),
   };
 }
