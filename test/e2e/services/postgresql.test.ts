@@ -23,7 +23,7 @@ describe('examples/postgresql', () => {
     await sql(replica, 'select pg_wal_replay_pause()');
     await database.writeMuch();
     await expect.poll(() => database.listed()).not.toContain(replica.name);
-    expect(await database.listed()).toHaveLength(2);
+    await expect.poll(() => database.listed()).toHaveLength(2);
     await sql(replica, 'select pg_wal_replay_resume()');
     await expect.poll(() => database.listed()).toContain(replica.name);
   });
