@@ -6,7 +6,7 @@ import { Lab } from '../../lab/lab.ts';
 import { debianReleases, type ImageOptions } from '../../lab/machine-image.ts';
 import { projectRoot } from '../../lab/project.ts';
 import { CatalogueCluster, hostNames } from './catalogue-cluster.ts';
-import { events, start } from './events.ts';
+import { type CatalogueEvent, events as commonEvents, start } from './events.ts';
 import { isDamage, judge } from './judge.ts';
 import { lineUp } from './line-up.ts';
 import type { Row } from './row.ts';
@@ -14,7 +14,11 @@ import { catalogue, named, rowsNamed, systemFor } from './table.ts';
 import { Trial } from './trial.ts';
 
 /** Takes rows through the events on one cluster, with a test for each event. docs/dev/lab.md has the variables. */
-export function describeCatalogue(usualRows: readonly Row[], usualSystem: ImageOptions): void {
+export function describeCatalogue(
+  usualRows: readonly Row[],
+  usualSystem: ImageOptions,
+  events: readonly CatalogueEvent[] = commonEvents,
+): void {
   const [rowNames, eventNames] = [chosen('ROWS'), chosen('EVENTS')];
   const [keptName] = chosen('KEEP') ?? [];
   const releases = debianReleases.map((name) => ({ name }));

@@ -39,7 +39,9 @@ export function systemFor(rows: readonly Row[], release: DebianRelease): ImageOp
 /** The floating address of a row, if its client needs one. */
 export function addressOf(row: Row): string | undefined {
   const isUsed = [row.client, row.clientSetUp].some((lines) => lines?.includes('$IP'));
-  return isUsed ? `10.77.0.${100 + catalogue.indexOf(row)}` : undefined;
+  return isUsed
+    ? `10.77.0.${100 + catalogue.findIndex(({ name }) => name === row.name)}`
+    : undefined;
 }
 
 /** The configuration of a cluster with these rows. All settings have their defaults. */
