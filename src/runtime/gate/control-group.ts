@@ -44,6 +44,8 @@ export function writeControl(directory: string, file: string, value: string): bo
 }
 
 export function childGroups(directory: string): string[] {
+  // Many groups are missing, and an exception for each would take most of the time of a search.
+  if (!existsSync(directory)) return [];
   try {
     return readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
@@ -61,6 +63,7 @@ export function processesIn(directory: string): number[] {
 
 /** The processes of a control group and all below it. */
 export function processesBelow(directory: string): number[] {
+  if (!existsSync(directory)) return [];
   return [...processesIn(directory), ...childGroups(directory).flatMap(processesBelow)];
 }
 

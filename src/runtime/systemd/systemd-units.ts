@@ -14,10 +14,10 @@ import { ocf, result } from '../resources/result.ts';
 import { type Footprint, Footprints } from './footprints.ts';
 import { LeaseEnds } from './lease-ends.ts';
 import { SystemdBus } from './systemd-bus.ts';
-import { isWorking } from './unit.ts';
+import { hasStopCommands, isWorking, type Unit } from './unit.ts';
 import { type Family, unitsOf } from './unit-family.ts';
-import { groupsByName } from './unit-groups.ts';
-import { isOutOfReach, unitHazards } from './unit-hazards.ts';
+import { groupsByName, groupsOfUnit } from './unit-groups.ts';
+import { bareUnits, isOutOfReach, unitHazards } from './unit-hazards.ts';
 import { UnitJobs } from './unit-jobs.ts';
 import { UnitOperation, type UnitParts } from './unit-operation.ts';
 import { UnitProtection } from './unit-protection.ts';
@@ -56,6 +56,15 @@ export interface GatedUnit {
   readonly gate: GateNumber | undefined;
 }
 
+/** What was last derived from the family of a unit. */
+interface Seen {
+  readonly reach: Reach;
+  /** Its `bareUnits`, which stay so while their stop commands run. */
+  readonly bare: readonly Unit[];
+  /** When systemd or Docker has last reported a change. */
+  readonly newsMs: number;
+}
+
 /** Where units of this boot get their drop-ins. */
 const unitDirectory = '/run/systemd/system';
 
@@ -63,8 +72,7 @@ const unitDirectory = '/run/systemd/system';
 export class SystemdUnits {
   readonly #options: SystemdOptions;
   readonly #parts: UnitParts;
-  /** The last reach of each unit, and when there was last any news of it. */
-  readonly #reaches = new Map<string, { readonly reach: Reach; readonly newsMs: number }>();
+  readonly #reaches = new Map<string, Seen>();
 
   constructor(options: SystemdOptions) {
     const { gate, permitDirectory, onExited, guard, places = agentPlaces } = options;
@@ -222,8 +230,18 @@ export class SystemdUnits {
     const { name } = family;
     const footprint = footprints.of(family);
     const before = this.#reaches.get(name);
-    const reach = this.#reach(footprint);
-    this.#reaches.set(name, { reach, newsMs: isAsked ? (before?.newsMs ?? 0) : performance.now() });
+    const exited = bareUnits(footprint);
+    const bare = unitsOf(family).filter(({ id, activeState }) =>
+      activeState === 'deactivating'
+        ? before?.bare.some((it) => it.id === id)
+        : exited.includes(id),
+    );
+    const reach = this.#reach(footprint, bare);
+    this.#reaches.set(name, {
+      reach,
+      bare,
+      newsMs: isAsked ? (before?.newsMs ?? 0) : performance.now(),
+    });
     if (!isSameData(before?.reach, reach)) this.#options.guard?.changed();
     if (runs.has(name) && this.#works(footprint)) jobs.noteRunning(family);
     if (isAsked) return footprint;
@@ -240,13 +258,18 @@ export class SystemdUnits {
     if (!isExpected) this.#options.onAppeared(name);
   }
 
-  /** A unit that is out of reach keeps its commands, because only its `ExecStop=` can end its work. */
-  #reach(footprint: Footprint): Reach {
+  /** The heart leaves `bare` members alone, because it would cut off the commands that end their work. */
+  #reach(footprint: Footprint, bare: readonly Unit[]): Reach {
     const { family, groups } = footprint;
     if (isOutOfReach(footprint) && this.#works(footprint)) return { controlGroups: [] };
-    const cleansUp = unitsOf(family).some((it) => it.execStop.length + it.execStopPost.length > 0);
-    const commandPermits = this.#parts.ties.commandPermits(family);
-    return { controlGroups: groups, commandPermits, ...(cleansUp && { cleansUp }) };
+    const spared = bare.flatMap(groupsOfUnit);
+    const names = bare.map((unit) => (unit === family.main ? family.name : unit.id));
+    const cleansUp = unitsOf(family).some(hasStopCommands);
+    return {
+      controlGroups: groups.filter((group) => !spared.includes(group)),
+      commandPermits: this.#parts.ties.commandPermits(family, names),
+      ...(cleansUp && { cleansUp }),
+    };
   }
 
   #containersChanged(name: string): void {

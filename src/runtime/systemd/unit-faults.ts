@@ -2,7 +2,7 @@
 
 import { handedWork } from '../hazards/handed-work.ts';
 import { type Footprint, hasProcesses } from './footprints.ts';
-import { isOver, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
+import { hasStopCommands, isOver, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
 import { failureText } from './unit-failure.ts';
 import { isWrapper, unitsOf } from './unit-family.ts';
 
@@ -49,7 +49,9 @@ export function faultOf(footprint: Footprint, servers: ReadonlySet<string>): str
     isOver(unit) || (isWorking(unit) && unit.job === undefined && unit.subState !== 'running');
   const runs = hasProcesses(footprint) || containers.some((it) => it.isRunning && it.restarts);
   if (runs || !units.every(isIdle)) return undefined;
-  const [dead] = family.members.filter(({ role, unit }) => role === 'part' && isDaemon(unit));
+  // A unit with stop commands does some work itself, and its parts may be optional.
+  const parts = hasStopCommands(family.main) ? [] : family.members;
+  const dead = parts.find(({ role, unit }) => role === 'part' && isDaemon(unit));
   if (dead !== undefined) return failureText(dead.unit.id, 'ended', dead.unit);
   return servers.size > 0 ? `${[...servers].join(', ')} no longer runs` : undefined;
 }

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { type Hazards, joinedHazards } from '../../model/lease/hazards.ts';
 import { type Mount, mountOf } from '../hazards/mounts.ts';
 import { type Footprint, hasProcesses } from './footprints.ts';
-import { isDown, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
+import { hasStopCommands, isDown, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
 import { isWrapper, unitsOf } from './unit-family.ts';
 
 /** File systems that several hosts may mount. */
@@ -29,9 +29,20 @@ export function unitHazards(footprint: Footprint, mounts: readonly Mount[]): Haz
       stops: whyStopped(unit, footprint, mounts),
       outlives: keptByKernel(unit),
     })),
+    ...bareUnits(footprint).map((id) => ({ outlives: `${id} is active without any process` })),
   ]);
   if (!isOutOfReach(footprint)) return all;
   return { outlives: all.outlives ?? `${family.main.id} is active without any process` };
+}
+
+/** The members whose work only their stop commands can end, such as `nfs-server.service` beside the daemons that belong to it. */
+export function bareUnits({ family, populated, handed }: Footprint): readonly string[] {
+  return unitsOf(family)
+    .filter(
+      (unit) => unit.subState === 'exited' && !populated.has(unit.id) && hasStopCommands(unit),
+    )
+    .map(({ id }) => id)
+    .filter((id) => handed.every((work) => work.unit !== id || work.isLost));
 }
 
 /** Whether the heart has nothing to freeze or kill. Only the unit's own stop undoes what its start has done. */
@@ -43,7 +54,7 @@ export function isOutOfReach(footprint: Footprint): boolean {
   if (active.some((unit) => isTrigger(unit.id) || !isWorking(unit) || unit.subState === 'running'))
     return false;
   if (active.some((unit) => keptByKernel(unit) !== undefined)) return true;
-  return isWrapper(family) && !(family.hasResourcePart && family.main.execStop.length === 0);
+  return isWrapper(family) && (!family.hasResourcePart || hasStopCommands(family.main));
 }
 
 function keptByKernel({ id, type }: Unit): string | undefined {

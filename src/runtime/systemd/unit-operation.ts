@@ -8,7 +8,7 @@ import { type Footprint, type Footprints, hasProcesses } from './footprints.ts';
 import type { LeaseEnds } from './lease-ends.ts';
 import type { SystemdBus } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
-import { isDown, isOnItsWayUp, isOver, isWorking, type Unit } from './unit.ts';
+import { hasStopCommands, isDown, isOnItsWayUp, isOver, isWorking, type Unit } from './unit.ts';
 import { type Answer, doubtAbout, whyUnusable } from './unit-doubts.ts';
 import { failedStartText, failureText } from './unit-failure.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
@@ -125,10 +125,13 @@ export class UnitOperation {
     const known = await table.read(name, this.#time.patience, freshMs);
     const unusable = whyUnusable(known, places);
     if (unusable !== undefined) return unusable;
-    const before = await this.#underLease(known);
+    let before = await this.#underLease(known);
     // systemd does nothing for the start of an active unit, even if its server is dead.
     const isDead = isWorking(before.main) && runs.faultOf(footprints.of(before)) !== undefined;
-    if (isDead) await jobs.stop(before, this.#time);
+    if (isDead) {
+      await jobs.stop(before, this.#time);
+      before = await this.#underLease(await table.read(name, this.#time.patience, 0));
+    }
     const stray = unitsOf(before).filter((it) =>
       it === before.main ? !isWorking(it) : isDown(it),
     );
@@ -197,7 +200,9 @@ export class UnitOperation {
     if (!isWorking(main)) return [ocf.error, `${name} is ${main.activeState} (${main.subState})`];
     const fault = await runs.confirmedFault(footprint, this.#time.patience);
     if (fault !== undefined)
-      return hasProcesses(footprint) ? [ocf.error, fault] : this.#down(footprint, fault);
+      return hasProcesses(footprint) || hasStopCommands(main)
+        ? [ocf.error, fault]
+        : this.#down(footprint, fault);
     if (!seeks?.isDisarmed)
       runs.follow(footprints.of(table.last(name) ?? footprint.family), instance);
     const complaint = complaintOf(footprint);

@@ -128,8 +128,10 @@ export class UnitTies {
     rmSync(this.#ofRun(`${unit}.servers`), { force: true });
   }
 
-  commandPermits(family: Family): readonly string[] {
-    return [family.name, ...otherNames(family)].map((unit) => this.#ofRun(unit));
+  commandPermits(family: Family, except: readonly string[] = []): readonly string[] {
+    return [family.name, ...otherNames(family)]
+      .filter((unit) => !except.includes(unit))
+      .map((unit) => this.#ofRun(unit));
   }
 
   allowCommands(family: Family): void {

@@ -121,6 +121,10 @@ export function isTrigger(name: string): boolean {
   return ['timer', 'socket', 'path'].includes(typeOf(name));
 }
 
+export function hasStopCommands({ execStop, execStopPost }: UnitSettings): boolean {
+  return execStop.length + execStopPost.length > 0;
+}
+
 export function isDown({ activeState }: Pick<UnitState, 'activeState'>): boolean {
   return activeState === 'inactive' || activeState === 'failed';
 }

@@ -44,6 +44,8 @@ beforeAll(() => {
     'job-too.timer': '[Timer]\nOnActiveSec=1h\nUnit=job.service',
     job: server,
     rules: `${wrapper}\nExecStop=/bin/touch /run/rules-removed`,
+    exports: `${wrapper}\nExecStop=/bin/touch /run/unexported\n[Unit]\nWants=mountd.service\nAfter=mountd.service`,
+    mountd: `${server}\n[Unit]\nBindsTo=exports.service`,
     'srv.mount': '[Mount]\nWhat=tmpfs\nWhere=/srv\nType=tmpfs',
     memory: `${server}\nSlice=apps.slice`,
     'tenant@': server,
@@ -168,6 +170,18 @@ describe('at the end of the lease', () => {
       expect(states(unit)).toEqual(['inactive']);
     },
   );
+
+  test('a unit without a process keeps its stop command, even if a daemon that belongs to it is killed', async () => {
+    await start('exports');
+    expect(await call('hazards', 'exports')).toEqual({
+      outlives: 'exports.service is active without any process',
+    });
+    await call('leaseEnds', 'exports', 'kill');
+    await until(() => show('mountd', 'ActiveState') === 'failed');
+    await expectCode('probe', 'exports', 1);
+    await expectCode('stop', 'exports', 0);
+    expect(machine.tryRun('test', '-e', '/run/unexported')).toBe(true);
+  });
 
   test.each([
     ['rules', 'rules.service is active without any process'],
