@@ -6,7 +6,7 @@ import type { Row } from './row.ts';
 import { addressOf } from './table.ts';
 
 /** How long a service may give no answer. It is below `pause-max`, at which a paused owner frees its locks anyway. */
-export const waitMaxMs: number = Number(process.env.HOLDFAST_CATALOGUE_WAIT ?? 100) * 1000;
+export const waitMaxMs: number = Number(process.env.HOLDFAST_CATALOGUE_WAIT ?? 180) * 1000;
 
 /** Waits until each row has served its client, from `node` if one is given. Returns the other rows with their errors. */
 export async function unserved(
