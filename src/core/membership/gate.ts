@@ -5,6 +5,8 @@ import type { Incarnation } from './packet.ts';
 /** Time between two questions about the progress of a stop, and the same once nothing in the gate can act. */
 const askMs = 25;
 const watchMs = 100;
+/** After a pass that took longer than that, the heart first reads the answers of ip(8) and the packets of its peers. */
+const restMs = 15;
 /** A timer that is late by no more than this does not move the end of S. */
 const timerMs = 10;
 /** A reset that did not happen is requested again after this time. */
@@ -47,6 +49,8 @@ interface Closing {
   /** The reset was put off once, because the heart had stalled. */
   readonly isPutOff: boolean;
   readonly askAt: Instant;
+  /** Set if the answer to the last pass came when the next one was already due. */
+  readonly restUntil?: Instant | undefined;
   readonly progress: StopProgress | undefined;
   readonly isPause: boolean;
 }
@@ -157,7 +161,8 @@ export class Gate {
   isPauseStuck(now: Instant, selfStopMs: number): boolean {
     const state = this.#state;
     if (state.kind !== 'closing' || !state.isPause || state.resetAt === undefined) return false;
-    return msBetween(now, state.resetAt) <= selfStopMs / 4 && msBetween(state.askAt, now) <= askMs;
+    const lateMs = msBetween(this.due(), now);
+    return msBetween(now, state.resetAt) <= selfStopMs / 4 && lateMs >= 0 && lateMs <= askMs;
   }
 
   /** H7: a paused gate passes to the next incarnation. The pause must be confirmed again, because it spares less. */
@@ -181,7 +186,9 @@ export class Gate {
     if (state.kind !== 'closing' || state.incarnation !== incarnation) return undefined;
     if (state.isPause !== (progress.isPause ?? false)) return undefined;
     const isNews = progress.left.length === 0 && !this.isPaused;
-    this.#state = { ...state, progress, resetAt: isQuiet(progress) ? undefined : state.resetAt };
+    const resetAt = isQuiet(progress) ? undefined : state.resetAt;
+    const restUntil = state.restUntil ?? (now > state.askAt ? addMs(now, restMs) : undefined);
+    this.#state = { ...state, progress, resetAt, restUntil };
     if (!isNews) return undefined;
     if (!state.isPause) this.#state = { kind: 'shut' };
     const tookMs = msBetween(state.since, now);
@@ -205,7 +212,8 @@ export class Gate {
 
   due(): Instant {
     const state = this.#state;
-    return state.kind === 'closing' ? sooner(state.askAt, state.resetAt ?? never) : never;
+    if (state.kind !== 'closing') return never;
+    return state.restUntil ?? sooner(state.askAt, state.resetAt ?? never);
   }
 
   /** One pass over the gate. A kill gets half of S before the host is reset, however late it comes. */
@@ -220,6 +228,7 @@ export class Gate {
     this.#state = {
       ...state,
       resetAt: state.resetAt ?? resetAt,
+      restUntil: undefined,
       askAt: isLate ? nextAt : sooner(nextAt, killAt),
     };
     const signal = isLate ? 'kill' : 'term';

@@ -24,6 +24,14 @@ function label(action: GateAction): string {
 }
 
 describe('Gate', () => {
+  it('leaves the heart time for other inputs after a long pass, such as the end of a removal', () => {
+    const gate = open();
+    gate.shut(instant(0), 500, instant(0));
+    gate.progress(7, { left: ['address'] }, instant(80));
+    expect(gate.check(instant(80), longAgo, 500)).toEqual([]);
+    expect(play(gate, 100)).toEqual([[95, 'term']]);
+  });
+
   it('R10: term immediately, kill at half of S, reset at S', () => {
     const gate = open();
     const first = gate.shut(instant(1000), 500, instant(1000));
