@@ -34,10 +34,11 @@ export class GateStops {
     gates: Gate,
     addresses: Pick<MacAddresses, 'removeAll'>,
     report: (gate: GateNumber, progress: StopProgress) => void,
+    onProgress?: () => void,
   ) {
     const canFreeze = gates instanceof ControlGroupGate && gates.canFreeze;
     this.#gates = gates;
-    this.#pauses = canFreeze ? new GatePauses(gates) : undefined;
+    this.#pauses = canFreeze ? new GatePauses(gates, onProgress) : undefined;
     this.#addresses = addresses;
     this.#report = report;
   }

@@ -127,10 +127,15 @@ export class HeartProcess {
     this.#formerAgent = new FormerAgent(directories.run);
     this.#stops = new LateStops(options.resets);
     this.#gate = openGates(directories.run);
-    this.#gateStops = new GateStops(this.#gate, this.#addresses, (gate, progress) => {
-      this.#stops.progress(gate, progress.isHarmless ? [] : progress.left);
-      this.#driver.feed({ kind: 'put-down-progress', gate, ...progress });
-    });
+    this.#gateStops = new GateStops(
+      this.#gate,
+      this.#addresses,
+      (gate, progress) => {
+        this.#stops.progress(gate, progress.isHarmless ? [] : progress.left);
+        this.#driver.feed({ kind: 'put-down-progress', gate, ...progress });
+      },
+      () => this.#guard?.duringPass(),
+    );
     this.#guard = this.#newGuard();
     this.#outages = new OutageNotices(directories.run, () =>
       this.#driver.feed({ kind: 'outage-ahead' }),

@@ -186,6 +186,8 @@ is_heart_stuck() {
 
 watch_heart() {
   while clock && kill -0 $$; do
+    # The heart moves only the guard itself into its scope.
+    [ -z "$scope" ] || ! echo 0 >"$scope/cgroup.procs" || scope=''
     next=$((now + 500))
     if read_times; then
       seen="$normal_at $kept_at $passes"

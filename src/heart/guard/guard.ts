@@ -54,6 +54,7 @@ export class Guard {
   #timesFile: number | undefined;
   #hasEndedFormer = false;
   #passes = 0;
+  #aliveAt = 0;
   #lifeTimer: NodeJS.Timeout | undefined;
   /** The earliest time in the file of the guard. */
   #dueAt: number = Number.POSITIVE_INFINITY;
@@ -112,9 +113,15 @@ export class Guard {
     this.#showLife();
   }
 
+  /** A heart that freezes a hundred units is slow, and not stuck. */
+  duringPass(): void {
+    if (this.#options.now() - this.#aliveAt >= LIFE_MS) this.#showLife();
+  }
+
   /** The passes over a quiet gate can be further apart than the guard waits, so this repeats until the stop is over. */
   #showLife(): void {
     this.#passes += 1;
+    this.#aliveAt = this.#options.now();
     this.#writeTimes();
     clearTimeout(this.#lifeTimer);
     if (this.#options.now() >= this.#dueAt)
@@ -136,9 +143,13 @@ export class Guard {
     );
   }
 
+  get #scope(): string | undefined {
+    return this.#options.gates.containerScope?.replace(/containers(?=\.scope$)/, 'guard');
+  }
+
   /** The former guard holds the scope until this one is in it. */
   async #leaveService(pid: number): Promise<void> {
-    const scope = this.#options.gates.containerScope?.replace(/containers(?=\.scope$)/, 'guard');
+    const scope = this.#scope;
     for (let tries = 0; this.#shell?.pid === pid; tries += 1) {
       const trouble = scope === undefined ? undefined : await enterScope(scope, pid);
       this.#endFormer();
@@ -183,6 +194,7 @@ export class Guard {
       // That one stays while the run directory is full.
       ['former_signature', /^.*(?=\n)/.exec(readText(memoryPath(run)) ?? '')?.[0]],
       ...['plan', 'times', 'acted', 'overtook'].map((name) => [name, this.#path(name)]),
+      ['scope', this.#scope],
       ['mount', findUnifiedMount()],
       ['safer_killed', [...saferKilled].join('\n')],
       ['local_waits', localWaits],

@@ -1,7 +1,9 @@
+import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import {
   childGroups,
   findUnifiedMount,
+  isPopulated,
   killGroup,
   makeGroup,
   processesBelow,
@@ -36,20 +38,32 @@ export function thawGroup(group: string): void {
   writeControl(group, 'cgroup.freeze', '0');
 }
 
-/** The same as `freezeGroup` for the group of a unit. */
-export function freezeUnit(group: string): readonly number[] {
-  return groupsBelow(group).flatMap((inner) => {
-    // A process may fork until it is moved, so only a list that is read after the last move counts.
-    let loose = looseIn(inner);
-    for (let round = 0; loose.length > 0 && round < holdRounds; round += 1) {
-      hold(
-        inner,
-        loose.filter((pid) => !isBeingSpawned(pid)),
-      );
-      loose = looseIn(inner);
-    }
-    return [...loose, ...freezeGroup(join(inner, holdName))];
+/**
+ * The same as `freezeGroup` for the groups of units. All are frozen before any is checked, because the check of a group that
+ * is still freezing reads the state of each thread.
+ */
+export function freezeUnits(groups: readonly string[], onProgress: () => void): readonly number[] {
+  const all = groups
+    .filter((group) => existsSync(group) && isPopulated(group))
+    .flatMap(groupsBelow);
+  const loose = all.flatMap((group) => {
+    onProgress();
+    return holdAll(group);
   });
+  return [...loose, ...all.flatMap((group) => freezeGroup(join(group, holdName)))];
+}
+
+/** Returns the processes that are still outside. One may fork until it is moved, so only a list after the last move counts. */
+function holdAll(group: string): readonly number[] {
+  let loose = looseIn(group);
+  for (let round = 0; loose.length > 0 && round < holdRounds; round += 1) {
+    hold(
+      group,
+      loose.filter((pid) => !isBeingSpawned(pid)),
+    );
+    loose = looseIn(group);
+  }
+  return loose;
 }
 
 /** A process whose first thread has exited is still listed in the group that its other threads have left. */
@@ -65,11 +79,13 @@ function isBeingSpawned(pid: number): boolean {
 
 /** Kills the processes of a unit without letting them run, and removes the frozen groups that are empty by now. */
 export function killUnit(group: string): void {
+  if (!existsSync(group)) return;
   killGroup(group);
-  for (const inner of groupsBelow(group)) removeGroup(join(inner, holdName));
+  for (const held of groupsBelow(group).map((inner) => join(inner, holdName)))
+    if (existsSync(held)) removeGroup(held);
 }
 
-/** Whether `freezeUnit` holds processes of a unit. */
+/** Whether `freezeUnits` holds processes of a unit. */
 export function isHeld(group: string): boolean {
   return groupsBelow(group).some((inner) => isToFreeze(join(inner, holdName)));
 }

@@ -7,7 +7,7 @@ import type { ControlGroupGate } from './control-group-gate.ts';
 import {
   freezeGroup,
   freezeProcesses,
-  freezeUnit,
+  freezeUnits,
   isHeld,
   isToFreeze,
   thawGroup,
@@ -26,10 +26,13 @@ type Pass = Pick<HeartEffect & { kind: 'put-down' }, 'gate' | 'signal' | 'contro
  */
 export class GatePauses {
   readonly #gates: ControlGroupGate;
+  readonly #onProgress: () => void;
   /** What the last pass was asked for, if it has found nothing that could act. No process can escape then, so none is searched. */
   #still: string | undefined;
 
-  constructor(gates: ControlGroupGate) {
+  /** @param onProgress called again and again during a pass, which can be long */
+  constructor(gates: ControlGroupGate, onProgress: () => void = (): void => {}) {
+    this.#onProgress = onProgress;
     this.#gates = gates;
   }
 
@@ -41,9 +44,8 @@ export class GatePauses {
     this.#gates.signalGroups(gate, pass.signal, pass.controlGroups);
     const acting = this.#freezeGroups(pass, pause);
     const asked = JSON.stringify([gate, pause.except, pause.only]);
-    const searches = asked !== this.#still;
-    const ending = this.#end(pass, pause, searches);
-    const escaped = searches ? this.#escaped(pass, pause) : [];
+    const escaped = asked === this.#still ? [] : this.#escaped(pass, pause);
+    const ending = this.#end(pass, pause, escaped.length > 0);
     const loose = freezeProcesses(escaped.filter((pid) => !ending.includes(pid)));
     if (pause.kills) for (const pid of [...acting, ...loose]) signalProcess(pid, 'SIGKILL');
     const left = [...new Set([...acting, ...loose, ...ending])];
@@ -78,7 +80,7 @@ export class GatePauses {
       waiting.length === 0
         ? gateGroups
         : gateGroups.flatMap(childGroups).filter((it) => !ending.includes(it));
-    return [...waiting, ...own.flatMap(freezeGroup), ...unitGroups.flatMap(freezeUnit)];
+    return [...waiting, ...own.flatMap(freezeGroup), ...freezeUnits(unitGroups, this.#onProgress)];
   }
 
   /** Signals what the pause does not spare, and returns its processes. */
