@@ -201,7 +201,7 @@ function localText(what: LocalHappening): string {
     case 'pause-ended': {
       const cause = what.isTooLong
         ? 'the pause has reached pause-max'
-        : 'the node was lost, or has ended its membership';
+        : 'the node is no longer a member, and other nodes may have taken over';
       return `the cluster kills the paused ${listText(what.killed)} on ${node}, because ${cause}`;
     }
     case 'resumed':

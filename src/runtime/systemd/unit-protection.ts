@@ -131,7 +131,7 @@ export class UnitProtection {
       [unit, ...ties.wholesOf(unit)].some((it) => ties.isPermitted(it))
     )
       return;
-    const why = 'holdfast decides where it runs, and does not run it on this node';
+    const why = 'holdfast decides where it runs, and does not run it on this node at the moment';
     journal('warning', `agent: the start of ${unit} was refused: ${why}; see holdfast status`);
   }
 
