@@ -97,7 +97,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/runtime/net/local-channel.test.ts',
   'test/runtime/net/streams-chaos.test.ts',
   'test/runtime/net/streams.test.ts',
-  'test/runtime/resources/unit-protection.test.ts',
+  'test/runtime/systemd/unit-protection.test.ts',
   'test/sections/refused.test.ts',
   'test/sections/real-agent.test.ts',
   'test/sections/simulated.test.ts',
