@@ -22,7 +22,7 @@ export interface HostListener {
   gateShut(gate: number, except?: readonly InstanceId[]): void;
 }
 
-type PausePass = Required<Extract<HeartEffect, { kind: 'put-down' }>>;
+type PausePass = Required<Omit<Extract<HeartEffect, { kind: 'put-down' }>, 'permits'>>;
 
 interface HostWorld {
   kernel: HostKernel;
