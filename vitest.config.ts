@@ -20,7 +20,7 @@ const progress = 'test/progress-note.ts';
 const unit = {
   setupFiles: [progress],
   // Bound what hangs; they say nothing about speed, because the machine may be busy. The soak has many more cases for each property.
-  testTimeout: process.env.HOLDFAST_RUNS === undefined ? 120_000 : 3_600_000,
+  testTimeout: process.env.HOLDFAST_RUNS === undefined ? 300_000 : 3_600_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 60_000 } },
 };

@@ -15,9 +15,12 @@ function run(seed: number): RunResult {
 }
 
 describe('a section in storms', () => {
-  it('keeps what it acknowledged, and every node reads the newest value', () => {
-    for (const seed of [1, 2, 3, 4, 5, 6]) expect(run(seed).failure).toBeUndefined();
-  });
+  it.each([1, 2, 3, 4, 5, 6])(
+    'keeps what it acknowledged, and every node reads the newest value (seed %i)',
+    (seed) => {
+      expect(run(seed).failure).toBeUndefined();
+    },
+  );
 
   it('that loses a write is found by its checker', () => {
     counter.apply = (state, command, entry) =>
