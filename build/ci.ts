@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
 import { catalogueSampleTest, failovers, leftToSoak, measuring, readmeTest } from './host-tests.ts';
-import { countBugs, countByLastLine } from './outcomes.ts';
+import { countByLastLine } from './outcomes.ts';
 import { inIdleTime, type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import { bootPackages, modelPackages, prepare, testPackages } from './prepare.ts';
 import {
@@ -23,7 +23,7 @@ import { vitestPart } from './vitest-part.ts';
 const root: string = join(import.meta.dirname, '..');
 
 const reports: string = join(root, '.cache/ci');
-const SEEDS = 30;
+const SEEDS = 10;
 
 /** Runs a script of package.json. */
 function npm(script: string, ...flags: readonly string[]): readonly string[] {
@@ -35,12 +35,6 @@ function npm(script: string, ...flags: readonly string[]): readonly string[] {
  * the other tests leave. The longest come first, so that both processors are done together.
  */
 const computing: readonly Part[] = [
-  {
-    name: 'deliberate bugs that the simulator must find',
-    argv: npm('sim', '--bugs', '--sample'),
-    minutesMax: 45,
-    count: countBugs,
-  },
   seedsPart('more seeds of the simulator', [
     `--seed=${QUICK_SEEDS + 1}`,
     `--seeds=${SEEDS - QUICK_SEEDS}`,
@@ -51,7 +45,7 @@ const computing: readonly Part[] = [
     minutesMax: 45,
     count: countByLastLine,
   },
-  seedsPart('simulated nights', ['--seed=1642000', '--seeds=10', '--profile=night']),
+  seedsPart('simulated nights', ['--seed=1642000', '--seeds=3', '--profile=night']),
   { name: 'npm run package', argv: npm('package'), minutesMax: 30 },
   { name: 'npm run types:source', argv: npm('types:source'), minutesMax: 30 },
   { name: 'npm run lint', argv: npm('lint'), minutesMax: 30 },

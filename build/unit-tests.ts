@@ -4,11 +4,11 @@ import { join } from 'node:path';
 const root: string = join(import.meta.dirname, '..');
 
 /**
- * Unit tests that `.ci/run` runs after `npm test`: whole simulated clusters, and files that take more than about 2 s.
+ * Unit tests that `.ci/run` runs after `npm test`: some simulated clusters, and files that take more than about 2 s.
  * `.cache/test/unit.json` has the time of each file.
  */
 export const slowUnitPatterns: readonly string[] = [
-  'test/sim/{scenarios,tasks,why}/*.test.ts',
+  'test/sim/scenarios/{evidence,fencing,health-patience,hiccups,loss,screens,self-stop}.test.ts',
   'test/build/hung-tests.test.ts',
   'test/build/soak-choice.test.ts',
   'test/cli/apply-add.test.ts',
@@ -105,13 +105,22 @@ export const slowUnitPatterns: readonly string[] = [
   'test/sim/run-seed.test.ts',
 ];
 
+/** Tests with whole simulated clusters. Those that the list above does not name are left to `npm run soak`. */
+const scenarioPattern = 'test/sim/{scenarios,tasks,why}/*.test.ts';
+
 /** The paths of all unit tests, by the run that has them. */
 export function unitFiles(): {
   readonly quick: readonly string[];
   readonly slow: readonly string[];
+  readonly soak: readonly string[];
 } {
   const exclude = ['test/{lab,e2e,packaging,machines,kernels}/**'];
   const all = globSync('test/**/*.test.ts', { cwd: root, exclude }).toSorted();
   const slow = new Set(globSync(slowUnitPatterns, { cwd: root }));
-  return { quick: all.filter((it) => !slow.has(it)), slow: all.filter((it) => slow.has(it)) };
+  const soak = new Set(globSync(scenarioPattern, { cwd: root }).filter((it) => !slow.has(it)));
+  return {
+    quick: all.filter((it) => !slow.has(it) && !soak.has(it)),
+    slow: all.filter((it) => slow.has(it)),
+    soak: all.filter((it) => soak.has(it)),
+  };
 }

@@ -6,6 +6,7 @@ import { aloneInSoak, leftToSoak, machinesInCi, sapHanaTest } from '../host-test
 import { countBugs, countByLastLine, countSeeds } from '../outcomes.ts';
 import { fileNameOf, type Part } from '../parts.ts';
 import * as debian from '../prepare.ts';
+import { unitFiles } from '../unit-tests.ts';
 import { type TestFiles, vitestPart } from '../vitest-part.ts';
 
 export interface Attempt {
@@ -63,6 +64,7 @@ export function allPieces(): readonly Piece[] {
   return [
     ...onHosts(),
     ...properties(),
+    scenarios(),
     ...slices(6, timedSeeds('seeds', [jobs])),
     ...slices(3, timedSeeds('screens', ['--profile=night', jobs])),
     timedSeeds('screens-of-two', ['--profile=night', '--nodes=2', jobs]),
@@ -148,6 +150,24 @@ function properties(): readonly Piece[] {
     minutes: 0.5,
     isRandom: true,
   });
+}
+
+/** The files share one piece, because each process needs seconds to load the simulator. */
+function scenarios(): Piece {
+  const [name, files] = ['scenarios', unitFiles().soak];
+  return {
+    name,
+    part: name,
+    files,
+    packages: [],
+    minutes: 20,
+    isAlone: true,
+    command: ({ directory }) => {
+      const report = join(directory, `${name}.vitest.json`);
+      const flags = [`--maxWorkers=${availableParallelism()}`];
+      return vitestPart({ name, project: 'unit', report, files, flags, minutesMax: 90 });
+    },
+  };
 }
 
 function simulated(part: string): Omit<Piece, 'minutes' | 'command'> {

@@ -8,9 +8,9 @@ import { projectRoot } from '../lab/project.ts';
 const find = (pattern: string) => globSync(pattern, { cwd: projectRoot });
 
 test('each test file belongs to exactly one kind of run', () => {
-  const { quick, slow } = unitFiles();
+  const { quick, slow, soak } = unitFiles();
   const machines = find('test/{machines,kernels}/**/*.test.ts');
-  expect([...quick, ...slow, ...hostFiles(), ...machines].toSorted()).toEqual(
+  expect([...quick, ...slow, ...soak, ...hostFiles(), ...machines].toSorted()).toEqual(
     find('test/**/*.test.ts').toSorted(),
   );
 });
