@@ -45,6 +45,9 @@ function start(resource: ResourceConfig, startMs = 0, shape: ClusterShape = {}) 
 
 const costly = (shape: ClusterShape = {}) => start(withHealth(frontGroup()), 3500, shape);
 
+const patienceLine = (answer: Parameters<typeof whyLines>[0]) =>
+  whyLines(answer, [], { allNodes: false, scores: false }).find((it) => it.startsWith('patience:'));
+
 describe('an adopted server', () => {
   function adopted() {
     const resources = [
@@ -69,7 +72,7 @@ describe('an adopted server', () => {
     expect(statusOf(cluster, owner).patience).toMatchObject([{ ms: 5000, why: 'unknown' }]);
     const answer = cluster.ask(0, { kind: 'why', resource: resourceId('front') });
     if (answer?.kind !== 'why') return expect.fail('no explanation');
-    expect(whyLines(answer, [], { allNodes: false, scores: false }).at(-1)).toContain(
+    expect(patienceLine(answer)).toContain(
       'because the cluster has not yet seen how long web takes to start',
     );
   });
@@ -91,7 +94,7 @@ describe('a server that needs seconds until its first answer', () => {
     expect(failoverText(status)).toMatch(/lost after 0\.5-3\.\d s of silence/);
     const answer = cluster.ask(0, { kind: 'why', resource: resourceId('front') });
     if (answer?.kind !== 'why') return expect.fail('no explanation');
-    expect(whyLines(answer, [], { allNodes: false, scores: false }).at(-1)).toMatch(
+    expect(patienceLine(answer)).toMatch(
       /^patience: 3\.\d s for its node.*, 10\.0 s for an answer.*, 5\.0 s for a lost carrier, because a restart of web takes 3\.\d s$/,
     );
     cluster.configure(() => ({ resources: [] }));
