@@ -4,7 +4,7 @@ import { handedWork } from '../hazards/handed-work.ts';
 import { type Footprint, hasProcesses } from './footprints.ts';
 import { hasStopCommands, isOver, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
 import { failureText } from './unit-failure.ts';
-import { isWrapper, unitsOf } from './unit-family.ts';
+import { type Family, isWrapper, unitsOf } from './unit-family.ts';
 
 /** What a one-shot command leaves running for less than this is a helper, and no server. */
 const HELPER_MS = 5000;
@@ -58,13 +58,23 @@ export function faultOf(footprint: Footprint, servers: ReadonlySet<string>): str
 
 /** A failed member that the service can do without. systemd alone would not restart the service for it, and neither does holdfast. */
 export function complaintOf({ family }: Footprint): string | undefined {
+  const isSocket = typeOf(family.main.id) === 'socket';
   const [broken] = family.members.filter(
     ({ role, unit }) =>
-      (role === 'part' && unit.activeState === 'failed') ||
+      ((role === 'part' || (role === 'triggered' && isSocket)) && unit.activeState === 'failed') ||
       (role === 'part' && isTrigger(unit.id) && isOver(unit)) ||
       (role !== 'triggered' && unit.subState.startsWith('auto-restart')),
   );
   return broken && failureText(broken.unit.id, 'stopped', broken.unit);
+}
+
+/**
+ * The server that still answers at a socket whose unit was stopped. `systemctl restart` of a socket leaves this state, because
+ * systemd refuses to start a socket while its service runs.
+ */
+export function serverOfStoppedSocket({ main, members }: Family): Unit | undefined {
+  if (typeOf(main.id) !== 'socket' || main.activeState !== 'inactive') return undefined;
+  return members.find(({ unit }) => main.triggers.includes(unit.id) && isWorking(unit))?.unit;
 }
 
 function isDaemon({ id, type, remains }: Unit): boolean {

@@ -12,7 +12,7 @@ import { hasStopCommands, isDown, isOnItsWayUp, isOver, isWorking, type Unit } f
 import { type Answer, doubtAbout, whyUnusable } from './unit-doubts.ts';
 import { failedStartText, failureText } from './unit-failure.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
-import { complaintOf } from './unit-faults.ts';
+import { complaintOf, serverOfStoppedSocket } from './unit-faults.ts';
 import { groupsByName, groupsOfUnit, locatedGroups } from './unit-groups.ts';
 import { type JobTime, killGroups, type UnitJobs } from './unit-jobs.ts';
 import type { UnitProtection } from './unit-protection.ts';
@@ -195,6 +195,11 @@ export class UnitOperation {
     if (isOnItsWayUp(main) && (runs.has(name) || ties.hasStarted(name))) {
       runs.follow(footprint, instance);
       return [ocf.ok, `${name} is being restarted`];
+    }
+    const server = ties.hasStarted(name) && serverOfStoppedSocket(footprint.family);
+    if (server) {
+      runs.follow(footprint, instance);
+      return [ocf.degraded, `${name} is stopped, but ${server.id} still runs`];
     }
     if (isDown(main)) return this.#down(footprint, `${name} is ${main.activeState}`);
     if (!isWorking(main)) return [ocf.error, `${name} is ${main.activeState} (${main.subState})`];

@@ -5,7 +5,7 @@ import { type Patience, patienceOf } from './systemd-connection.ts';
 import { isOnItsWayUp, isWorking } from './unit.ts';
 import { deathText } from './unit-failure.ts';
 import { type Family, isWrapper } from './unit-family.ts';
-import { faultOf, serversIn } from './unit-faults.ts';
+import { faultOf, serverOfStoppedSocket, serversIn } from './unit-faults.ts';
 import type { UnitTable } from './unit-table.ts';
 import type { UnitTies } from './unit-ties.ts';
 
@@ -88,7 +88,7 @@ export class UnitRuns {
     if (run === undefined) return;
     this.#note(run, footprint);
     // An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs.
-    if (isOnItsWayUp(main)) return;
+    if (isOnItsWayUp(main) || serverOfStoppedSocket(footprint.family)) return;
     if (isWorking(main)) return void this.#confirm(run, footprint);
     this.#runs.delete(name);
     void deathText(name, main).then((text) => {

@@ -43,6 +43,8 @@ beforeAll(() => {
     'job.timer': '[Timer]\nOnActiveSec=1h',
     'job-too.timer': '[Timer]\nOnActiveSec=1h\nUnit=job.service',
     job: server,
+    'lazy.socket': '[Socket]\nListenStream=/run/lazy.sock',
+    lazy: server,
     rules: `${wrapper}\nExecStop=/bin/touch /run/rules-removed`,
     exports: `${wrapper}\nExecStop=/bin/touch /run/unexported\n[Unit]\nWants=mountd.service\nAfter=mountd.service`,
     mountd: `${server}\n[Unit]\nBindsTo=exports.service`,
@@ -93,6 +95,22 @@ describe('a unit that only wraps its server', () => {
     expect(show('script', 'SubState')).toBe('running');
     await expectCode('stop', 'script', 0);
   });
+});
+
+test('a socket shows the crash of its server, and keeps that server when it is restarted by hand', async () => {
+  await start('lazy.socket');
+  sh('systemctl start lazy');
+  killMain('lazy');
+  await until(() => show('lazy', 'ActiveState') === 'failed');
+  await expectCode('monitor', 'lazy.socket', 190);
+  sh('systemctl start lazy');
+  await expectCode('monitor', 'lazy.socket', 0);
+  expect(machine.tryRun('systemctl', 'restart', 'lazy.socket')).toBe(false);
+  await expectCode('monitor', 'lazy.socket', 190);
+  expect(events).toEqual([]);
+  killMain('lazy');
+  await until(() => events.length > 0);
+  await expectCode('stop', 'lazy.socket', 0);
 });
 
 describe('the units around a server', () => {
