@@ -60,7 +60,7 @@ export function happeningText(what: Happening): string {
     case 'node-removed':
       return `${what.node} was removed from the cluster`;
     case 'node-joined': {
-      const resumed = what.resumed && `, and keeps the paused ${listText(what.resumed)}`;
+      const resumed = what.resumed && `, and resumes ${listText(what.resumed)}`;
       return `${what.node} joined (incarnation ${what.incarnation})${resumed ?? ''}`;
     }
     case 'node-silent':
@@ -179,6 +179,13 @@ function silenceText(silentMs: Of<'node-lost'>['silentMs']): string {
   return typeof silentMs === 'number' ? ` (last heard ${spanText(silentMs)} before)` : '';
 }
 
+/** Each verb with its instances. A verb without any is left out. */
+function effectsText(effects: Readonly<Record<string, readonly string[]>>): string {
+  return Object.entries(effects)
+    .flatMap(([verb, names]) => (names.length === 0 ? [] : `${verb} ${listText(names)}`))
+    .join(' and ');
+}
+
 function localText(what: LocalHappening): string {
   const { node } = what;
   switch (what.kind) {
@@ -188,13 +195,13 @@ function localText(what: LocalHappening): string {
       return `${node} has lost contact with ${names} and has no quorum${silenceText(silentMs)}`;
     }
     case 'lease-ended': {
-      const cause = what.withoutAgent === true ? ' while its agent did not work' : '';
-      const { paused: pauses = [], demoted: demotes } = what;
-      const stops = what.stopped.filter((instance) => !pauses.includes(instance));
-      const effects = Object.entries({ pauses, stops, demotes }).flatMap(([verb, names]) =>
-        names.length === 0 ? [] : `${verb} ${listText(names)}`,
-      );
-      return `${node} has lost its lease${cause}: it ${effects.join(' and ')}`;
+      const cause = what.withoutHeart
+        ? ' because holdfast was stuck or not running there'
+        : what.withoutAgent && ' while its agent did not work';
+      const { paused = [], addresses: removes = [], demoted: demotes } = what;
+      const stops = what.stopped.filter((instance) => !paused.includes(instance));
+      const pauses = paused.filter((instance) => !removes.includes(instance));
+      return `${node} has lost its lease${cause ?? ''}: it ${effectsText({ removes, pauses, stops, demotes })}`;
     }
     case 'hiccup':
       return `${node} ${hiccupText(what)}`;
@@ -202,7 +209,10 @@ function localText(what: LocalHappening): string {
       const cause = what.isTooLong
         ? 'the pause has reached pause-max'
         : 'the node is no longer a member, and other nodes may have taken over';
-      return `the cluster kills the paused ${listText(what.killed)} on ${node}, because ${cause}`;
+      const { addresses = [] } = what;
+      const killed = what.killed.filter((instance) => !addresses.includes(instance));
+      const effects = effectsText({ 'kills the paused': killed, 'gives up': addresses });
+      return `the cluster ${effects} on ${node}, because ${cause}`;
     }
     case 'resumed':
       return `${what.instance} ${what.action === 'start' ? 'runs' : 'is promoted'} on ${node}, which had lost its lease ${spanText(what.downMs)} before`;

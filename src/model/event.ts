@@ -57,12 +57,18 @@ export type LocalHappening = {
       readonly demoted: readonly InstanceId[];
       /** The agent did not work at that moment: the heart acted alone. */
       readonly withoutAgent?: true;
+      /** The heart did not work either. Since feature level 28, like `addresses`. */
+      readonly withoutHeart?: true;
+      /** The floating addresses among `paused`. They are removed until the pause ends. */
+      readonly addresses?: readonly InstanceId[];
     }
   | ({ readonly kind: 'hiccup' } & Hiccup)
   /** `isTooLong`: the pause has reached its limit. Otherwise the membership of the node is over. */
   | {
       readonly kind: 'pause-ended';
       readonly killed: readonly InstanceId[];
+      /** The floating addresses among them. */
+      readonly addresses?: readonly InstanceId[];
       readonly isTooLong: boolean;
     }
   /**

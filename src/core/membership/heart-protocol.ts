@@ -215,6 +215,8 @@ export interface ShutGate {
   readonly at: Instant;
   /** `begins`: its processes are only frozen. `ends`: they were frozen, and are killed now. */
   readonly pause?: 'begins' | 'ends';
+  /** The lease ended while no heart was working. */
+  readonly withoutHeart?: true;
 }
 
 export type HeartToAgent =

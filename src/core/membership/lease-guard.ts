@@ -722,6 +722,7 @@ export class LeaseGuard {
     // The lease ended while no heart was running.
     if (!retired) this.#out.note({ kind: 'lease-ended', incarnation });
     this.#shut(false, endedAt, now);
+    if (!retired) this.#shutGate &&= { ...this.#shutGate, withoutHeart: true };
   }
 
   /** The entries of one gate, or of both. */

@@ -103,7 +103,8 @@ describe('a cut between all nodes', () => {
     });
     cut(all, 6000);
     expect(survivors()).toEqual([]);
-    expect(history()).toMatch(/the cluster kills the paused .* pause-max/);
+    expect(history()).toMatch(/kills the paused db and web and gives up vip .* pause-max/);
+    expect(history()).toContain('it removes vip and pauses db and web');
     expect(history()).not.toMatch(/failed|died/);
     expect(statusOf(cluster, owner).facts.failures).toEqual([]);
   });
@@ -219,7 +220,7 @@ describe('a node that returns after its loss', () => {
     for (const _ of [1, 2]) {
       cut([owner], 15_000);
       cluster.untilActive(['db'], 3000);
-      expect(history()).toContain('keeps the paused db');
+      expect(history()).toContain('and resumes db');
       expect(survivors()).toEqual(['db']);
     }
     // The gate still takes new work, and still ends with the lease.
@@ -250,7 +251,14 @@ describe('a node that returns after its loss', () => {
     const { cluster, owner, survivors, cut, history } = start();
     cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
     cut([owner], 5000);
-    expect(history()).toContain('keeps the paused db, vip and web');
+    expect(history()).toContain('and resumes db, vip and web');
     expect(survivors()).toEqual(['web', 'db']);
   });
+});
+
+it('the history tells a heart that did not work from a fault of the network', () => {
+  const { cluster, owner, history } = start({ isPinned: true });
+  owner.killHeart(900);
+  cluster.run(2000);
+  expect(history()).toContain('has lost its lease because holdfast was stuck or not running');
 });

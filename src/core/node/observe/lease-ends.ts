@@ -2,6 +2,7 @@
 
 import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { isBound } from '../../../model/resources/clone-shape.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
@@ -23,6 +24,18 @@ export function endedWithIncarnation(context: NodeContext): Ended | undefined {
   const isEnded = ({ isKept, primitive }: Work): boolean =>
     isKept && beyondLeaseIn(context.state, primitive) === undefined;
   return endedOf(inGate(context), isEnded, context);
+}
+
+/** The field of an event that says which of its instances are floating addresses. */
+export function addressesAmong(
+  instances: readonly InstanceId[],
+  { state, self }: NodeContext,
+): { readonly addresses?: readonly InstanceId[] } {
+  const addresses = instances.filter((instance) => {
+    const agent = workOf(state, instance, self)?.primitive.agent;
+    return agent !== undefined && kindOf(agent).setsAddresses === true;
+  });
+  return addresses.length === 0 ? {} : { addresses };
 }
 
 function endedOf(

@@ -18,7 +18,7 @@ import type { NodeStart } from '../node-io.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
 import { isPausable } from '../work/instance-work.ts';
-import { endedWithIncarnation, endedWithLease } from './lease-ends.ts';
+import { addressesAmong, endedWithIncarnation, endedWithLease } from './lease-ends.ts';
 import { OwnResets } from './own-resets.ts';
 import { Survivors } from './survivors.ts';
 import { UnloggedRuns } from './unlogged-runs.ts';
@@ -262,7 +262,8 @@ export class LocalHistory implements NodePart {
     else this.#shut(shut, context, true);
   }
 
-  #shut({ incarnation, at, pause }: ShutGate, context: NodeContext, withoutAgent = false): void {
+  #shut(gate: ShutGate, context: NodeContext, withoutAgent = false): void {
+    const { incarnation, at, pause, withoutHeart } = gate;
     if (pause === 'ends' && this.#pauseEnded(incarnation, at, context)) return;
     this.#starts.gateShut(at);
     const { state, self: node } = context;
@@ -270,9 +271,10 @@ export class LocalHistory implements NodePart {
     this.#unlogged.inherit({ incarnation, at }, context);
     const ended = endedWithLease(incarnation, context);
     if (ended === undefined) return;
-    const cause = withoutAgent ? { withoutAgent } : {};
+    const cause = { ...(withoutAgent && { withoutAgent }), ...(withoutHeart && { withoutHeart }) };
     const paused = ended.stopped.filter((instance) => isPausable(instance, context));
-    const spared = pause === 'begins' && paused.length > 0 && { paused };
+    const spared = pause === 'begins' &&
+      paused.length > 0 && { paused, ...addressesAmong(paused, context) };
     this.add(
       { kind: 'lease-ended', node, incarnation, ...ended, ...spared, ...cause },
       context,
@@ -288,7 +290,9 @@ export class LocalHistory implements NodePart {
     if (last?.what.kind !== 'lease-ended' || last.what.incarnation !== incarnation) return false;
     const limitMs = state.config === undefined ? 0 : pauseMaxMsOf(state.config);
     const isTooLong = msBetween(last.at, at) > limitMs - SAME_TIME_MS;
-    this.add({ kind: 'pause-ended', node, killed: last.what.paused ?? [], isTooLong }, context, at);
+    const { paused: killed = [], addresses } = last.what;
+    const what = { node, killed, isTooLong, ...(addresses && { addresses }) };
+    this.add({ kind: 'pause-ended', ...what }, context, at);
     return true;
   }
 
