@@ -6,6 +6,7 @@ import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing/fencing.ts';
 import { mayOverlap } from '../model/fencing/takeover-needs.ts';
+import { workingCopies } from '../model/health/health-status.ts';
 import {
   type InstanceId,
   isExclusive,
@@ -18,6 +19,7 @@ import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
+import { heldStops } from '../model/resources/by-hand.ts';
 import { unfitCopies } from '../model/resources/fitness.ts';
 import { chainTo, settingsOf } from '../model/resources/resource-settings.ts';
 import { primitivesOf } from '../model/resources/resources.ts';
@@ -97,8 +99,17 @@ function unboundProblems(status: StatusReport): readonly StatusProblem[] {
 function instanceProblems(status: StatusReport): readonly StatusProblem[] {
   return [
     ...status.facts.instances.flatMap((instance) => instanceProblem(instance, status)),
+    ...manualStopProblems(status),
     ...fitnessProblems(status.facts),
   ];
+}
+
+/** A copy that was stopped by hand is only a warning while another one serves. */
+function manualStopProblems(status: StatusReport): readonly StatusProblem[] {
+  return heldStops(status, status.facts).map(({ instance, text, command }) => {
+    const isServed = workingCopies(primitiveOf(instance), status.facts).length > 0;
+    return problem(isServed ? 'warning' : 'critical', 'stopped-by-hand', instance, text, command);
+  });
 }
 
 function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProblem[] {
@@ -111,7 +122,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
     const next = `holdfast resource cleanup ${resource}`;
     return [problem('critical', 'resource-blocked', instance, text, next)];
   }
-  if (failed === undefined && degraded !== undefined) {
+  if (failed === undefined && degraded !== undefined && !degraded.isStoppedByHand) {
     const text = `${instance} is degraded on ${node}: ${degraded.reason}`;
     const next = `on ${node}: holdfast resource debug ${resource} monitor`;
     return [problem('warning', 'resource-degraded', instance, text, next)];

@@ -44,6 +44,7 @@ export type CoreProblemCode =
   | 'resource-failed'
   | 'resource-started-outside'
   | 'resource-degraded'
+  | 'stopped-by-hand'
   | 'resource-unfit'
   | 'node-barred'
   | 'needs-floating-address'

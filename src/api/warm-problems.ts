@@ -19,7 +19,7 @@ export function serverlessProblems(status: StatusReport): readonly StatusProblem
   return resources.filter(isWarm).flatMap((group) => {
     const address = statusesOf(addressesOf(group)).find(works);
     const server = statusesOf(serversOf(group)).find(
-      (it) => it.node === address?.node && it.role === 'stopped',
+      (it) => it.node === address?.node && (it.role === 'stopped' || it.degraded?.isStoppedByHand),
     );
     if (address === undefined || server === undefined) return [];
     const text = `${address.instance} is on ${address.node}, where its server ${primitiveOf(server.instance)} is stopped`;

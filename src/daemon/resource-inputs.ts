@@ -23,7 +23,7 @@ export function resourceInputs(
     return [{ kind: 'possible', instance }];
   }
   // A main process can be replaced on purpose (an upgrade in place): then the agent's own monitor decides.
-  const isDoubt = event.kind === 'address-doubt' || event.kind === 'finished';
+  const isDoubt = ['address-doubt', 'finished', 'by-hand'].includes(event.kind);
   const certain = !isDoubt && (event.kind !== 'main-exited' || event.certain);
   return [{ kind: 'ended', instance, detail, certain }];
 }

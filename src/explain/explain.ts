@@ -5,12 +5,14 @@ import type {
   ResourceConfig,
 } from '../model/config.ts';
 import type { ClusterEvent } from '../model/event.ts';
+import { workingCopies } from '../model/health/health-status.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { nextTryText } from '../model/next-try.ts';
 import type { Assignment, Placement, PlannedAction } from '../model/plan.ts';
 import type { Reason } from '../model/reason.ts';
 import { listText, reasonText, refusalsText } from '../model/reason-text.ts';
+import { type HeldStop, heldStops } from '../model/resources/by-hand.ts';
 import { unfitCopies } from '../model/resources/fitness.ts';
 import { primitivesOf, resourceById } from '../model/resources/resources.ts';
 import { isWarm, unboundServers } from '../model/resources/warm-standby.ts';
@@ -60,6 +62,10 @@ export function explain(input: ExplainInput, resource: ResourceId): Explanation 
   const config = resourceById(input, resource);
   if (found === undefined || config === undefined) return found;
   const primitives = primitivesOf(config).map(({ id }) => id);
+  const held = heldStops(input, input.facts).filter((it) =>
+    primitives.includes(primitiveOf(it.instance)),
+  );
+  if (held.length > 0 && found.state === 'running') return explainManualStops(input, held);
   const unfit = unfitCopies(input.facts)
     .filter(({ instance }) => primitives.includes(primitiveOf(instance)))
     .map(({ text }) => text);
@@ -71,6 +77,24 @@ export function explain(input: ExplainInput, resource: ResourceId): Explanation 
   const command = unbound === undefined ? found.command : `on ${unbound.node}: ${unbound.command}`;
   const text = [found.statement, ...unfit, ...(unbound ? [unbound.text] : [])].join('. ');
   return { ...explained(state, reason, text, command), causes };
+}
+
+/** The plan counts an instance that was stopped by hand as running. */
+function explainManualStops({ facts }: ExplainInput, held: readonly HeldStop[]): Explanation {
+  const causes = held.map(
+    ({ instance, node }): Reason => ({ rule: 'stopped-by-hand', instance, node }),
+  );
+  const others = held.map(({ instance }) => workingCopies(primitiveOf(instance), facts));
+  const text = held.map((it) => it.text).join('. ');
+  if (others.some((copies) => copies.length === 0))
+    return { ...explained('stopped', causes[0], text, held[0]?.command), causes };
+  const nodes = listText([...new Set(others.flat().map(({ node }) => node))]);
+  return explained(
+    'running',
+    causes[0],
+    `${text}. The service continues on ${nodes}`,
+    held[0]?.command,
+  );
 }
 
 function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | undefined {

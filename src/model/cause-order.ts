@@ -90,6 +90,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
 
   unusable: 'agent',
   'not-promotable': 'agent',
+  'stopped-by-hand': 'intent',
   unfit: 'agent',
   'data-outdated': 'agent',
 

@@ -341,6 +341,7 @@ type CoreCommand =
       readonly instance: InstanceId;
       readonly assignment: number;
       readonly reason: string | undefined;
+      readonly isStoppedByHand?: true | undefined;
     }
   /** A started instance has done its work, and has ended without a failure. Since feature level 15. */
   | {

@@ -15,6 +15,7 @@ import { ENDED_WITH_LEASE, hiccupText } from './lease/hiccup.ts';
 import { markText } from './nodes/behind.ts';
 import { evictionText } from './nodes/eviction.ts';
 import { leaseStopText, listText, reasonText } from './reason-text.ts';
+import { heldStopText } from './resources/by-hand.ts';
 import { shownFailure, shownText } from './stored-texts.ts';
 import { clockDifferenceText, spanText } from './text/duration.ts';
 import { updateEventText } from './updates/update-text.ts';
@@ -128,6 +129,10 @@ export function happeningText(what: Happening): string {
       const order = `${what.action} ${what.instance} on ${what.node}`;
       return `copies on ${what.silent.join(', ')} did not finish the notify action ${when} ${order} in time: the cluster continues without them`;
     }
+    case 'stopped-by-hand':
+      return heldStopText(what);
+    case 'started-by-hand':
+      return `${what.instance} was started by hand on ${what.node}`;
     case 'degraded':
       return what.text === undefined
         ? `${what.instance} on ${what.node} is no longer degraded`

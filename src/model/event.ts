@@ -281,6 +281,12 @@ type CoreHappening =
       readonly node: NodeId;
       readonly text: string | undefined;
     }
+  /** Since feature level 28. */
+  | {
+      readonly kind: 'stopped-by-hand' | 'started-by-hand';
+      readonly instance: InstanceId;
+      readonly node: NodeId;
+    }
   /** A copy does not meet its conditions; without a text: it meets them again. */
   | {
       readonly kind: 'fitness';

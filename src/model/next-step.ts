@@ -100,6 +100,7 @@ const steps: Steps = {
   unusable: cleanupNamed,
   'not-promotable': none,
   'data-outdated': () => look('status'),
+  'stopped-by-hand': ({ instance }) => look(`why ${primitiveOf(instance)}`),
   unfit: (_, resource) => look(`why ${resource} --all-nodes`),
 
   colocation: colocationStep,

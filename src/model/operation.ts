@@ -89,6 +89,8 @@ export interface OperationResult {
   readonly reloadable?: readonly string[];
   /** For a monitor: the resource has done its work and has ended, as its parameters allow. It counts as started. */
   readonly isFinished?: true | undefined;
+  /** For a monitor that answers "degraded": as in `Complaint`. */
+  readonly isStoppedByHand?: true | undefined;
   /** For a start, and for a probe that finds it running. */
   readonly data?: DataAnswer | undefined;
   /** For a probe with `seeks`: it runs, and something else has started it. */

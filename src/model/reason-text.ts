@@ -110,6 +110,7 @@ const texts: Texts = {
   'data-elsewhere': tieText,
   'data-outdated': ({ resource, node, current }) =>
     `${resource} has written on ${current.length > 0 ? listText(current) : 'another node'} without ${node}, which may have old data`,
+  'stopped-by-hand': ({ instance, node }) => `${instance} was stopped by hand on ${node}`,
   unfit: ({ instance, node, text }) => `${instance} on ${node} is not fit: ${text}`,
 
   failed: failureText,

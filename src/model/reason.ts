@@ -340,6 +340,7 @@ export type Reason =
       /** Undefined: its agent has not given any. */
       readonly score: number | undefined;
     }
+  | { readonly rule: 'stopped-by-hand'; readonly instance: InstanceId; readonly node: NodeId }
   /** The copy does not meet its conditions (`fit`). */
   | {
       readonly rule: 'unfit';

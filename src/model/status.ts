@@ -192,7 +192,7 @@ export interface InstanceStatus {
   /** The newest stop that ended it here, and why: what is active nowhere goes back to its last place. */
   readonly lastStop?: { readonly order: number; readonly reason: Reason };
   /** The instance runs, and its agent reports a problem (OCF 190, 191): the message. Reported, but not recovered. */
-  readonly degraded?: { readonly reason: string; readonly sinceMs: number } | undefined;
+  readonly degraded?: (Complaint & { readonly sinceMs: number }) | undefined;
   /** When it was found to have finished its work; it counts as started until its stop. Since feature level 15. */
   readonly finishedMs?: number | undefined;
   /** The instance runs, and does not meet its conditions (`fit`). Undefined: it is fit, or has no conditions. */
@@ -215,6 +215,21 @@ export interface InstanceStatus {
   readonly arrivingFrom?: NodeId;
 }
 
+export interface Complaint {
+  readonly reason: string;
+  /** A person has stopped the instance. It keeps its role and its owner, and serves no client. Since feature level 28. */
+  readonly isStoppedByHand?: true | undefined;
+}
+
+/** Whether a report says nothing new. Other words for the reason are no news. */
+export function isSameComplaint(
+  known: Complaint | undefined,
+  reported: { readonly reason: string | undefined; readonly isStoppedByHand?: true | undefined },
+): boolean {
+  if (known === undefined || reported.reason === undefined) return known === reported.reason;
+  return known.isStoppedByHand === reported.isStoppedByHand;
+}
+
 /** Why a copy is not fit. `leftOutCopies` says whether it is left out because of that. */
 export interface Unfit {
   /** Undefined: it has not been checked since its start. */
@@ -227,7 +242,14 @@ export interface Unfit {
 }
 
 /** Whether an instance runs without a problem that the cluster knows of. */
-export function works({
+export function works(
+  status: Pick<InstanceStatus, 'role' | 'failed' | 'blocked' | 'degraded'>,
+): boolean {
+  return isIntact(status) && status.degraded?.isStoppedByHand !== true;
+}
+
+/** Whether an instance needs no recovery: it works, or it was stopped by hand. */
+export function isIntact({
   role,
   failed,
   blocked,

@@ -14,6 +14,8 @@ export const eventMoods: Partial<Readonly<Record<Happening['kind'], Mood>>> = {
   'alone-failed': 'bad',
   'alone-started': 'good',
   resumed: 'good',
+  'stopped-by-hand': 'warn',
+  'started-by-hand': 'good',
   refused: 'warn',
   'node-joined': 'good',
   done: 'good',

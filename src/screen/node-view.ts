@@ -47,7 +47,8 @@ export function nodeViews(report: StatusReport): readonly NodeView[] {
   const sights = sightsOf(status);
   const ages = agesOf(status);
   const links = Map.groupBy(status.links, ({ peer }) => peer);
-  const started = Map.groupBy(status.facts.instances.filter(isAlive), ({ node }) => node);
+  const alive = status.facts.instances.filter((it) => isAlive(it) && !it.degraded?.isStoppedByHand);
+  const started = Map.groupBy(alive, ({ node }) => node);
   return sortedBy(status.facts.members, ({ node }) => node).map((member) =>
     nodeView(
       status,

@@ -47,6 +47,8 @@ export interface ResourceView {
   readonly isFinished?: true | undefined;
   /** Its processes are frozen on the asked node, which has no lease. */
   readonly isPaused?: true | undefined;
+  /** With the state `stopped`: a person has stopped it on one of `nodes`, which stays its owner. */
+  readonly isStoppedByHand?: true | undefined;
   /** With the state `unknown`: it is stopped on the asked node, which continues alone. */
   readonly isStoppedHere?: true | undefined;
   /** Wall clock, ms since 1970; undefined where it has no single answer. */
@@ -141,6 +143,9 @@ function primitiveView(
   const times = facts.map(({ role, node, sinceMs }) =>
     role === 'stopped' || mayRunOn(node) ? sinceMs : (members.get(node)?.sinceMs ?? sinceMs),
   );
+  const byHandMs = started.flatMap(({ degraded }) =>
+    degraded?.isStoppedByHand ? degraded.sinceMs : [],
+  );
   // Other copies run on while one starts.
   const starting = orders.filter(({ action }) => action === 'start');
   const at = state === 'starting' ? [...starting, ...started] : started;
@@ -175,8 +180,13 @@ function primitiveView(
       ? { isFinished: true }
       : {}),
     ...(state !== 'running' && facts.some(({ isPaused }) => isPaused) && { isPaused: true }),
+    ...(state === 'stopped' && byHandMs.length > 0 && { isStoppedByHand: true }),
     sinceMs: newestOf(
-      state === 'stopped' ? times : started.map(({ finishedMs, sinceMs }) => finishedMs ?? sinceMs),
+      state === 'stopped'
+        ? byHandMs.length > 0
+          ? byHandMs
+          : times
+        : started.map(({ finishedMs, sinceMs }) => finishedMs ?? sinceMs),
     ),
     ...held,
   };
@@ -184,7 +194,7 @@ function primitiveView(
 
 /** A node that continues alone shows its own state of a resource, although a partner that is only cut off may run it. */
 function whileAlone(status: Seen, { id }: PrimitiveConfig, view: ResourceView): ResourceView {
-  if (view.state !== 'unknown' && view.state !== 'stopped') return view;
+  if (view.isStoppedByHand || (view.state !== 'unknown' && view.state !== 'stopped')) return view;
   const isAlone = status.interim?.assumed
     ? isRunAlone(status, id)
     : missingPartner(status) !== undefined;
@@ -230,7 +240,7 @@ function stateOf(
   if (orders.some(({ action }) => action === 'stop')) return 'stopping';
   const started = known.filter(({ role }) => role !== 'stopped');
   if (started.some(({ failed }) => failed !== undefined)) return 'failed';
-  if (started.length > 0) return 'running';
+  if (started.length > 0) return started.every(works) ? 'running' : 'stopped';
   if (mayRunElsewhere) return 'unknown';
   return facts.some(({ failed }) => failed !== undefined) ? 'failed' : 'stopped';
 }
@@ -274,6 +284,7 @@ function holderView(
       ? { isFinished: true }
       : {}),
     ...(state !== 'running' && parts.some(({ isPaused }) => isPaused) && { isPaused: true }),
+    ...(state === 'stopped' && parts.some((it) => it.isStoppedByHand) && { isStoppedByHand: true }),
     ...(state === 'unknown' && parts.some((it) => it.isStoppedHere) && { isStoppedHere: true }),
     sinceMs: undefined,
     ...held,
@@ -310,6 +321,7 @@ export function stateText(view: ResourceView): string {
   if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
   if (view.isFinished) return 'finished';
   if (view.isPaused) return 'paused here';
+  if (view.isStoppedByHand && state === 'stopped') return 'stopped by hand';
   if (view.isStoppedHere) return stoppedByWish ? 'stopped here (on request)' : 'stopped here';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;
 }

@@ -236,6 +236,10 @@ export class TimelineReader {
         return this.#resumed(what, atMs);
       case 'alone-started':
         return this.#begin({ ...what, isAlone: this.#isAlone(what.node) }, atMs, what.reason);
+      case 'stopped-by-hand':
+        return this.#end(what, { fromMs: atMs, why: 'it was stopped by hand' });
+      case 'started-by-hand':
+        return this.#begin({ ...what, isAlone: false }, atMs, undefined);
       case 'alone-stopped':
         return this.#end(what, {
           fromMs: atMs,

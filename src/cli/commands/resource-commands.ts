@@ -3,14 +3,15 @@ import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { withAssumed } from '../../api/seen-status.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { nodeId, resourceId } from '../../model/ids.ts';
+import { nodeId, primitiveOf, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
+import { heldStops } from '../../model/resources/by-hand.ts';
 import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { movesWith, moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
+import { partsOf, resourceViews } from '../../screen/resource-view.ts';
 import { changeConfig, type Done } from '../changes/change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
 import { stopGuard, withConfig, withoutResource } from '../changes/guarded.ts';
@@ -32,9 +33,21 @@ class ResourceStart extends ResourceCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceStart);
+    checkNotHeld(await this.client.status(), args.resource);
     const result = await switchResource(this.client, args.resource, false, changeOptions(flags));
     return this.report(result, `${args.resource} is set to run`);
   }
+}
+
+/** The resource is set to run already, so the command would report a success and start nothing. */
+function checkNotHeld(report: StatusReport, resource: string): void {
+  const status = withAssumed(report);
+  if (stoppedPart(status, resource) !== undefined) return;
+  const parts = partsOf(status, resource);
+  const held = heldStops(status, status.facts).find((it) =>
+    parts.includes(primitiveOf(it.instance)),
+  );
+  if (held !== undefined) throw new UserError('unsatisfied', held.text, held.command);
 }
 
 class ResourceStop extends ResourceCommand {

@@ -26,6 +26,7 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'node-barred': 'a resource failed repeatedly on a node and is not started there for a while.',
   'needs-floating-address':
     'a server of a warm standby listens on an address that its node does not have.',
+  'stopped-by-hand': 'a unit was stopped with systemctl, and stays down until it is started again.',
   'resource-degraded': 'a resource runs, and its agent reports a problem.',
   'resource-unfit': 'a copy does not meet its conditions (fit).',
   'resource-not-running': 'a resource should run and does not.',

@@ -57,6 +57,8 @@ const others: Words = {
     'its processes are frozen, because its node has no lease. They continue if no other node takes over.',
   'paused here': 'it is paused on this node.',
   'stopped here': 'it does not run on this node, which continues alone. The other node may run it.',
+  'stopped by hand':
+    'its unit was stopped with systemctl. To start it, run `systemctl start` on its node.',
   'stopped (on request)': 'a user has stopped it. To start it: `holdfast resource start NAME`.',
   'stopped here (on request)': 'a user has stopped it on this node, which continues alone.',
   worker: 'a learner in a cluster of more than 16 nodes.',

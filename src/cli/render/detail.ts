@@ -75,9 +75,12 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
         ['state', stateText(view)],
         ['node', placesText(view, ', ')],
         ...facts.map((fact): Fact => {
-          const since = fact.sinceMs > 0 ? ` for ${spanText(status.wallMs - fact.sinceMs)}` : '';
+          const { role, sinceMs } = fact.degraded?.isStoppedByHand
+            ? { ...fact.degraded, role: 'stopped by hand' }
+            : fact;
+          const since = sinceMs > 0 ? ` for ${spanText(status.wallMs - sinceMs)}` : '';
           const doubt = doubtText(status, fact.node);
-          return [`  ${fact.instance}`, `${fact.role} on ${fact.node}${since}${doubt}`];
+          return [`  ${fact.instance}`, `${role} on ${fact.node}${since}${doubt}`];
         }),
         ...failures.map((failure): Fact => {
           const ago = spanText(status.wallMs - failure.atMs);

@@ -82,6 +82,7 @@ export interface OwnedInstance {
   readonly assignment: number;
   /** The log already contains that it is degraded. */
   readonly isDegraded: boolean;
+  readonly isStoppedByHand?: true | undefined;
   /** The log already contains that it has finished. */
   readonly isFinished?: boolean | undefined;
   /** The log already has its failure, so it is not reported again. */
@@ -177,6 +178,7 @@ export type ExecutorEffect =
       readonly instance: InstanceId;
       readonly assignment: number;
       readonly reason: string | undefined;
+      readonly isStoppedByHand?: true;
     }
   /** The instance has done its work, and has ended without a failure. */
   | { readonly kind: 'finished'; readonly instance: InstanceId; readonly assignment: number }

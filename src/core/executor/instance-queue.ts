@@ -46,7 +46,7 @@ import {
   stopStepOperation,
 } from './operations.ts';
 import { RecurringChecks } from './recurring-checks.ts';
-import { checkReason, complaintOf, isActive, isHealthy } from './role-check.ts';
+import { checkReason, complaintOf, isActive, isHealthy, wasChangedByHand } from './role-check.ts';
 
 /** Time after its own timeout at which an operation without a result is given up. */
 const ANSWER_GRACE_MS = 10_000;
@@ -271,6 +271,7 @@ export class InstanceQueue {
     if (owned === undefined || owned.failed) this.#reported = undefined;
     if (!isPending) this.#awaitsLog = false;
     this.#schedule({ owned, absent }, now);
+    if (wasChangedByHand(this.#owned, owned)) this.doubt(now);
     this.#owned = owned;
     this.#absent = absent;
     if (!isPending && this.#restart === undefined) {
@@ -578,7 +579,7 @@ export class InstanceQueue {
     if (checked === undefined || result.status === 'cancelled') return [];
     if (isHealthy(checked.role, result)) {
       this.#checks.worked(now);
-      const complaints = this.#complain(checked, complaintOf(result));
+      const complaints = this.#complain(checked, result);
       if (result.isFinished !== true || checked.isFinished === true) return complaints;
       const { assignment } = checked;
       return [...complaints, { kind: 'finished', instance: this.#instance, assignment }];
@@ -608,11 +609,17 @@ export class InstanceQueue {
   }
 
   /** Reports when a monitor finds the instance degraded, and when none of its monitors does any more. */
-  #complain({ assignment, monitor }: Checked, complaint: string | undefined): ExecutorEffect[] {
-    const reason = this.#checks.complain(monitor, complaint);
-    const isKnown = this.#owned?.isDegraded === true;
-    if (this.#owned?.assignment !== assignment || isKnown === (reason !== undefined)) return [];
-    return [{ kind: 'degraded', instance: this.#instance, assignment, reason }];
+  #complain({ assignment, monitor }: Checked, result: OperationResult): ExecutorEffect[] {
+    const { isStoppedByHand } = result;
+    const owned = this.#owned;
+    const reason = isStoppedByHand
+      ? result.reason
+      : this.#checks.complain(monitor, complaintOf(result));
+    if (owned?.assignment !== assignment) return [];
+    if (owned.isDegraded === (reason !== undefined) && owned.isStoppedByHand === isStoppedByHand)
+      return [];
+    const mark = isStoppedByHand && { isStoppedByHand };
+    return [{ kind: 'degraded', instance: this.#instance, assignment, reason, ...mark }];
   }
 
   #finishTask(task: Task, result: OperationResult): ExecutorEffect[] {

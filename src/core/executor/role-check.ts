@@ -31,3 +31,12 @@ export function checkReason(
   if (role === 'started' && PROMOTED.includes(exitCode)) return 'it is promoted, and should not be';
   return reason;
 }
+
+/** Whether the log has just learned of a stop or start by hand. The person may have undone it while the report was on its way. */
+export function wasChangedByHand(
+  before: OwnedInstance | undefined,
+  after: OwnedInstance | undefined,
+): boolean {
+  if (before === undefined || before.assignment !== after?.assignment) return false;
+  return before.isStoppedByHand !== after.isStoppedByHand || (before.failed && !after.failed);
+}

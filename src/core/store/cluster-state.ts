@@ -34,6 +34,7 @@ import { tokens } from '../../sections/tokens/tokens.ts';
 import { markBehind } from './behind.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
+import { degraded } from './complaints.ts';
 import { bootstrap, configure, wish, wishDone } from './configuration.ts';
 import { cost } from './costs.ts';
 import { placeData, restoreData } from './data-commands.ts';
@@ -49,7 +50,7 @@ import { halt } from './halt.ts';
 import { noteHazards } from './hazards.ts';
 import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
-import { degraded, finished, found, order, restored, result, unprobedCopies } from './instances.ts';
+import { finished, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { forgetReplaced, isLeftAlone } from './interrupted.ts';
 import { assertInvariants } from './invariants.ts';
 import { lowerLevel } from './lower-level.ts';
@@ -74,6 +75,7 @@ import { program, raiseLevel } from './program.ts';
 import { mayRestartLocally } from './restarts/may-restart.ts';
 import { failureWithRestart } from './restarts/restart-entry.ts';
 import type { KeptRevision } from './revisions.ts';
+import { mayRevive } from './revivals.ts';
 import { keepsRuns, runsOf } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { SectionStates } from './section-states.ts';
@@ -167,6 +169,10 @@ export class ClusterState {
   /** Whether any instance runs outside the lease. */
   get hasOutside(): boolean {
     return this.#state.outside !== undefined;
+  }
+
+  mayRevive(instance: InstanceId, node: NodeId): boolean {
+    return mayRevive(this.#state, instance, node);
   }
 
   /** The instances that may be paused on a lost node, and that only a person would start on this one. */

@@ -300,21 +300,6 @@ export function found(state: State, { instance, node, incarnation }: Of<'found'>
   return applied;
 }
 
-/** A running instance is degraded, or no longer. Reports about an older assignment are late. */
-export function degraded(state: State, command: Of<'degraded'>): Outcome {
-  const { instance, node, incarnation, assignment, reason, atMs } = command;
-  const status = state.instances.get(instanceKey(instance, node));
-  if (state.members.get(node)?.incarnation !== incarnation || status === undefined)
-    return unchanged;
-  if (status.assignment !== assignment) return unchanged;
-  if ((status.degraded === undefined) === (reason === undefined)) return unchanged;
-  const { degraded: _, ...whole } = status;
-  const complaint = reason === undefined ? {} : { degraded: { reason, sinceMs: atMs } };
-  amend(state, { ...whole, ...complaint });
-  record(state, atMs, { kind: 'degraded', instance, node, text: reason });
-  return applied;
-}
-
 /** A started instance has done its work. Its next start or stop forgets that. */
 export function finished(state: State, command: Of<'finished'>): Outcome {
   const { instance, node, incarnation, assignment, atMs } = command;

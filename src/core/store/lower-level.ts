@@ -4,6 +4,7 @@ import type { Command } from '../../model/command.ts';
 import { gateLevelOf, LOWERING_LEVEL } from '../../model/former-levels.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
 import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
+import { BY_HAND_LEVEL, heldStops } from '../../model/resources/by-hand.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
@@ -26,6 +27,9 @@ export function againstLowering(state: ClusterState, level: number): Objection |
     const hint = `wait for it, or take the change back: holdfast config rollback ${update.former}`;
     return { text: `the update of ${update.resource} has not ended`, hint };
   }
+  const [held] = state.config ? heldStops(state.config, state.facts()) : [];
+  if (held !== undefined && level < BY_HAND_LEVEL)
+    return { text: `${held.instance} was stopped by hand`, hint: held.command };
   const restart = orders.find(({ restartOf }) => restartOf !== undefined);
   if (restart !== undefined) return { text: `${restart.node} is restarting ${restart.instance}` };
   // Below that level, only statuses and the present configuration say what may run.

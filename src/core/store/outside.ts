@@ -37,6 +37,7 @@ import { uncheckedCopy } from './fitness.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { isLeftAlone } from './interrupted.ts';
 import { mayRun } from './may-run.ts';
+import { mayRevive, revive } from './revivals.ts';
 import { hasFormerDefinition, keepsRuns, noteAdopted, noteStatus } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
@@ -158,6 +159,11 @@ export function hasOrder({ orders }: State, instance: InstanceId, node: NodeId):
 export function seen(state: State, { node, incarnation, sighting, atMs }: Of<'seen'>): Outcome {
   const member = state.members.get(node);
   if (member?.presence !== 'joined' || member.incarnation !== incarnation) return unchanged;
+  const { instance, role, failedWith } = sighting;
+  if (role === 'started' && failedWith === undefined && mayRevive(state, instance, node)) {
+    revive(state, instance, node, atMs);
+    return applied;
+  }
   return noteSighting(state, node, sighting, atMs) ? applied : unchanged;
 }
 

@@ -10,7 +10,12 @@ import { hazardsOf } from '../../model/lease/hazards.ts';
 import { isOnlyPaused } from '../../model/lease/lease-lost.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
-import { beginnings, type InstanceStatus, type MemberStatus, works } from '../../model/status.ts';
+import {
+  beginnings,
+  type InstanceStatus,
+  isIntact,
+  type MemberStatus,
+} from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
 import { REPLACED_LEVEL } from './interrupted.ts';
 import type { State } from './state.ts';
@@ -41,7 +46,7 @@ export function markResumable(state: State, { node, keeps, evicted }: MemberStat
     const run = runs.get(key);
     const isPlain = run?.custody === 'gate' && !run.former && !run.successors && !busy.has(key);
     const isMoving = (status.migratedTo ?? status.arrivingFrom ?? status.isGivenUp) !== undefined;
-    const isOwned = works(status) && status.assignment !== undefined && !status.outside;
+    const isOwned = isIntact(status) && status.assignment !== undefined && !status.outside;
     if (!isPlain || isMoving || !isOwned || !isExclusive(status.instance)) continue;
     if (excluded.has(id) || runs.concerning(id).length > 1) continue;
     if (!isOnlyPaused(config, id, level, hazardsOf(state, status.instance))) continue;
@@ -75,7 +80,7 @@ export function resumedOn(
   if (proof !== 'lease' || state.disarmed !== undefined) return [];
   return state.instances
     .on(node)
-    .filter((status) => status.isResumable && works(status) && state.runs.last(keyOf(status)))
+    .filter((status) => status.isResumable && isIntact(status) && state.runs.last(keyOf(status)))
     .map(({ isResumable: _, ...status }) => status);
 }
 

@@ -103,6 +103,8 @@ export function alertKindOf(what: Happening): AlertKind | undefined {
     case 'resumed':
     case 'alone-failed':
     case 'forced':
+    case 'stopped-by-hand':
+    case 'started-by-hand':
     case 'degraded':
     case 'fitness':
     case 'unanswered':

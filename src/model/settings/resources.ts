@@ -81,6 +81,14 @@ export const resourceSettings = {
     means:
       'how long the cluster waits for its silent node, for a lost carrier or for an answer to `health` before it restarts or moves it; `0s`: no extra wait ([more](../concepts/hiccups.md#patience))',
   },
+  onManualStop: {
+    key: 'on-manual-stop',
+    choice: ['hold', 'restart'],
+    otherwise: '`hold`',
+    since: 28,
+    means:
+      'effect of `systemctl stop` on its unit: `hold` (it stays down until you start it) or `restart` (the stop counts as a failure) ([more](../guides/systemctl.md))',
+  },
   critical: {
     type: 'flag',
     default: true,

@@ -15,6 +15,7 @@ export interface FaultRule {
 export type FaultKind =
   | 'failures'
   | 'no-connection'
+  | 'stopped-by-hand'
   | 'no-server'
   | 'no-answer'
   | 'unfit'
@@ -41,6 +42,11 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
     prevents: 'service',
     drivesAway: true,
     text: 'its address lacks the carrier, `reach`, the BGP session or the API of its provider',
+  },
+  'stopped-by-hand': {
+    prevents: 'service',
+    drivesAway: true,
+    text: 'its copy, or the server of its address, was stopped by hand there',
   },
   'no-server': {
     prevents: 'service',

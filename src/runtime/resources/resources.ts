@@ -36,6 +36,8 @@ export type ResourceEvent =
   | LifeEvent
   /** It has done its work and has ended: a monitor must confirm that. */
   | { readonly kind: 'finished'; readonly instance: InstanceId; readonly detail: string }
+  /** It was stopped by hand, or started again: a monitor must report that. */
+  | { readonly kind: 'by-hand'; readonly instance: InstanceId; readonly detail: string }
   | { readonly kind: 'address-gone'; readonly instance: InstanceId; readonly detail: string }
   /** The address was deleted, and has been set again. */
   | { readonly kind: 'address-restored'; readonly instance: InstanceId; readonly detail: string }
@@ -140,6 +142,7 @@ export class Resources {
     this.#systemd = new SystemdUnits({
       gate,
       onExited,
+      onHold: (instance) => onEvent({ kind: 'by-hand', instance, detail: 'changed by hand' }),
       onAppeared: (unit) => onEvent({ kind: 'unit-appeared', unit }),
       guard: options.unitGuard,
       permitDirectory: join(runDirectory, 'units'),

@@ -1,4 +1,5 @@
 import type { BusSignal } from '../dbus/bus-client.ts';
+import { JobStops } from './job-stops.ts';
 import {
   managerInterface,
   managerPath,
@@ -10,7 +11,15 @@ import {
   signalsOf,
   systemdService,
 } from './systemd-connection.ts';
-import { listIn, settingsIn, stateIn, typeOf, type UnitSettings, type UnitState } from './unit.ts';
+import {
+  listIn,
+  type Properties,
+  settingsIn,
+  stateIn,
+  typeOf,
+  type UnitSettings,
+  type UnitState,
+} from './unit.ts';
 
 const unitInterface = 'org.freedesktop.systemd1.Unit';
 const jobInterface = 'org.freedesktop.systemd1.Job';
@@ -58,6 +67,7 @@ export class SystemdBus {
   readonly #ended = new Map<string, JobResult>();
   /** Object paths of the units that this connection keeps loaded. */
   readonly #kept = new Set<string>();
+  readonly #stops = new JobStops();
   #reloads = 0;
 
   constructor(events: SystemdBusEvents) {
@@ -66,6 +76,7 @@ export class SystemdBus {
       {
         onSignal: (signal) => this.#read(signal),
         onConnected: () => {
+          for (const path of this.#kept) this.#stops.forget(path);
           this.#kept.clear();
           for (const job of this.#jobs.values()) void this.#lookForJob(job);
           events.onReloaded();
@@ -86,7 +97,7 @@ export class SystemdBus {
       this.#unitAndJob(path, patience),
       isService ? this.#someProperties(path, serviceInterface, serviceProperties, patience) : {},
     ]);
-    return stateIn({ ...unit, ...service }, job);
+    return stateIn({ ...unit, ...service }, job, this.#stops.wasStopped(path, job));
   }
 
   async unitSettings(path: string, id: string, patience: Patience): Promise<UnitSettings> {
@@ -199,6 +210,7 @@ export class SystemdBus {
   }
 
   letUnload(path: string): void {
+    this.#stops.forget(path);
     if (this.#kept.delete(path)) this.#refer(path, 'Unref');
   }
 
@@ -273,7 +285,8 @@ export class SystemdBus {
 
   #read({ member, path, body }: BusSignal): void {
     if (member === 'JobRemoved' && path === managerPath) {
-      const [, job, unit, result] = body;
+      const [id, job, unit, result] = body;
+      if (result !== 'done') this.#stops.jobFailed(Number(id));
       this.#events.onJob(String(unit), String(result));
       this.#finish(String(job), String(result));
     } else if (member === 'Reloading' && body[0] === false) {
@@ -281,7 +294,9 @@ export class SystemdBus {
       this.#events.onReloaded();
     } else if (member === 'PropertiesChanged') {
       // Each change is signalled twice: for the type of the unit, then for the unit.
-      if (body[0] === unitInterface) this.#events.onUnit(path);
+      if (body[0] !== unitInterface) return;
+      if (this.#kept.has(path)) this.#stops.changed(path, body[1] as Properties);
+      this.#events.onUnit(path);
     }
   }
 

@@ -13,9 +13,10 @@ import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
 import { ocf, result } from '../resources/result.ts';
 import { type Footprint, Footprints } from './footprints.ts';
 import { LeaseEnds } from './lease-ends.ts';
+import { ManualStops } from './manual-stops.ts';
 import { SystemdBus } from './systemd-bus.ts';
 import { hasStopCommands, isWorking, type Unit } from './unit.ts';
-import { type Family, unitsOf } from './unit-family.ts';
+import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import { groupsByName, groupsOfUnit } from './unit-groups.ts';
 import { bareUnits, isOutOfReach, unitHazards } from './unit-hazards.ts';
 import { UnitJobs } from './unit-jobs.ts';
@@ -28,6 +29,8 @@ import { UnitTies } from './unit-ties.ts';
 export interface SystemdOptions {
   readonly gate: Gate;
   readonly onExited: (instance: InstanceId, detail: string) => void;
+  /** An instance was stopped by hand, or started again after that. A monitor says which. */
+  readonly onHold: (instance: InstanceId) => void;
   /** A unit of the configuration runs, and this node has not started it. */
   readonly onAppeared: (unit: string) => void;
   readonly guard?: UnitGuard | undefined;
@@ -72,10 +75,11 @@ const unitDirectory = '/run/systemd/system';
 export class SystemdUnits {
   readonly #options: SystemdOptions;
   readonly #parts: UnitParts;
+  readonly #stops: ManualStops;
   readonly #reaches = new Map<string, Seen>();
 
   constructor(options: SystemdOptions) {
-    const { gate, permitDirectory, onExited, guard, places = agentPlaces } = options;
+    const { gate, permitDirectory, onExited, onHold, guard, places = agentPlaces } = options;
     const ties = new UnitTies({ gate, permitDirectory, unitDirectory });
     const bus: SystemdBus = new SystemdBus({
       onUnit: (path) => table.changed(path),
@@ -93,7 +97,8 @@ export class SystemdUnits {
       isResource: (id) => table.isResource(id),
       onChange: (name) => this.#containersChanged(name),
     });
-    const runs = new UnitRuns({ table, footprints, ties, onExited });
+    this.#stops = new ManualStops(table, ties);
+    const runs = new UnitRuns({ table, footprints, ties, stops: this.#stops, onExited, onHold });
     const jobs = new UnitJobs(bus, table, footprints);
     const protection = new UnitProtection({
       table,
@@ -123,7 +128,9 @@ export class SystemdUnits {
     if (isTrial && !ties.hasAddition(unitName(unit))) this.#forget(unitName(unit));
     const family = table.last(unitName(unit));
     if (family !== undefined) this.#changed(family, true);
-    return result(status, exitCode, reason, performance.now() - begun);
+    const tookMs = performance.now() - begun;
+    if (status !== 'held') return result(status, exitCode, reason, tookMs);
+    return { ...result('done', exitCode, reason, tookMs), isStoppedByHand: true };
   }
 
   /**
@@ -143,7 +150,21 @@ export class SystemdUnits {
 
   /** From now on exactly these units may be started by others, which is reported. */
   invite(units: readonly string[]): void {
-    this.#parts.protection.invite(units);
+    const { protection, table } = this.#parts;
+    protection.invite(units);
+    for (const family of units.flatMap((name) => table.last(name) ?? []))
+      this.#reportIfUnordered(family);
+  }
+
+  /** From now on a stop by hand holds for exactly these units. */
+  allowHolds(units: readonly string[]): void {
+    this.#stops.allow(units);
+  }
+
+  /** The names of the units that must not start without a unit of the configuration; undefined until systemd has answered. */
+  namesBeside(unit: string): readonly string[] | undefined {
+    const family = this.#parts.table.last(unit);
+    return family && [...otherNames(family), ...family.sockets.map(({ id }) => id)];
   }
 
   /** Units that resource agents have started and left running for others. */
@@ -251,11 +272,16 @@ export class SystemdUnits {
     return footprint;
   }
 
-  #reportIfUnordered({ name, main }: Family): void {
-    const { protection, runs, ties, table } = this.#parts;
+  #reportIfUnordered(family: Family): void {
+    const { protection, runs, ties, table, footprints } = this.#parts;
+    const { name, main } = family;
     if (!isWorking(main) || main.job === 'stop' || !protection.isProtected(name)) return;
-    const isExpected = runs.has(name) || ties.isPermitted(name) || table.hasOperation(name);
-    if (!isExpected) this.#options.onAppeared(name);
+    if (runs.has(name) || table.hasOperation(name)) return;
+    const isInvited = ties.invited.includes(name);
+    if (isInvited ? !this.#works(footprints.of(family)) : ties.isPermitted(name)) return;
+    // The unit must keep its permit when the invitation ends.
+    if (isInvited) ties.noteStarted(name);
+    this.#options.onAppeared(name);
   }
 
   /** The heart leaves `bare` members alone, because it would cut off the commands that end their work. */

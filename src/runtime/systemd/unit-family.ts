@@ -40,7 +40,7 @@ export async function readFamily(name: string, source: FamilySource): Promise<Fa
   const isNew = (id: string): boolean =>
     !found.has(id) &&
     memberTypes.includes(typeOf(id)) &&
-    !/^holdfast[.-]/.test(id) &&
+    !/^(?:holdfast[.-]|ask-holdfast@)/.test(id) &&
     !source.isResource(id);
   const read = async (ids: readonly string[], isMember: boolean): Promise<readonly Unit[]> => {
     const asked = [...new Set(ids)].filter(isNew).map((id) => source.unit(id, isMember));

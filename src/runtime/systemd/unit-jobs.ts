@@ -49,8 +49,9 @@ export class UnitJobs {
   /** Sockets come first, because systemd refuses a socket whose service is already running. */
   async start(family: Family, time: JobTime): Promise<JobResult> {
     const { name, main } = family;
-    const { ids = [], atMs = 0 } = this.#beside.get(name) ?? {};
-    const beside = performance.now() - atMs < RESTART_MS ? ids : [];
+    const { ids = [], atMs = -Infinity } = this.#beside.get(name) ?? {};
+    const isRestart = performance.now() - atMs < RESTART_MS;
+    const beside = isRestart ? ids : [];
     const sockets = [...family.sockets, ...unitsOf(family)]
       .filter((unit) => unit !== main && typeOf(unit.id) === 'socket' && !isWorking(unit))
       .filter(({ id, fileState }) => fileState === 'enabled' || beside.includes(id));
@@ -60,13 +61,27 @@ export class UnitJobs {
     // As with `systemctl restart`, nothing waits for these.
     const later = { patience: time.renew?.() ?? time.patience };
     for (const id of beside) this.#optional('StartUnit', id, later).catch(() => {});
+    if (!isRestart) this.#startEnabled(family, later).catch(() => {});
     return end;
+  }
+
+  /** The enabled units that need this one were held back with it at the boot. */
+  async #startEnabled(family: Family, time: JobTime): Promise<void> {
+    const isEnabled = ({ fileState }: Unit): boolean => fileState === 'enabled';
+    const own = family.members.flatMap(({ unit, role }) =>
+      role === 'companion' && isEnabled(unit) ? unit : [],
+    );
+    const ids = [
+      ...own.map(({ id }) => id),
+      ...(await this.#dependants(family, time.patience, isEnabled)),
+    ];
+    await Promise.all(ids.map((id) => this.#optional('StartUnit', id, time)));
   }
 
   /** The job of a unit does not wait for those of its parts, which need their own time to stop. */
   async stop(family: Family, time: JobTime): Promise<JobResult> {
     const { name, main } = family;
-    const dependants = isOver(main) ? [] : await this.#dependants(family, time.patience);
+    const dependants = isOver(main) ? [] : await this.#dependants(family, time.patience, isWorking);
     this.#noteStopped(name, dependants);
     // A unit that has died is started faster without a stop job that does nothing.
     const end = isOver(main)
@@ -112,20 +127,24 @@ export class UnitJobs {
     return await killGroups(locatedGroups(footprint.groups));
   }
 
-  /** The running units outside the family that require it, also through others. */
-  async #dependants(family: Family, patience: Patience): Promise<readonly string[]> {
+  /** The units outside the family that require it, directly or through others. */
+  async #dependants(
+    family: Family,
+    patience: Patience,
+    isMeant: (unit: Unit) => boolean,
+  ): Promise<readonly string[]> {
     const own = new Set(unitsOf(family).map(({ id }) => id));
     const asked = new Set(unitsOf(family).flatMap(({ requiredBy }) => requiredBy));
-    const running: Unit[] = [];
+    const found: Unit[] = [];
     for (const id of asked) {
       if (own.has(id) || !isServiceOrTrigger(id) || this.#table.isResource(id)) continue;
       if (family.templates.includes(id.replace(/@.*\./, '@.'))) continue;
       const unit = await this.#table.related(id, family, patience);
-      if (!isWorking(unit)) continue;
-      running.push(unit);
+      if (!isMeant(unit)) continue;
+      found.push(unit);
       for (const next of [...unit.requiredBy, ...unit.parts]) asked.add(next);
     }
-    return running.map(({ id }) => id);
+    return found.map(({ id }) => id);
   }
 
   /** systemd refuses a job for a unit that is gone, or has `RefuseManualStop=`. Its processes are killed then. */

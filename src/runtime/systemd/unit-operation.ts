@@ -1,5 +1,6 @@
 import { gateOf } from '../../model/lease/gate-number.ts';
 import type { Operation } from '../../model/operation.ts';
+import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { isPopulated, processesBelow } from '../gate/control-group.ts';
 import { describeProcess } from '../gate/proc.ts';
 import type { AgentPlaces } from '../resources/find-agents.ts';
@@ -102,7 +103,11 @@ export class UnitOperation {
     const { table, places } = this.#parts;
     const { patience } = this.#time;
     const family = await table.read(this.#name, patience, 0);
-    const doubt = await doubtAbout(family, (id) => table.related(id, family, patience));
+    const doubt = await doubtAbout(
+      family,
+      (id) => table.related(id, family, patience),
+      this.#operation.level,
+    );
     return whyUnusable(family, places) ?? (doubt ? [ocf.notConfigured, doubt] : [ocf.ok, 'valid']);
   }
 
@@ -120,7 +125,7 @@ export class UnitOperation {
   }
 
   async #start(): Promise<Answer> {
-    const { table, jobs, runs, footprints, places } = this.#parts;
+    const { table, jobs, runs, footprints, places, ties } = this.#parts;
     const name = this.#name;
     const known = await table.read(name, this.#time.patience, freshMs);
     const unusable = whyUnusable(known, places);
@@ -138,7 +143,9 @@ export class UnitOperation {
     const problem = await killGroups(stray.flatMap(groupsOfUnit));
     if (problem !== undefined) return [ocf.error, problem];
     const startedMs = Date.now();
-    const end = await jobs.start(before, this.#time);
+    let end = await jobs.start(before, this.#time);
+    // systemd merges this start with one by hand, which may have been told to skip just before the permit came.
+    if (ties.takeSkip(name)) end = await jobs.start(before, this.#time);
     if (end === 'cancelled') return cancelled;
     const after = await table.read(name, patienceOf(lastLookMs), 0);
     if (end === 'timed-out') return this.#givenUp(after.main);
@@ -187,10 +194,17 @@ export class UnitOperation {
 
   async #monitor(): Promise<Answer> {
     const { table, footprints, runs, ties } = this.#parts;
-    const { instance, seeks } = this.#operation;
+    const { instance, seeks, level } = this.#operation;
     const name = this.#name;
     const footprint = await footprints.fresh(await table.read(name, this.#time.patience, 0));
     const { main } = footprint.family;
+    if ((level ?? BY_HAND_LEVEL) < BY_HAND_LEVEL) ties.holds.end(name);
+    if (await runs.isStoppedByHand(footprint.family, this.#time.patience)) {
+      // A probe does not tell the log of the hold, and a new run asks for a monitor that does.
+      if (seeks !== undefined && !seeks.isDisarmed) runs.forget(name);
+      runs.follow(footprints.of(table.last(name) ?? footprint.family), instance);
+      return this.#held;
+    }
     // The second case is a unit that is restarted together with holdfast.
     if (isOnItsWayUp(main) && (runs.has(name) || ties.hasStarted(name))) {
       runs.follow(footprint, instance);
@@ -214,6 +228,10 @@ export class UnitOperation {
     return complaint ? [ocf.degraded, complaint] : [ocf.ok, `${name} is active (${main.subState})`];
   }
 
+  get #held(): Answer {
+    return [ocf.degraded, `${this.#name} was stopped by hand`, 'held'];
+  }
+
   /** A resource is stopped only if all that does its work is. An exporter that each node starts at boot does not count. */
   #down({ family, groups }: Footprint, state: string): Answer {
     const companions = family.members.filter(
@@ -234,6 +252,7 @@ export class UnitOperation {
   #withoutSystemd(silence: string): Answer {
     const { table, footprints, ties } = this.#parts;
     const name = this.#name;
+    if (ties.holds.of(name) && !ties.hasEndedWithLease(name)) return this.#held;
     const family = table.last(name);
     const groups = family === undefined ? groupsByName(name) : footprints.of(family).groups;
     const isEmpty = !locatedGroups(groups).some(isPopulated);

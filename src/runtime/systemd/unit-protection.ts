@@ -154,6 +154,7 @@ export class UnitProtection {
   async free(unit: string, patience: Patience): Promise<void> {
     this.#known = undefined;
     this.#ruled.delete(unit);
+    if (this.#options.ties.endBootTies()) this.#isStale = true;
     if (this.#untieFamily(unit) || this.#isStale) await this.#reload(patience);
   }
 
@@ -197,6 +198,7 @@ export class UnitProtection {
       return this.#known === units && this.#tieAhead(family, units.get(unit));
     });
     await each(ties.tied(), (unit, patience) => this.#release(unit, patience));
+    if (silence === undefined && this.#known === units && ties.endBootTies()) this.#isStale = true;
     if (this.#isStale && silence === undefined) {
       await this.#reload(patienceOf(reloadMs)).catch((error: unknown) => {
         silence = error instanceof Error ? error.message : String(error);

@@ -1,6 +1,7 @@
 import type { InstanceId } from '../../model/ids.ts';
 import { pause } from '../resources/command.ts';
 import type { Footprint, Footprints } from './footprints.ts';
+import type { ManualStops } from './manual-stops.ts';
 import { type Patience, patienceOf } from './systemd-connection.ts';
 import { isOnItsWayUp, isWorking } from './unit.ts';
 import { deathText } from './unit-failure.ts';
@@ -13,7 +14,9 @@ export interface UnitRunsOptions {
   readonly table: UnitTable;
   readonly footprints: Footprints;
   readonly ties: UnitTies;
+  readonly stops: ManualStops;
   readonly onExited: (instance: InstanceId, detail: string) => void;
+  readonly onHold: (instance: InstanceId) => void;
 }
 
 interface Run {
@@ -26,6 +29,8 @@ interface Run {
   servers: ReadonlySet<string>;
   /** A fault is being confirmed. */
   isDoubted?: boolean;
+  /** It was stopped by hand, as of the last call of `onHold`. */
+  isHeld?: boolean;
 }
 
 /** Docker has no jobs, so only time separates `docker restart` and the replacement of a container from its death. */
@@ -78,15 +83,48 @@ export class UnitRuns {
     if (footprint.handed.some((work) => work.containers)) await pause(CONTAINER_RESTART_MS);
     const { table, footprints } = this.#options;
     const family = await table.read(footprint.family.name, patience, 0);
+    if (await this.isStoppedByHand(family, patience)) return undefined;
     return isWorking(family.main) ? this.faultOf(await footprints.fresh(family)) : undefined;
   }
 
   /** The table or Docker has news of a family. */
   look(footprint: Footprint): void {
-    const { name, main } = footprint.family;
-    const run = this.#runs.get(name);
+    const { family } = footprint;
+    const { stops, onHold } = this.#options;
+    const run = this.#runs.get(family.name);
     if (run === undefined) return;
     this.#note(run, footprint);
+    const isHeld = stops.isHeld(family);
+    if (isHeld !== (run.isHeld ?? false)) queueMicrotask(() => onHold(run.instance));
+    run.isHeld = isHeld;
+    if (!isHeld && stops.suspects(family, run.servers).length === 0)
+      return this.#lookForEnd(run, footprint);
+    // Health checks must excuse the server until the log has the hold.
+    run.restartedAtMs = Infinity;
+    if (!isHeld) void this.#judgeStop(run, footprint);
+  }
+
+  async isStoppedByHand(family: Family, patience: Patience): Promise<boolean> {
+    const { stops } = this.#options;
+    if (stops.isHeld(family)) return true;
+    return await stops.hold(family, stops.suspects(family, this.#servers(family)), patience);
+  }
+
+  async #judgeStop(run: Run, footprint: Footprint): Promise<void> {
+    const { table, footprints } = this.#options;
+    const { family } = footprint;
+    // Without an answer of systemd, the next monitor decides.
+    const isByHand = await this.isStoppedByHand(family, patienceOf(answerMs)).catch(
+      () => undefined,
+    );
+    if (isByHand === undefined || this.#runs.get(family.name) !== run) return;
+    const present = footprints.of(table.last(family.name) ?? family);
+    if (isByHand) this.look(present);
+    else this.#lookForEnd(run, present);
+  }
+
+  #lookForEnd(run: Run, footprint: Footprint): void {
+    const { name, main } = footprint.family;
     // An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs.
     if (isOnItsWayUp(main) || serverOfStoppedSocket(footprint.family)) return;
     if (isWorking(main)) return void this.#confirm(run, footprint);

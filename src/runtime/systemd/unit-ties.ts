@@ -20,6 +20,7 @@ import {
   hasEndedWithLease,
   removeCommandPermit,
 } from './command-permits.ts';
+import { HoldFiles } from './hold-files.ts';
 import { typeOf } from './unit.ts';
 import { type Family, otherNames } from './unit-family.ts';
 
@@ -60,11 +61,13 @@ export interface UnitTiesOptions {
  * starts. So `systemctl start`, a timer, `Requires=` of another unit and the scripts of a package start nothing twice.
  */
 export class UnitTies {
+  readonly holds: HoldFiles;
   readonly #options: UnitTiesOptions;
   #invited: readonly string[] = [];
 
   constructor(options: UnitTiesOptions) {
     this.#options = options;
+    this.holds = new HoldFiles(this.#ofRun(''), options.unitDirectory);
     for (const directory of [options.permitDirectory, this.#ofRun('')])
       mkdirSync(directory, { recursive: true, mode: 0o700 });
   }
@@ -175,6 +178,25 @@ export class UnitTies {
 
   permit(unit: string): void {
     writeFileSync(this.#permit(unit), '');
+    this.takeSkip(unit);
+  }
+
+  /** Returns whether packaging/ask-start has told systemd to skip the start of a unit, and ends that. */
+  takeSkip(unit: string): boolean {
+    if (!existsSync(this.#skip(unit))) return false;
+    rmSync(this.#skip(unit), { force: true });
+    return true;
+  }
+
+  /**
+   * From the next reload on, packaging/holdfast-generator no longer writes the drop-ins that have held the units back since the boot.
+   * @returns whether that reload is needed
+   */
+  endBootTies(): boolean {
+    const mark = `${this.#options.permitDirectory}-tied`;
+    if (existsSync(mark)) return false;
+    writeFileSync(mark, '');
+    return true;
   }
 
   /** Notes for the next agent that the permitted start is complete. */
@@ -188,6 +210,7 @@ export class UnitTies {
 
   /** Ends the permit for the cluster's own start. An invitation remains. */
   revoke(unit: string): void {
+    this.holds.end(unit);
     if (!this.#invited.includes(unit)) return rmSync(this.#permit(unit), { force: true });
     this.permit(unit);
     truncateSync(this.#permit(unit), permitSizes.invited);
@@ -229,7 +252,18 @@ export class UnitTies {
     const open = gate === undefined ? undefined : this.#options.gate.pathWhileOpen(gate);
     // Of the conditions that begin with `|`, one is enough.
     const permits = units.map((unit) => `${units.length > 1 ? '|' : ''}${this.#permit(unit)}`);
-    return [...(open === undefined ? [] : [open]), ...permits].map(needsPath);
+    const needs = [...(open === undefined ? [] : [open]), ...permits].map(needsPath);
+    return [...(units.length === 1 ? units.flatMap((it) => this.#question(it)) : []), ...needs];
+  }
+
+  /** A start without a permit asks first, and may be skipped. Safety rests on the assertions alone (docs/dev/adr/0041). */
+  #question(unit: string): readonly string[] {
+    const asker = `ask-holdfast@${unit}.service`;
+    return [`Wants=${asker}`, `After=${asker}`, `ConditionPathExists=!${this.#skip(unit)}`];
+  }
+
+  #skip(unit: string): string {
+    return join(`${this.#options.permitDirectory}-skipped`, unit);
   }
 
   /** The mark by which the heart finds processes that leave the unit's cgroup, and the command permit. */

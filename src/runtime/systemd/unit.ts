@@ -21,8 +21,15 @@ export interface UnitState {
   readonly invocation: string;
   /** When it last became active, in ms of CLOCK_MONOTONIC. */
   readonly activeSinceMs: number;
+  /** When it last ceased to be active. */
+  readonly activeUntilMs: number;
   /** The job of systemd for it at that moment: `start`, `stop`, `restart`… */
   readonly job: string | undefined;
+  /** A stop job has ended its last run, or is about to. */
+  readonly wasStopped: boolean;
+  /** Units whose stop systemd passes on to it, and those of them whose crash stops it too. */
+  readonly stopsWith: readonly string[];
+  readonly bindsTo: readonly string[];
   /** Units that systemd stops with it: `PartOf=`, `BindsTo=` and `StopPropagatedFrom=`. */
   readonly parts: readonly string[];
   /** Units that systemd starts with it. */
@@ -60,7 +67,7 @@ export interface UnitSettings {
 
 export interface Unit extends UnitState, UnitSettings {}
 
-export function stateIn(all: Properties, job: string | undefined): UnitState {
+export function stateIn(all: Properties, job: string | undefined, wasStopped = false): UnitState {
   const text = (name: string): string => String(all[name] ?? '');
   const names = (...keys: readonly string[]): readonly string[] =>
     [...new Set(keys.flatMap((key) => listIn(all[key]).map(String)))].sort();
@@ -75,7 +82,11 @@ export function stateIn(all: Properties, job: string | undefined): UnitState {
     fileState: text('UnitFileState'),
     invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),
     activeSinceMs: Number(all.ActiveEnterTimestampMonotonic ?? 0) / 1000,
+    activeUntilMs: Number(all.ActiveExitTimestampMonotonic ?? 0) / 1000,
     job,
+    wasStopped,
+    stopsWith: names('Requires', 'Requisite', 'BindsTo', 'PartOf', 'StopPropagatedFrom'),
+    bindsTo: names('BindsTo', 'StopPropagatedFrom'),
     parts: names('ConsistsOf', 'BoundBy', 'PropagatesStopTo'),
     pulls: names('Wants', 'Requires', 'BindsTo', 'Upholds'),
     pulledBy: names('WantedBy', 'RequiredBy', 'BoundBy', 'UpheldBy'),
@@ -135,7 +146,7 @@ export function isOver(unit: UnitState): boolean {
 }
 
 /** systemd has `refreshing` since version 257 (unit-def.h). */
-export function isWorking({ activeState }: UnitState): boolean {
+export function isWorking({ activeState }: Pick<UnitState, 'activeState'>): boolean {
   return ['active', 'reloading', 'refreshing'].includes(activeState);
 }
 

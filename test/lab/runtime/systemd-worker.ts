@@ -24,6 +24,7 @@ const units = new SystemdUnits({
   gate,
   permitDirectory: '/run/holdfast-test/units',
   onExited: (instance, detail) => say({ event: { instance, detail } }),
+  onHold: (instance) => say({ event: { instance, detail: 'by hand' } }),
   onAppeared: (unit) => say({ event: { appeared: unit } }),
 });
 
@@ -96,6 +97,7 @@ const calls: Readonly<Record<string, (...rest: never[]) => unknown>> = {
   /** Performs an action for many units at once. */
   all: (action: never, names: never[]) =>
     Promise.all(names.map((unit) => calls.perform?.(...([action, unit, 5, 120_000] as never[])))),
+  allowHolds: (names: string[]) => units.allowHolds(names),
   busCalls: () => counts,
   prepare: (names: string[], incarnation: number) =>
     units.prepare(names.map((unit) => ({ unit, gate: incarnation }))),

@@ -4,7 +4,7 @@ import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../..
 import type { Snapshot } from '../../../model/plan.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { influencesOf, reachedFrom } from '../../../model/runs/neighbours.ts';
-import { works } from '../../../model/status.ts';
+import { isIntact } from '../../../model/status.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { withoutGivenUp } from '../../store/silent.ts';
@@ -77,7 +77,7 @@ function movable(node: NodeId, context: NodeContext): readonly InstanceId[] {
   const busy = new Set([...state.orders()].map(({ instance }) => primitiveOf(instance)));
   const candidates = state
     .instancesOn(node)
-    .filter((it) => isExclusive(it.instance) && it.assignment && works(it) && !it.outside)
+    .filter((it) => isExclusive(it.instance) && it.assignment && isIntact(it) && !it.outside)
     .map(({ instance }) => instance)
     .filter((instance) =>
       [...reachedFrom([primitiveOf(instance)], dependents)].every(

@@ -10,7 +10,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
 import { EQUALS_LEVEL } from '../../../model/quorum/equal-pair.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
-import { type MemberStatus, works } from '../../../model/status.ts';
+import { isIntact, type MemberStatus } from '../../../model/status.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
 import { isLost } from '../alone/interim-state.ts';
 import { abstains, isWorker, type NodeContext } from '../context.ts';
@@ -544,7 +544,7 @@ function resumesOf(
 ): Pick<MemberFact, 'resumes' | 'keptGate'> {
   if (keptGate !== undefined) return { keptGate };
   if (gate === undefined) return {};
-  const owned = state.instancesOn(node).filter((status) => status.assignment && works(status));
+  const owned = state.instancesOn(node).filter((status) => status.assignment && isIntact(status));
   return { resumes: { gate, instances: owned.map(({ instance }) => instance) } };
 }
 

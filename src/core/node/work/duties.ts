@@ -54,7 +54,8 @@ export function dutiesOf(
     // over yet.
     if (status.arrivingFrom !== undefined || status.migratedTo !== undefined) return [];
     const isDegraded = status.degraded !== undefined;
-    const known = { isDegraded, isFinished: status.finishedMs !== undefined };
+    const isStoppedByHand = status.degraded?.isStoppedByHand;
+    const known = { isDegraded, isStoppedByHand, isFinished: status.finishedMs !== undefined };
     return [{ instance, work: found, role, assignment, ...known, failed: failed !== undefined }];
   });
   const absent = state.level < FOUND_LEVEL || state.disarmed ? [] : absentFrom(own, work);

@@ -3,7 +3,7 @@ import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/id
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { onFailOf } from '../../../model/resources/on-fail.ts';
 import { isWarm, serversOf } from '../../../model/resources/warm-standby.ts';
-import { works } from '../../../model/status.ts';
+import { isIntact } from '../../../model/status.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { assume } from '../alone/interim-state.ts';
@@ -14,18 +14,22 @@ import type { Reports } from './reports.ts';
 /**
  * An administrator may start the unit of a warm standby on this node while only its failures keep the cluster from doing so
  * (docs/dev/adr/0041). If the unit comes up, the failures are cleared. The start that the cluster then orders finds it active.
+ * The owner of any unit may also start it after it has ended in maintenance (`mayRevive`).
  */
 export class ManualStarts implements NodePart {
-  readonly #reports: Pick<Reports, 'appeared' | 'possible'>;
+  readonly #reports: Pick<Reports, 'appeared' | 'possible' | 'revived'>;
   readonly #assumed: () => ClusterState | undefined;
   readonly #basis = new Basis();
   /** The servers that may be started, with their units. */
   #invited: ReadonlyMap<ResourceId, string> = new Map();
   /** Those of them that were started, and are not yet the cluster's. */
   readonly #started = new Set<ResourceId>();
+  #units: readonly string[] = [];
+  /** The end of the log at the start of this agent. An earlier state may show an assignment that this node has given up. */
+  #inheritedUpTo: number | undefined;
 
   constructor(
-    reports: Pick<Reports, 'appeared' | 'possible'>,
+    reports: Pick<Reports, 'appeared' | 'possible' | 'revived'>,
     assumed: () => ClusterState | undefined,
   ) {
     this.#reports = reports;
@@ -34,6 +38,8 @@ export class ManualStarts implements NodePart {
 
   /** A resource runs on this node that something else has started. */
   appeared(resource: ResourceId, context: NodeContext): void {
+    const own = this.#revivable(context).find((instance) => isOf({ instance }, resource));
+    if (own !== undefined) return this.#reports.revived(own, context);
     if (!this.#invited.has(resource)) return this.#probe(resource, context);
     const { self: node, state } = context;
     const assumed = this.#assumed();
@@ -48,16 +54,38 @@ export class ManualStarts implements NodePart {
 
   advance(context: NodeContext): void {
     const state = this.#assumed() ?? context.state;
-    if (!this.#basis.isNew(state, state.changed, state.config)) return;
-    const before = [...this.#invited.values()];
+    this.#inheritedUpTo ??= context.raft.configurationStatus().lastIndex;
+    if (!this.#basis.isNew(state, state.changed, state.config, this.#isCurrent(context))) return;
     this.#invited = this.#startable(state, context);
     for (const resource of this.#started) {
       if (this.#invited.has(resource)) continue;
       this.#started.delete(resource);
       if (!isWorking(resource, state, context)) this.#probe(resource, context);
     }
-    const units = [...this.#invited.values()];
-    if (units.join() !== before.join()) context.emit({ kind: 'invite-units', units });
+    const owned = this.#revivable(context).flatMap((instance) => {
+      const agent = context.state.definition(instance, context.self)?.agent;
+      return (agent && fullUnitOf(agent)) ?? [];
+    });
+    const units = [...new Set([...this.#invited.values(), ...owned])];
+    if (units.join() !== this.#units.join()) context.emit({ kind: 'invite-units', units });
+    this.#units = units;
+  }
+
+  #isCurrent({ state, self, incarnation, raft }: NodeContext): boolean {
+    const isMember = state.member(self)?.incarnation === incarnation;
+    return (
+      isMember && raft.condition === 'whole' && state.index >= (this.#inheritedUpTo ?? Infinity)
+    );
+  }
+
+  #revivable(context: NodeContext): readonly InstanceId[] {
+    const { state, self } = context;
+    if (!this.#isCurrent(context) || this.#assumed() !== undefined) return [];
+    return state
+      .instancesOn(self)
+      .flatMap(({ instance, failed }) =>
+        failed && state.mayRevive(instance, self) ? instance : [],
+      );
   }
 
   /** The scheduler decides on the facts without these failures, so a stop, a ban or a standby still refuses the start. */
@@ -107,5 +135,5 @@ function isOf({ instance }: { readonly instance: InstanceId }, resource: Resourc
 }
 
 function isWorking(resource: ResourceId, state: ClusterState, { self }: NodeContext): boolean {
-  return state.instancesOn(self).some((it) => isOf(it, resource) && works(it));
+  return state.instancesOn(self).some((it) => isOf(it, resource) && isIntact(it));
 }

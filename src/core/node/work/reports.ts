@@ -4,10 +4,12 @@ import type { ClusterEvent } from '../../../model/event.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { ENDED_WITH_LEASE } from '../../../model/lease/hiccup.ts';
 import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
+import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
 import { type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { failedMonitor } from '../../../model/resources/on-fail.ts';
 import type { FailedMonitor } from '../../../model/status.ts';
+import { isSameComplaint } from '../../../model/status.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { EVENTS_KEPT } from '../../store/event-log.ts';
@@ -149,22 +151,35 @@ export class Reports {
 
   /** A running instance is degraded, or no longer. */
   degraded(
-    { instance, assignment, reason }: ExecutorEffect & { readonly kind: 'degraded' },
+    report: ExecutorEffect & { readonly kind: 'degraded' },
     incarnation: number,
     context: NodeContext,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
+    const { instance, assignment } = report;
     this.#proposals.drop(`degraded ${instance}`); // Only the newest report counts.
     this.#proposals.add(
       `degraded ${instance}`,
-      { kind: 'degraded', node, incarnation, instance, assignment, reason, atMs },
+      { ...report, node, incarnation, atMs },
       (state) => {
         const status = state.instance(instance, node);
-        const isSaid = (status?.degraded === undefined) === (reason === undefined);
+        const isSaid =
+          isSameComplaint(status?.degraded, report) ||
+          (!!report.isStoppedByHand && state.level < BY_HAND_LEVEL);
         return status?.assignment !== assignment || isSaid;
       },
       now,
     );
+  }
+
+  /** A person has started an instance that had failed on this node while the cluster leaves it alone. */
+  revived(instance: InstanceId, context: NodeContext): void {
+    const { self: node, incarnation, wallMs: atMs, now } = context;
+    const sighting = { instance, role: 'started' } as const;
+    const isKnown = (state: ClusterState): boolean =>
+      state.member(node)?.incarnation !== incarnation || !state.mayRevive(instance, node);
+    const command = { kind: 'seen', node, incarnation, sighting, atMs } as const;
+    this.#proposals.add(`revived ${instance}`, command, isKnown, now);
   }
 
   /** A started instance has done its work. */

@@ -19,6 +19,18 @@ export function fitFaults({ config, facts, spans }: Situation): readonly Fault[]
   });
 }
 
+/** A copy that was stopped by hand stays where it is, and the addresses that follow its clone go to another copy. */
+export function manualStopFaults(situation: Situation, ties: Ties): readonly Fault[] {
+  return situation.facts.instances.flatMap(({ instance, node, degraded }): readonly Fault[] => {
+    const copies = degraded?.isStoppedByHand && situation.spans.get(primitiveOf(instance))?.unit;
+    if (copies?.clone === undefined) return [];
+    const reason = { rule: 'stopped-by-hand', instance, node } as const;
+    return [copies, ...addressUnits(situation, ties, copies).filter(movesInstantly)].map(
+      (unit): Fault => ({ kind: 'stopped-by-hand', unit, node, reason, effect: 'avoids' }),
+    );
+  });
+}
+
 /** Copies in their turn of an update. If it is a switchover, the addresses and the promoted role go to another copy. */
 export function updateFaults(situation: Situation, ties: Ties): readonly Fault[] {
   return (situation.facts.updates ?? []).flatMap((update) => {

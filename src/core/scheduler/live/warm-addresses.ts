@@ -141,6 +141,7 @@ function standbysOf(
       const { state, order } = localAt(locals, node.index);
       const key = copyKey({ instance: id, node: node.id });
       const isHolder = holders.has(node.index);
+      if (statuses.some((it) => it.degraded?.isStoppedByHand && copyKey(it) === key)) return true;
       if (isHolder && isRestartedInPlace(situation, primitiveOf(id), node.id)) return false;
       // Only a verdict takes the address from a server that does not answer.
       const isUnfit = leftOut.has(key) || (silent.has(key) && !isHolder);

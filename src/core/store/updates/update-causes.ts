@@ -7,7 +7,7 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources/resources.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
-import { works } from '../../../model/status.ts';
+import { isIntact } from '../../../model/status.ts';
 import { PREPARATION_LEVEL } from '../../../model/updates/preparation.ts';
 import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
 import type { UpdateRestart } from '../../../model/updates/update-status.ts';
@@ -203,7 +203,7 @@ function workingInstances(state: State): Map<ResourceId, Place[]> {
   const { instances, members, runs } = state;
   const isJoined = ({ node }: Place): boolean => members.get(node)?.presence === 'joined';
   const working: Place[] = [
-    ...[...instances.values()].filter((status) => works(status) && isJoined(status)),
+    ...[...instances.values()].filter((status) => isIntact(status) && isJoined(status)),
     ...startingCopies(state).filter(isJoined),
     ...runs.list.filter((run) => run.custody === 'released' && (run.isUnprobed || !isJoined(run))),
   ];

@@ -41,6 +41,7 @@ const urgent: readonly Happening['kind'][] = [
   'failed',
   'forced',
   'node-down',
+  'stopped-by-hand',
   'degraded',
   'fitness',
   'coordination-fails',

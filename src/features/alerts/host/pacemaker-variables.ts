@@ -60,6 +60,8 @@ function specific(what: Happening): Variables {
     case 'done':
     case 'failed':
     case 'forced':
+    case 'stopped-by-hand':
+    case 'started-by-hand':
     case 'degraded':
     case 'fitness':
     case 'mended':
@@ -86,7 +88,16 @@ function fencingVariables(node: string, task: string, rc: string, text: string):
 
 type ResourceHappening = Extract<
   Happening,
-  { readonly kind: 'done' | 'failed' | 'forced' | 'degraded' | 'fitness' | 'mended' }
+  {
+    readonly kind:
+      | 'done'
+      | 'failed'
+      | 'forced'
+      | 'degraded'
+      | `${string}-by-hand`
+      | 'fitness'
+      | 'mended';
+  }
 >;
 
 function resourceVariables(what: ResourceHappening): Variables {
@@ -130,6 +141,10 @@ function outcomeOf(what: ResourceHappening): Outcome {
     }
     case 'forced':
       return { task: 'stop', rc: '1', status: statuses.failed, desc: 'error' };
+    case 'stopped-by-hand':
+      return { task: 'monitor', rc: NOT_RUNNING, status: statuses.done, desc: 'stopped by hand' };
+    case 'started-by-hand':
+      return { task: 'start', rc: '0', status: statuses.done, desc: 'ok' };
     case 'degraded':
     case 'fitness': {
       const rc = what.text === undefined ? '0' : '190';

@@ -11,6 +11,8 @@ type Unreported = PartAround['history']['unreported'];
 const onlyAssumed: readonly Happening['kind'][] = [
   'unanswered',
   'answered',
+  'stopped-by-hand',
+  'started-by-hand',
   'degraded',
   'forced',
   'provider-news',

@@ -199,6 +199,7 @@ function partFinding(
   }
   if (status === undefined) return critical(`${instance} does not run`);
   if (status.migratedTo !== undefined) return critical(`${instance} moved to ${status.migratedTo}`);
+  if (status.degraded?.isStoppedByHand) return critical(`${instance} was stopped by hand`);
   const silence = unanswering.get(copyKey(status));
   if (silence !== undefined) return critical(`${instance} does not answer: ${silence}`);
   const { unfit } = status;

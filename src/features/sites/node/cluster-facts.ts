@@ -12,6 +12,7 @@ import { complete } from '../../../model/settings/setting.ts';
 import {
   type ClusterStatus,
   type InstanceStatus,
+  isIntact,
   type Order,
   works,
 } from '../../../model/status.ts';
@@ -77,7 +78,7 @@ export function ticketFacts(
   const outlasts = facts.members.some(({ outlasting = [] }) =>
     outlasting.some((id) => users.has(id)),
   );
-  const running = new Set(using.filter(works).map(({ instance }) => primitiveOf(instance)));
+  const running = new Set(using.filter(isIntact).map(({ instance }) => primitiveOf(instance)));
   const isMissing = (id: ResourceId): boolean => !running.has(id) && isWanted(config, id, users);
   const isComplete = ![...users.keys()].some(isMissing);
   const acting = actingConfig(config, facts.disarmed);

@@ -1,0 +1,94 @@
+import type { Patience } from './systemd-connection.ts';
+import { isWorking, typeOf, type Unit } from './unit.ts';
+import { type Family, isWrapper, unitsOf } from './unit-family.ts';
+import type { UnitTable } from './unit-table.ts';
+import type { UnitTies } from './unit-ties.ts';
+
+/** Without `After=`, a dependency begins its stop just before the units that require it. */
+const SAME_STOP_MS = 1000;
+
+/**
+ * The units that a person has stopped on their owner (docs/dev/adr/0158). Such a unit keeps its permit, and is no failure.
+ *
+ * Invariant: a hold ends when the unit is active again or loses its permit, and outlasts a restart of the agent.
+ */
+export class ManualStops {
+  readonly #table: Pick<UnitTable, 'related'>;
+  readonly #ties: UnitTies;
+  #holdable: ReadonlySet<string> = new Set();
+
+  constructor(table: Pick<UnitTable, 'related'>, ties: UnitTies) {
+    this.#table = table;
+    this.#ties = ties;
+  }
+
+  /** From now on a hold can begin for exactly these units. */
+  allow(names: Iterable<string>): void {
+    this.#holdable = new Set(names);
+  }
+
+  /** A start that fails does not end a hold: the person is still at work. */
+  isHeld(family: Family): boolean {
+    const { name } = family;
+    const hold = this.#ties.holds.of(name);
+    if (hold === undefined) return false;
+    const hasRun = unitsOf(family).some((it) => it.activeSinceMs > (hold[it.id] ?? Infinity));
+    if (!hasRun && this.#isOwned(name)) return true;
+    this.#ties.holds.end(name);
+    return false;
+  }
+
+  /** The units that may have been stopped by hand: the main unit, or all `servers` behind a wrapper. */
+  suspects(family: Family, servers: ReadonlySet<string>): readonly Unit[] {
+    const { name, main } = family;
+    const isOnlyWrapper = isWorking(main) && isWrapper(family);
+    const units = isOnlyWrapper ? unitsOf(family).filter(({ id }) => servers.has(id)) : [main];
+    const areStopped = units.every((it) => it.wasStopped && !isWorking(it));
+    const mayHold = areStopped && this.#holdable.has(name) && !main.stopsWhenUnneeded;
+    return mayHold && this.#isOwned(name) ? units : [];
+  }
+
+  /** Begins a hold unless a dependency has caused the stop. Returns whether it has. */
+  async hold(family: Family, suspects: readonly Unit[], patience: Patience): Promise<boolean> {
+    if (suspects.length === 0 || (await this.#hasOtherCause(family, suspects, patience)))
+      return false;
+    const hold = Object.fromEntries(suspects.map((it) => [it.id, it.activeSinceMs]));
+    return this.#isOwned(family.name) && this.#ties.holds.begin(family.name, family.main.id, hold);
+  }
+
+  /** A stop by hand of another unit of the cluster is no such cause: a repair would start that unit again. */
+  async #hasOtherCause(
+    family: Family,
+    suspects: readonly Unit[],
+    patience: Patience,
+  ): Promise<boolean> {
+    const stopped = new Map(suspects.map((unit) => [unit.id, unit]));
+    for (const unit of stopped.values()) {
+      const ids = unit.stopsWith.filter((id) => typeOf(id) !== 'slice' && !stopped.has(id));
+      const all = await Promise.all(ids.map((id) => this.#table.related(id, family, patience)));
+      for (const other of all.filter((it) => hasTakenDown(it, unit))) {
+        const name = other.id === family.main.id ? family.name : other.id;
+        const isOwned = [name, ...this.#ties.wholesOf(name)].some((it) => this.#isOwned(it));
+        if (!isOwned || !other.wasStopped) return true;
+        stopped.set(other.id, other);
+      }
+    }
+    return false;
+  }
+
+  /** The cluster takes the permit away before each stop of its own. */
+  #isOwned(name: string): boolean {
+    return this.#ties.hasStarted(name) && !this.#ties.hasEndedWithLease(name);
+  }
+}
+
+/** A required unit that has crashed long ago, or was only needed for this one, has not stopped it. */
+function hasTakenDown(dependency: Unit, unit: Unit): boolean {
+  const { id, job, activeUntilMs, stopsWhenUnneeded } = dependency;
+  const endMs = isWorking(unit) ? Infinity : unit.activeUntilMs;
+  const hasEnded = activeUntilMs > unit.activeSinceMs;
+  if (unit.bindsTo.includes(id) && hasEnded && activeUntilMs <= endMs) return true;
+  return (
+    !stopsWhenUnneeded && (job === 'stop' || (hasEnded && activeUntilMs > endMs - SAME_STOP_MS))
+  );
+}
