@@ -92,6 +92,8 @@ const programs: Readonly<Record<string, string>> = {
   'packaging/before-remove': `${library}/before-remove`,
   'packaging/drbd-fence-peer': `${library}/drbd-fence-peer`,
   'packaging/drbd-unfence-peer': `${library}/drbd-unfence-peer`,
+  'packaging/ask-start': `${library}/ask-start`,
+  'packaging/holdfast-generator': 'usr/lib/systemd/system-generators/holdfast-generator',
   'packaging/after-stop': `${library}/after-stop`,
   'packaging/before-stop': `${library}/before-stop`,
 };
@@ -105,6 +107,7 @@ const networkHooks: readonly string[] = [
 const plainFiles: Readonly<Record<string, string>> = {
   'packaging/holdfast.service': 'usr/lib/systemd/system/holdfast.service',
   'packaging/before-holdfast.target': 'usr/lib/systemd/system/before-holdfast.target',
+  'packaging/ask-holdfast@.service': 'usr/lib/systemd/system/ask-holdfast@.service',
   'packaging/holdfast-coordination.path': 'usr/lib/systemd/system/holdfast-coordination.path',
   'packaging/holdfast-coordination.service': 'usr/lib/systemd/system/holdfast-coordination.service',
   'packaging/holdfast-discovery.path': 'usr/lib/systemd/system/holdfast-discovery.path',

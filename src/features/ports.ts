@@ -25,5 +25,6 @@ export { featurePort as providers } from './providers/port.ts';
 export { featurePort as secrets } from './secrets/port.ts';
 export { featurePort as services } from './services/port.ts';
 export { featurePort as sites } from './sites/port.ts';
+export { featurePort as starts } from './starts/port.ts';
 export { featurePort as tasks } from './tasks/port.ts';
 export { featurePort as wake } from './wake/port.ts';

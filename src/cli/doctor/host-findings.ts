@@ -4,6 +4,7 @@ import { synchronizeClock } from '../../model/nodes/time-sync.ts';
 import { weaknessesIn } from '../../model/nodes/weaknesses.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
 import { settingCommand } from '../../model/readiness/kernel-settings.ts';
+import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */
@@ -159,7 +160,8 @@ function unitFindings(
   }
   // The manager that the cluster only watches must run, and may rely on those units.
   if (status?.facts.disarmed?.manager !== undefined) return found;
-  for (const unit of enabledUnits) {
+  const areHeldBack = (status?.facts.level ?? 1) >= BY_HAND_LEVEL;
+  for (const unit of areHeldBack ? [] : enabledUnits) {
     const text = `${unit} is enabled and starts at boot, although the cluster manages it`;
     found.push(say('warning', 'units', text, `systemctl disable ${unit}`));
   }

@@ -296,7 +296,7 @@ rm -rf /usr/lib/holdfast /usr/share/doc/holdfast /var/cache/holdfast; systemctl 
  */
 export const stateRemoval = `systemctl stop holdfast
 systemctl stop holdfast-coordination.path holdfast-discovery.path holdfast-coordination holdfast-discovery 2>/dev/null
-rm -f /run/systemd/system/*.d/50-holdfast.conf
+rm -rf /run/systemd/system/*.d/50-holdfast.conf /run/systemd/system/holdfast-stopped-by-hand.target.wants /etc/holdfast/units
 systemctl daemon-reload
 for directory in /run/holdfast /run/holdfast-discovery /var/lib/holdfast-coordination /var/lib/holdfast /etc/holdfast; do
   rm -rf $directory || [ -z "$(ls -A $directory)" ] || exit 1

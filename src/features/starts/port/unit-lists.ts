@@ -1,0 +1,92 @@
+import { join } from 'node:path';
+import { Basis } from '../../../base/basis.ts';
+import { isLeftAlone } from '../../../core/store/interrupted.ts';
+import type { PortAround } from '../../../daemon/port.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { instanceId, type ResourceId } from '../../../model/ids.ts';
+import { fullUnitOf } from '../../../model/kinds/kinds.ts';
+import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
+import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
+import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import { warmGroupOf } from '../../../model/resources/warm-standby.ts';
+import { influencesOf } from '../../../model/runs/neighbours.ts';
+import { ListFile } from '../host/list-file.ts';
+
+/** Keeps what the host must know about the units even while no agent runs: which wait at boot, and which may run anywhere. */
+export class UnitLists {
+  readonly #around: PortAround;
+  readonly #basis = new Basis();
+  /** Read by packaging/holdfast-generator, and by packaging/ask-start. */
+  readonly #bootFile: ListFile;
+  readonly #overlapFile: ListFile;
+  /** Undefined until the configuration is known. */
+  #units:
+    | { readonly waiting: readonly string[]; readonly overlapping: readonly string[] }
+    | undefined;
+
+  constructor(around: PortAround) {
+    this.#around = around;
+    this.#bootFile = new ListFile(join(around.directories.etc, 'units'));
+    this.#overlapFile = new ListFile(join(around.directories.run, 'units-overlapping'));
+  }
+
+  get trouble(): readonly string[] {
+    const { error } = this.#bootFile;
+    return error
+      ? [`enabled units may start at the next boot although another node runs them: ${error}`]
+      : [];
+  }
+
+  followConfig(): void {
+    const { self, state, resources } = this.#around;
+    const { actingConfig: config, level, disarmed } = state();
+    if (config === undefined || !this.#basis.isNew(config, level, disarmed?.manager)) return;
+    const unitsWhere = (holds: (id: ResourceId) => boolean): readonly string[] =>
+      allPrimitives(config).flatMap(({ id, agent }) => {
+        const unit = fullUnitOf(agent);
+        return unit !== undefined && holds(id) ? unit : [];
+      });
+    // An earlier release would not keep the list current, and another manager starts its units itself.
+    const isInCharge = level >= BY_HAND_LEVEL && disarmed?.manager === undefined;
+    // The end of a maintenance starts what was stopped in it.
+    const mayHold = (id: ResourceId): boolean =>
+      settingsOf(config, id).onManualStop !== 'restart' &&
+      !isLeftAlone(config, instanceId(id), self);
+    resources.units.allowHolds(unitsWhere((id) => isInCharge && mayHold(id)));
+    this.#units = {
+      waiting: unitsWhere((id) => isInCharge && !mayRunAnywhere(config, id)),
+      overlapping: unitsWhere((id) => mayRunAnywhere(config, id)),
+    };
+    this.#write();
+  }
+
+  /** A family can change without a change of the configuration. */
+  follow(): void {
+    this.followConfig();
+    this.#write();
+  }
+
+  #write(): void {
+    if (this.#units === undefined) return;
+    const { units } = this.#around.resources;
+    const linesOf = (main: string): readonly string[] => {
+      const others = units.namesBeside(main)?.map((name) => `${name} ${main}`);
+      return [
+        `${main} ${main}`,
+        ...(others ?? this.#bootFile.lines.filter((it) => it.endsWith(` ${main}`))),
+      ];
+    };
+    this.#bootFile.set(this.#units.waiting.flatMap(linesOf));
+    this.#overlapFile.set(this.#units.overlapping);
+  }
+}
+
+/** Whether a start outside the cluster does no harm. The copy of a clone may need another resource first, such as its file system. */
+function mayRunAnywhere(config: ClusterConfig, id: ResourceId): boolean {
+  if (settingsOf(config, id).overlap === 'allowed') return true;
+  const shape = cloneShapeOf(config, id);
+  if (shape === undefined || isBound(instanceId(`${id}:0`), shape)) return false;
+  const needed = influencesOf(config).prerequisites.get(id) ?? [];
+  return warmGroupOf(config, id) !== undefined || needed.every((it) => it === id);
+}
