@@ -239,7 +239,7 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
     found.push(problem('warning', 'node-unsteady', node, text, next));
   }
   for (const { id, meta } of unmanaged(resources)) {
-    const text = `${id} is unmanaged: it is monitored, but not started, stopped or recovered`;
+    const text = `${id} is ${meta.maintenance ? 'in maintenance' : 'unmanaged'}: it is monitored, but not started, stopped or recovered`;
     const next = meta.maintenance
       ? `holdfast resource maintenance ${id} --off`
       : `holdfast resource manage ${id}`;

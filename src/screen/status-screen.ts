@@ -275,6 +275,7 @@ export function failoverText(status: StatusReport): string {
   const { failover, options, facts, pair } = status;
   if (isWatching(status)) return `failover: by ${facts.disarmed?.manager}; holdfast only watches`;
   if (facts.disarmed !== undefined) return 'failover: none by holdfast, which is disarmed';
+  if (options.maintenance) return 'failover: none until the maintenance ends';
   if (missingPartner(status) !== undefined) return `failover: none without ${pair?.partner}`;
   const spreadMs = failover.detectMs - (failover.usualDetectMs ?? failover.detectMs);
   const seconds = (ms: number): string =>

@@ -4,7 +4,7 @@ import { expectTables } from './expect-tables.ts';
 
 const subjects: Readonly<Record<string, readonly number[]>> = {
   'Leases, heartbeats and pauses': [
-    3, 4, 7, 8, 11, 13, 16, 24, 33, 78, 79, 108, 132, 134, 135, 136, 156, 157,
+    3, 4, 7, 8, 11, 13, 16, 24, 33, 78, 79, 108, 132, 134, 135, 136, 156, 157, 158,
   ],
   'The log and the votes': [2, 12, 22, 31, 32, 61, 74, 83, 84, 96, 97, 143, 151],
   'Nodes that are behind': [104, 105, 106],

@@ -53,13 +53,13 @@ describe('systemctl restart of a warm standby', () => {
     packages.remove();
   });
 
-  test('ends the wait after failed starts, and the address returns; a ban refuses it', async () => {
+  test('ends the wait after failed starts, and the address returns; a ban skips it', async () => {
     await mistype();
     expect(await status()).toContain(`${floatingIp} is on alpha; beta could not take over`);
     await repair();
     await mistype();
     await holdfast(beta, 'resource', 'ban', 'site', 'beta');
-    expect((await restart()).stderr).toContain('Assertion failed');
+    expect([(await restart()).exitCode, (await mainPid()).trim()]).toEqual([0, '0']);
     await holdfast(beta, 'resource', 'clear', 'site');
     await holdfast(beta, 'resource', 'cleanup', 'web');
   });

@@ -105,9 +105,10 @@ export const onHosts: readonly HostCase[] = [
   },
   {
     screen: 'doctor',
-    cause: 'systemctl enable nginx',
+    cause: 'systemctl enable nginx && holdfast cluster upgrade --level 27',
     finds: /nginx\S* is enabled and starts at boot/,
     proposes: 'systemctl disable nginx',
+    after: 'holdfast cluster upgrade --finish',
   },
   {
     screen: 'doctor',

@@ -36,6 +36,8 @@ export interface RunningThing extends Marks {
   isPromoted: boolean;
   /** Its processes stand still in the freezer. */
   isPaused?: boolean;
+  /** Only its permit is left. It still counts as an owner, because a person can start it at any moment. */
+  isStoppedByHand?: boolean;
   /** It has got SIGKILL, so no thaw lets it run. */
   isKilled?: boolean;
   /** The cluster has not started it, or has released it. */

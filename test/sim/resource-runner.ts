@@ -454,6 +454,9 @@ export class ResourceRunner {
       stderr: '',
       durationMs,
       ...found,
+      ...(action === 'monitor' &&
+        works &&
+        kernel.things.get(name)?.isStoppedByHand && { exitCode: 190, isStoppedByHand: true }),
     });
   }
 }

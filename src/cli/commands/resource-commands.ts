@@ -92,11 +92,18 @@ class ResourceRestart extends ResourceCommand {
           })
         : this.client.ask('restart', { resource, ...(together && { together }) });
     const result = await askResource(this.client, resource, ask, options);
-    const stopped = stoppedPart(withAssumed(await this.client.status()), resource);
+    const status = withAssumed(await this.client.status());
+    const stopped = stoppedPart(status, resource);
     if (stopped !== undefined) {
       const text = `${resource} is stopped on request, so nothing is restarted; to start it: holdfast resource start ${stopped}`;
       return this.report(result, text);
     }
+    const view = resourceViews(status).find(({ name }) => name === resource);
+    if (view?.managed === false)
+      return this.report(
+        result,
+        `${resource} is not restarted while it is in maintenance or unmanaged`,
+      );
     if (flags.together) this.doubt([`no copy of ${resource} works during this restart`]);
     return this.report(result, `${resource} is restarted`);
   }

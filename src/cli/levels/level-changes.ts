@@ -27,6 +27,19 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
+          '[`systemctl stop` holds](../guides/systemctl.md) until you start the unit again, and no longer counts as a failure',
+        remedy:
+          'test a failure with `systemctl kill --signal=KILL`, or set `on-manual-stop: restart`',
+        concerns: 'units',
+      },
+      {
+        change:
+          '`systemctl start` on a node that does not run the resource is skipped with exit code 0, even at boot',
+        remedy: 'a script that must know whether the unit runs can ask `systemctl is-active`',
+        concerns: 'units',
+      },
+      {
+        change:
           'A service that [cannot be paused safely](../concepts/protection.md#the-three-classes) is stopped when its node loses the lease',
         remedy:
           '`holdfast resource show` gives the reason, and `on-lease-lost: pause` overrides it',

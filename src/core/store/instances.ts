@@ -188,6 +188,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
       const { instance, node } = answered;
       record(state, command.atMs, { kind: 'forced', instance, node, text: command.forced });
     }
+    // The history would take "started" for the end of the downtime.
+    if (answered.action === 'probe' && after.degraded?.isStoppedByHand) return applied;
     recordEarlier(state, command, {
       kind: 'done',
       order: answered.id,

@@ -31,7 +31,8 @@ export function heldStops(
     const isJoined = members.some((it) => it.node === node && it.presence === 'joined');
     if (unit === undefined || !isJoined) return [];
     const text = heldStopText(status);
-    return { instance, node, unit, text, command: `on ${node}: systemctl start ${quoted(unit)}` };
+    const word = unit.includes('\\') ? quoted(unit) : unit;
+    return { instance, node, unit, text, command: `on ${node}: systemctl start ${word}` };
   });
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../machine-cluster.ts';
+import { boot, checkNeverStarted, reinstall, stopByHand } from './by-hand.ts';
 import { connection } from './clients.ts';
 import { HostView } from './host-view.ts';
 import type { RowEvidence } from './judge.ts';
@@ -95,12 +96,18 @@ export const events: readonly CatalogueEvent[] = [
       await trial.cluster.command('node', 'online', trial.owner.name);
     },
   },
+  stopByHand,
+  reinstall,
+  boot,
+  { ...reinstall, name: 'reinstall-enabled', title: 'the same with enabled units' },
   {
     name: 'power-off',
     title: 'the owner loses its power, and boots again',
     async run(trial) {
       await trial.powerOff(trial.owner);
       await trial.served('while the owner is off', trial.successor);
+      await trial.recover();
+      await checkNeverStarted(trial.owner, trial.cluster);
     },
   },
 ];

@@ -16,6 +16,8 @@ export interface Row {
   readonly title: string;
   /** Debian packages of the server and its client. */
   readonly packages?: ByRelease<readonly string[]>;
+  /** Patterns for the packages whose scripts stop and start the server. Default: the first of `packages`. */
+  readonly serverPackages?: readonly string[];
   /** Unit files by their names. ` | ` stands for a line break. */
   readonly units?: Readonly<Record<string, string>>;
   /** Lines of sh(1) for each node, with the floating address in `$IP`. */

@@ -9,6 +9,7 @@ export const servers: readonly Row[] = [
     name: 'postgresql',
     title: 'PostgreSQL',
     packages: ['postgresql'],
+    serverPackages: ['postgresql-1?'],
     setUp: `cd /etc/postgresql/*/main
       echo "listen_addresses = '*'" >conf.d/lab.conf
       echo 'port = 5432' >>conf.d/lab.conf
@@ -95,6 +96,7 @@ export const servers: readonly Row[] = [
     name: 'dovecot',
     title: 'Dovecot',
     packages: ['dovecot-imapd'],
+    serverPackages: ['dovecot-core'],
     setUp: 'useradd -m reader; echo reader:letters | chpasswd',
     resource: unit('dovecot'),
     leaseClass: 'pause',
@@ -206,6 +208,7 @@ export const servers: readonly Row[] = [
   {
     name: 'nginx',
     title: 'nginx',
+    serverPackages: ['nginx', 'nginx-common'],
     resource: unit('nginx'),
     leaseClass: 'pause',
     client: 'curl -fsS http://$IP/',
@@ -252,6 +255,7 @@ export const servers: readonly Row[] = [
     name: 'php',
     title: 'PHP-FPM',
     packages: ['php-fpm', 'libfcgi-bin'],
+    serverPackages: ['php?.?-fpm'],
     setUp: `sed -i 's/^listen = .*/listen = 9000/' /etc/php/*/fpm/pool.d/www.conf
       echo '<?php echo 6 * 7;' >/var/www/answer.php`,
     resource: (release) => unit(release === 'bookworm' ? 'php8.2-fpm' : 'php8.4-fpm'),

@@ -1,0 +1,97 @@
+import { beforeAll, expect, test } from 'vitest';
+import { bootedUnits } from './booted-units.ts';
+import { until } from './support.ts';
+
+const { machine, events, call, perform, show, writeUnit, startWorker, stopWorker } = bootedUnits();
+const sh = (line: string) => machine.run('sh', '-c', line);
+const server = 'ExecStart=/bin/sleep 1000';
+const needing = (key: string, other: string) =>
+  `${server}\n[Unit]\n${key}=${other}.service\nAfter=${other}.service`;
+const kill = (unit: string, signal = 'KILL') =>
+  `systemctl kill --kill-who=main -s ${signal} ${unit}`;
+const resources = ['plain', 'deaf', 'db', 'app', 'bound', 'far', 'needy'];
+
+beforeAll(() => {
+  const units = {
+    plain: `${server}\nExecStartPre=/bin/test ! -e /run/typo\nExecReload=/bin/sh -c "kill $MAINPID; sleep 0.2"\n[Install]\nWantedBy=multi-user.target`,
+    deaf: `${server}\nKillSignal=SIGCONT\nTimeoutStopSec=200ms`,
+    db: 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n[Unit]\nWants=db@main.service',
+    'db@': `${server}\n[Unit]\nPartOf=db.service\nBefore=db.service`,
+    app: needing('Requires', 'plain'),
+    base: `${server}\nRestart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0`,
+    disk: server,
+    bound: needing('BindsTo', 'disk'),
+    middle: needing('BindsTo', 'disk'),
+    far: needing('Requires', 'middle'),
+    needy: needing('Requires', 'base'),
+  };
+  for (const [name, lines] of Object.entries(units)) writeUnit(name, lines);
+  sh('systemctl daemon-reload');
+});
+
+async function start(...units: string[]) {
+  sh('rm -f /run/typo');
+  await call('all', 'stop', resources);
+  await call('prepare', resources, 5);
+  await call(
+    'allowHolds',
+    resources.map((it) => `${it}.service`),
+  );
+  for (const unit of units) expect(await perform('start', unit)).toMatchObject({ exitCode: 0 });
+}
+
+const isHeld = async (unit: string) => (await perform('monitor', unit)).isStoppedByHand === true;
+
+test.each([
+  ['a stop', 'plain', 'systemctl stop plain', true],
+  ['a stop that ends with a kill', 'deaf', 'systemctl stop deaf', true],
+  ['a stop of a wrapper', 'db', 'systemctl stop db', true],
+  ['a stop of the server behind a wrapper', 'db', 'systemctl stop db@main', true],
+  ['a stop of a unit whose dependency runs', 'needy', 'systemctl stop needy', true],
+  ['a crash', 'plain', kill('plain'), false],
+  ['a clean exit', 'plain', kill('plain', 'TERM'), false],
+  ['an exit during a reload', 'plain', 'systemctl reload plain; true', false],
+  ['a failed restart', 'plain', 'touch /run/typo; ! systemctl restart plain', false],
+  ['the crash of a dependency', 'bound', kill('disk'), false],
+  ['the crash of the dependency of a dependency', 'far', kill('disk'), false],
+])('%s (%s: %s) holds: %s', async (_, unit, line, holds) => {
+  await start(unit);
+  sh(line);
+  await until(() => events.length > 0);
+  expect([events[0].detail === 'by hand', await isHeld(unit)]).toEqual([holds, holds]);
+});
+
+test('a resource that requires the stopped one is not repaired, because that would start both', async () => {
+  await start('plain', 'app');
+  sh('systemctl stop plain');
+  expect([await isHeld('plain'), await isHeld('app')]).toEqual([true, true]);
+  await start('plain', 'app');
+  await perform('stop', 'plain');
+  expect(await perform('monitor', 'app')).toMatchObject({ exitCode: 7 });
+});
+
+test('a hold outlasts the agent and a probe, and makes the unit look enabled to a package', async () => {
+  await start('plain');
+  sh('systemctl stop plain');
+  await until(() => events.length > 0);
+  await stopWorker();
+  await startWorker();
+  expect(await perform('probe', 'plain')).toMatchObject({ isStoppedByHand: true });
+  expect(sh('systemctl is-enabled plain')).toBe('enabled-runtime');
+  sh('systemctl start plain');
+  expect(await perform('monitor', 'plain')).toMatchObject({ exitCode: 0 });
+  expect(sh('systemctl is-enabled plain; true')).toBe('disabled');
+});
+
+test('the end of the lease ends a hold with its permit', async () => {
+  await start('plain');
+  sh('systemctl stop plain');
+  await until(() => events.length > 0);
+  await call('leaseEnds', 'plain', 'kill');
+  await call('open', 5);
+  expect(await perform('monitor', 'plain')).toMatchObject({ exitCode: 7 });
+  expect([machine.tryRun('systemctl', 'start', 'plain'), show('plain', 'MainPID')]).toEqual([
+    false,
+    '0',
+  ]);
+});
