@@ -67,7 +67,7 @@ const footprint = (host: Host): Promise<string> =>
   shell(
     host,
     `for pid in $(pgrep -f '^(sleep 700|nginx: |/usr/lib/postgresql/.*/postgres )'); do echo $pid $(grep ^0: /proc/$pid/cgroup); done
-    ip -4 -o address; ip route; nft list ruleset; systemctl show -p DropInPaths,ActiveEnterTimestamp nginx
+    ip -4 -o address; ip route; nft list ruleset; systemctl show -p DropInPaths nginx; journalctl -q _PID=1 UNIT=nginx.service | wc -l
     cat ${data}/postgresql.conf ${data}-cluster/* 2>/dev/null | md5sum`,
   );
 
