@@ -1,6 +1,7 @@
 import type { Patience } from './systemd-connection.ts';
 import { isWorking, typeOf, type Unit } from './unit.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
+import { serverOfStoppedSocket } from './unit-faults.ts';
 import type { UnitTable } from './unit-table.ts';
 import type { UnitTies } from './unit-ties.ts';
 
@@ -41,6 +42,7 @@ export class ManualStops {
   /** The units that may have been stopped by hand: the main unit, or all `servers` behind a wrapper. */
   suspects(family: Family, servers: ReadonlySet<string>): readonly Unit[] {
     const { name, main } = family;
+    if (serverOfStoppedSocket(family)) return [];
     const isOnlyWrapper = isWorking(main) && isWrapper(family);
     const units = isOnlyWrapper ? unitsOf(family).filter(({ id }) => servers.has(id)) : [main];
     const areStopped = units.every((it) => it.wasStopped && !isWorking(it));

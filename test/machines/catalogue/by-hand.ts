@@ -1,5 +1,6 @@
 /** What administrators, packages and the boot do to the units, on the owner and on a standby. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { script } from '../../kernels/script.ts';
 import type { Host } from '../../lab/host.ts';
 import { until } from '../machine-cluster.ts';
 import type { CatalogueCluster } from './catalogue-cluster.ts';
@@ -35,6 +36,9 @@ export const stopByHand: CatalogueEvent = {
     const systemctl = (host: Host, verb: string): Promise<string> =>
       host.execOrThrow(['systemctl', verb, ...unitsOf(cluster)], slowly);
     await systemctl(owner, 'stop');
+    // systemd does not start a socket again while its service runs.
+    const triggered = `$(systemctl show -P Triggers ${unitsOf(cluster).join(' ')})`;
+    await script(owner, `for unit in ${triggered}; do systemctl stop $unit; done`);
     await Promise.all([pause(workMs), systemctl(successor, 'start')]);
     const missing = new Set(rows.map(({ name }) => name)).difference(await heldIn(cluster));
     for (const host of cluster.nodes)
@@ -67,8 +71,12 @@ export const boot: CatalogueEvent = {
   title: 'a standby boots with all units enabled',
   async run(trial) {
     const { cluster, successor } = trial;
-    for (const node of cluster.nodes)
-      await node.execOrThrow(['systemctl', 'add-wants', 'multi-user.target', ...unitsOf(cluster)]);
+    // The shapes have no section [Install], and an init script can only be enabled.
+    const enable = `for unit in ${unitsOf(cluster).join(' ')}; do
+      systemctl --no-reload add-wants multi-user.target $(systemctl show -P Id $unit) ||
+        { update-rc.d -f $unit remove; systemctl enable $unit; }
+    done; systemctl daemon-reload`;
+    await Promise.all(cluster.nodes.map((node) => script(node, enable)));
     await trial.powerOff(successor);
     await trial.recover();
     await checkNeverStarted(successor, cluster);
