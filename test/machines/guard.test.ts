@@ -55,6 +55,11 @@ describe.each(['bookworm', 'trixie'] as const)('a node on %s', (release) => {
     shell(
       'sort -n /sys/fs/cgroup/system.slice/holdfast.service/holdfast/e*/writer/*/cgroup.procs | head -1',
     );
+  /** A guard leads a session, in which its children run too. */
+  const guards = async () => {
+    const all = '$(paste -sd, /sys/fs/cgroup/system.slice/holdfast-guard.scope/cgroup.procs)';
+    return [...new Set((await shell(`ps -o sid= -p ${all}`)).trim().split(/\s+/))];
+  };
   const turns = async () => (await shell(`uniq ${log}`)).trim().split('\n');
   const kinds = async () => (await cluster.events(before)).map(({ what }) => what.kind);
 
@@ -121,9 +126,7 @@ describe.each(['bookworm', 'trixie'] as const)('a node on %s', (release) => {
     expect(await turns()).toEqual([owner.name]);
     expect(await processOfWriter()).toBe(process);
     expect((await kinds()).filter((kind) => /failed|ordered|lost/.test(kind))).toEqual([]);
-    expect(
-      await shell('wc -l </sys/fs/cgroup/system.slice/holdfast-guard.scope/cgroup.procs'),
-    ).toBe('1\n');
+    expect(await guards()).toHaveLength(1);
   });
 
   test('stops its resources if another job of systemd delays the next heart, which says so', async () => {
@@ -145,11 +148,9 @@ describe.each(['bookworm', 'trixie'] as const)('a node on %s', (release) => {
   });
 
   test('replaces a guard that was killed, which stops them when the unit is masked and killed', async () => {
-    const guard = () =>
-      shell('grep . /sys/fs/cgroup/system.slice/holdfast-guard.scope/cgroup.procs');
-    const former = await guard();
+    const [former] = await guards();
     await shell(`kill -KILL ${former}`);
-    await until('there is another guard', async () => (await guard()) !== former);
+    await until('there is another guard', async () => !(await guards()).includes(former));
     expect((await owner.exec(['holdfast', 'doctor'])).stdout).not.toContain('no guard');
     await shell(`systemctl mask holdfast; kill -KILL ${await heart()}`);
     await expectOneTakeover();
