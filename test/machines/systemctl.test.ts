@@ -203,6 +203,9 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     await cluster.lab.partition([['alpha'], ['beta']]);
     await shows(/ db running alpha /);
     await sh(beta, '! systemctl start redis-server');
+    await expect
+      .poll(() => says(beta, 'systemctl status redis-server'), soon)
+      .toContain('holdfast run-here db');
     await cluster.lab.heal();
     await cluster.settled();
     await sh(beta, 'systemctl start redis-server');

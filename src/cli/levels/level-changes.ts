@@ -34,7 +34,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '`systemctl start` on a node that does not run the resource is skipped with exit code 0, even at boot',
+          '`systemctl start` on a node that does not run the resource is skipped with exit code 0, even at boot. Enabled units that require the resource start with it',
         remedy: 'a script that must know whether the unit runs can ask `systemctl is-active`',
         concerns: 'units',
       },

@@ -6,7 +6,7 @@ type Course =
   | { readonly kind: 'failed' };
 
 /**
- * Tells the stop of a unit from its crash. No property does that afterwards, because a server can also exit with 0 by itself. But
+ * Distinguishes the stop of a unit from its crash. No property does that afterwards, because a server can also exit with 0 by itself. But
  * systemd signals each change of state before it removes the job that has caused it (dbus-job.c), and a crash has no job.
  */
 export class JobStops {

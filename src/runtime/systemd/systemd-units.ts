@@ -161,10 +161,11 @@ export class SystemdUnits {
     this.#stops.allow(units);
   }
 
-  /** The names of the units that must not start without a unit of the configuration; undefined until systemd has answered. */
-  namesBeside(unit: string): readonly string[] | undefined {
+  /** The units that need the permit of a unit of the configuration at the next boot; undefined until systemd has answered. */
+  namesAtBoot(unit: string): readonly string[] | undefined {
+    if (this.#parts.protection.isForeign(unit)) return [];
     const family = this.#parts.table.last(unit);
-    return family && [...otherNames(family), ...family.sockets.map(({ id }) => id)];
+    return family && [unit, ...otherNames(family), ...family.sockets.map(({ id }) => id)];
   }
 
   /** Units that resource agents have started and left running for others. */

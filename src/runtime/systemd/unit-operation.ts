@@ -144,7 +144,7 @@ export class UnitOperation {
     if (problem !== undefined) return [ocf.error, problem];
     const startedMs = Date.now();
     let end = await jobs.start(before, this.#time);
-    // systemd merges this start with one by hand, which may have been told to skip just before the permit came.
+    // systemd merges this start with one by hand, which may have been marked to skip just before the permit came.
     if (ties.takeSkip(name)) end = await jobs.start(before, this.#time);
     if (end === 'cancelled') return cancelled;
     const after = await table.read(name, patienceOf(lastLookMs), 0);
@@ -200,7 +200,7 @@ export class UnitOperation {
     const { main } = footprint.family;
     if ((level ?? BY_HAND_LEVEL) < BY_HAND_LEVEL) ties.holds.end(name);
     if (await runs.isStoppedByHand(footprint.family, this.#time.patience)) {
-      // A probe does not tell the log of the hold, and a new run asks for a monitor that does.
+      // A probe does not report the hold to the log, and a new run asks for a monitor that does.
       if (seeks !== undefined && !seeks.isDisarmed) runs.forget(name);
       runs.follow(footprints.of(table.last(name) ?? footprint.family), instance);
       return this.#held;

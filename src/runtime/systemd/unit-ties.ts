@@ -181,7 +181,7 @@ export class UnitTies {
     this.takeSkip(unit);
   }
 
-  /** Returns whether packaging/ask-start has told systemd to skip the start of a unit, and ends that. */
+  /** Returns whether packaging/ask-start has marked the start of a unit to be skipped, and removes the mark. */
   takeSkip(unit: string): boolean {
     if (!existsSync(this.#skip(unit))) return false;
     rmSync(this.#skip(unit), { force: true });

@@ -199,3 +199,12 @@ test('a start that is cancelled does not cancel the reload that another one wait
   await second;
   expect(reloads).toBe(1);
 });
+
+test('a unit that was already running belongs to the host until the cluster acts on it', async () => {
+  const units = ['own.service', 'idle.service'];
+  running.add('own.service');
+  await protection.prepare(new Map(units.map((unit) => [unit, 5])));
+  expect(units.map((unit) => protection.isForeign(unit))).toEqual([true, false]);
+  await start('own.service');
+  expect(protection.isForeign('own.service')).toBe(false);
+});

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { Basis } from '../../../base/basis.ts';
-import { isLeftAlone } from '../../../core/store/interrupted.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
+import { isInMaintenance } from '../../../model/lease/outside.ts';
 import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
@@ -52,7 +52,8 @@ export class UnitLists {
     // The end of a maintenance starts what was stopped in it.
     const mayHold = (id: ResourceId): boolean =>
       settingsOf(config, id).onManualStop !== 'restart' &&
-      !isLeftAlone(config, instanceId(id), self);
+      settingsOf(config, id).managed &&
+      !isInMaintenance(config, instanceId(id), self);
     resources.units.allowHolds(unitsWhere((id) => isInCharge && mayHold(id)));
     this.#units = {
       waiting: unitsWhere((id) => isInCharge && !mayRunAnywhere(config, id)),
@@ -70,13 +71,11 @@ export class UnitLists {
   #write(): void {
     if (this.#units === undefined) return;
     const { units } = this.#around.resources;
-    const linesOf = (main: string): readonly string[] => {
-      const others = units.namesBeside(main)?.map((name) => `${name} ${main}`);
-      return [
+    const linesOf = (main: string): readonly string[] =>
+      units.namesAtBoot(main)?.map((name) => `${name} ${main}`) ?? [
         `${main} ${main}`,
-        ...(others ?? this.#bootFile.lines.filter((it) => it.endsWith(` ${main}`))),
+        ...this.#bootFile.lines.filter((it) => it.endsWith(` ${main}`)),
       ];
-    };
     this.#bootFile.set(this.#units.waiting.flatMap(linesOf));
     this.#overlapFile.set(this.#units.overlapping);
   }
