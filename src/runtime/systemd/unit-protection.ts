@@ -101,7 +101,12 @@ export class UnitProtection {
   /** Whether the unit ran before it was tied, and the cluster has never looked at it, as on a witness with an nginx of its own. */
   isForeign(unit: string): boolean {
     const { ties } = this.#options;
-    return !this.#ruled.has(unit) && ties.isPermitted(unit) && !ties.hasStarted(unit);
+    return (
+      this.isProtected(unit) &&
+      !this.#ruled.has(unit) &&
+      ties.isPermitted(unit) &&
+      !ties.hasStarted(unit)
+    );
   }
 
   /** Before a start by the cluster. Returns the family as it is when systemd has read all additions, which may reveal more members. */
