@@ -507,7 +507,7 @@ export class Agent {
         return this.#heart.send(effect.message);
       case 'operate': {
         const { operation } = effect;
-        const seeks = this.#machine.seekingOf(operation);
+        const seeks = this.#ports.seeks(operation) ?? this.#machine.seekingOf(operation);
         const done = (result: OperationResult): void => {
           this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
           this.#ports.finished(operation, result);
@@ -713,7 +713,8 @@ export class Agent {
       ...this.#ports.trouble,
     ];
     const authority = this.#peerRequests.authority.status;
-    return { ...response, status: { ...response.status, trouble, authority } };
+    const status = await this.#ports.report({ ...response.status, trouble, authority });
+    return { ...response, status };
   }
 
   #diskTrouble(error: Error, final: boolean): void {

@@ -1,9 +1,10 @@
 import type { Topic } from '../api/declared/declaration.ts';
-import type { ApiResponse } from '../api/requests.ts';
+import type { ApiResponse, StatusReport } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
 import type { HeartToAgent, HeartView } from '../core/membership/heart-protocol.ts';
 import * as features from '../features/ports.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
+import type { Seeking } from '../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
@@ -57,6 +58,16 @@ export class FeaturePorts {
     const waits = this.#ports.flatMap((port) => port.prepare?.(operation) ?? []);
     if (waits.length === 0) begin();
     else void Promise.all(waits).then((ends) => begin(ends.flatMap(resultIn)[0]));
+  }
+
+  seeks(operation: Operation): Seeking | undefined {
+    return this.#ports.flatMap((port) => port.seeks?.(operation) ?? [])[0];
+  }
+
+  async report(status: StatusReport): Promise<StatusReport> {
+    let report = status;
+    for (const port of this.#ports) report = (await port.report?.(report)) ?? report;
+    return report;
   }
 
   async test(resource: ResourceId): Promise<Lack | undefined> {

@@ -1,9 +1,10 @@
 import type { Topic } from '../api/declared/declaration.ts';
-import type { ApiRequest, ApiResponse } from '../api/requests.ts';
+import type { ApiRequest, ApiResponse, StatusReport } from '../api/requests.ts';
 import type { Ranked } from '../base/ranked.ts';
 import type { HeartToAgent, HeartView } from '../core/membership/heart-protocol.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
+import type { Seeking } from '../model/lease/outside.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
@@ -34,6 +35,10 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   viewed?(view: HeartView): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason; with an `OperationResult`, it ends with that. */
   prepare?(operation: Operation): Promise<unknown> | undefined;
+  /** The port knows that the instance runs outside the lease, although the log does not say so. */
+  seeks?(operation: Operation): Seeking | undefined;
+  /** The status with what only the host knows; it must not reject. Undefined: there is nothing to add. */
+  report?(status: StatusReport): Promise<StatusReport> | undefined;
   /** An update is about to restart a primitive on this node: finds out now why its start would fail. */
   test?(resource: ResourceId): Promise<Lack | undefined>;
   /** An operation of a resource has ended, and the machine has its result. */
