@@ -5,6 +5,7 @@ export { featureStatus as alerts } from './alerts/problems.ts';
 export { featureStatus as bgp } from './bgp/problems.ts';
 export { featureStatus as coordination } from './coordination/problems.ts';
 export { featureStatus as drbd } from './drbd/problems.ts';
+export { featureStatus as emergency } from './emergency/problems.ts';
 export { featureStatus as exposed } from './exposed/problems.ts';
 export { featureStatus as farms } from './farms/problems.ts';
 export { featureStatus as files } from './files/problems.ts';

@@ -145,6 +145,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'farm remove': { sets: ['shop', '10.0.0.12:80'] },
   'cluster patch': { reads: ['--dry-run', 'true'] },
   rebalance: { reads: ['--dry-run'] },
+  'run-here': { elsewhere: 'it needs systemd: test/machines/run-here.test.ts' },
   'files diff': { elsewhere: 'agents read the files: test/e2e/files.test.ts' },
   'files push': { elsewhere: 'as above' },
   'secret list': { reads: [] },

@@ -33,6 +33,11 @@ export const testedElsewhere: readonly {
     proposes:
       'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*',
   },
+  ...['holdfast run-here site', 'holdfast run-here site --stop'].map((proposes) => ({
+    file: 'test/machines/run-here.test.ts',
+    code: 'emergency-run',
+    proposes,
+  })),
   { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {
     file: 'test/machines/patch.test.ts',

@@ -15,6 +15,7 @@ import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
 import { mayAsk } from '../own-role.ts';
 import { nodeDetail, resourceDetail } from '../render/detail.ts';
 import { logLine } from '../render/log-line.ts';
+import { explainWithoutAgent } from '../without-agent.ts';
 
 interface StatusResult {
   readonly status: StatusReport;
@@ -37,7 +38,7 @@ export default class Status extends ClusterCommand {
 
   async run(): Promise<StatusResult> {
     const { args, flags } = await this.parse(Status);
-    const status = await this.client.status();
+    const status = await this.client.status().catch(explainWithoutAgent);
     const problems = problemsOf(status);
     const screen = { width: this.width, paint: this.paint, all: flags.all };
     if (args.name === undefined) this.log(statusScreen(status, screen));

@@ -24,3 +24,6 @@ export function nodeDirectories(
     run: environment.HOLDFAST_RUN?.replace(/^\d+$/, '') || '/run/holdfast',
   };
 }
+
+/** The folder in the run directory that has a file `RESOURCE.json` for all that `holdfast run-here` has started. */
+export const runHereFolder = 'run-here';
