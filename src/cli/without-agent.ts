@@ -3,7 +3,7 @@ import { basename, join } from 'node:path';
 import { ClusterError } from '../client/cluster-error.ts';
 import { nodeDirectories, runHereFolder } from '../model/nodes/node-directories.ts';
 
-/** Throws an error of `status` again. On a node whose agent does not answer, the hint also tells root about `run-here`. */
+/** Throws an error of `status` again. On a node whose agent does not answer, the hint for root also names `run-here`. */
 export function explainWithoutAgent(error: unknown): never {
   const { etc, run } = nodeDirectories(process.env);
   const isSilent = error instanceof ClusterError && ['unavailable', 'timeout'].includes(error.code);

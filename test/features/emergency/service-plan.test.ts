@@ -27,7 +27,7 @@ rules:
   - order: { first: db, then: site }
   - order: { first: db, then: mail }
   - order: { first: job, then: site, optional: true }
-  - place: { resource: db-ip, with: db }
+  - together: { dependent: db-ip, with: db }
 `);
 
 const idsOf = (name: string): readonly string[] => serviceOf(config, name).map(({ id }) => id);

@@ -109,7 +109,7 @@ export class LocalService {
     );
   }
 
-  /** Only a running agent tells the nodes that return of the service. Returns warnings. */
+  /** Only a running agent reports the service to the nodes that return. Returns warnings. */
   startAgent(): Promise<readonly string[]> {
     return systemctl('start', '--no-block', 'holdfast.service').then(
       () => [],
