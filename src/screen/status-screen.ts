@@ -80,7 +80,7 @@ export function statusScreen(report: StatusReport, screen: Screen): string {
     ...more(notes.length - notesMax, 'more note', screen),
     ...featureLines(status, screen),
     ...patienceLines(status, screen),
-    failoverLine(status, screen),
+    emergencyLine(status, screen) ?? failoverLine(status, screen),
   ];
   const tables = isBrief
     ? briefLines(status, BRIEF.lines - above.length - below.length, screen)
@@ -244,6 +244,16 @@ function noteLines(
   if (remedies !== undefined) return [...lines, ...remedyLines(remedies, width)];
   const more = !all || next === undefined ? [] : [paint('strong', `    ${safeText(next)}`)];
   return [...lines, ...more];
+}
+
+/** Without a quorum there is no failover, so this takes the place of its times. A disarmed node, or one of a pair, keeps its services. */
+function emergencyLine(status: StatusReport, { width, paint }: Screen): string | undefined {
+  const { emergencyRuns, pair, facts } = status;
+  if (quorumState(status) !== 'lost' || emergencyRuns || pair || facts.disarmed) return undefined;
+  return paint(
+    'strong',
+    cut('in an emergency, run a service without a quorum: holdfast run-here NAME', width),
+  );
 }
 
 function featureLines(status: StatusReport, { width, paint }: Screen): readonly string[] {

@@ -165,15 +165,24 @@ describe('run-here on one of a pair with a warm standby', () => {
   });
   afterAll(() => cluster?.down());
 
-  test.each(['beta', 'alpha'])('hands the service to the agent of %s', async (name) => {
-    const host = cluster.lab.host(name);
+  const isAlone = /^(?!.*run-here).*continues alone.* site running /;
+
+  test('hands the same processes to the node with the vote', async () => {
+    const host = cluster.lab.host('alpha');
+    await leaveAlone(host);
+    await killHoldfast(host);
+    await expect.poll(() => type(host, 'ip -o address'), soon).not.toContain(floatingIp);
+    const pid = await runHere(host);
+    await status(host).toMatch(isAlone);
+    await expectTakeOver(host, pid, beside(host));
+  });
+
+  test('hands the service to the node without a vote, which restarts it once', async () => {
+    const host = cluster.lab.host('beta');
     await type(host, 'systemctl stop holdfast');
     await leaveAlone(host);
-    const pid = await runHere(host);
-    await status(host).toMatch(
-      new RegExp(`^(?!.*run-here).*continues alone.* site running ${name}`),
-    );
-    // Without a vote the agent cannot adopt, so it has restarted the service.
-    await expectTakeOver(host, name === 'beta' ? await mainPid(host) : pid, beside(host));
+    await runHere(host);
+    await status(host).toMatch(isAlone);
+    await expectTakeOver(host, await mainPid(host), beside(host));
   });
 });

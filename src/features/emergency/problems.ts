@@ -1,5 +1,4 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
-import { quorumState } from '../../api/quorum.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import type { ResourceId } from '../../model/ids.ts';
@@ -26,10 +25,6 @@ type EmergencyProblemCode = 'emergency-run';
 
 export const featureStatus: FeatureStatus<EmergencyProblemCode> = {
   problems,
-  line: (status) =>
-    quorumState(status) === 'lost' && !status.emergencyRuns && !status.interim
-      ? 'in an emergency, run a service without a quorum: holdfast run-here NAME'
-      : undefined,
   meanings: {
     'emergency-run':
       'run-here has started a service on this node, and the cluster has not taken it over yet.',
@@ -50,7 +45,7 @@ function problems({ emergencyRuns = [], self }: StatusReport): readonly StatusPr
       'emergency-run',
       service,
       text,
-      `to stop it: holdfast run-here ${service} --stop`,
+      `if it must stop: holdfast run-here ${service} --stop`,
     );
   });
 }
