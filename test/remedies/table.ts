@@ -33,7 +33,7 @@ export const testedElsewhere: readonly {
     proposes:
       'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*',
   },
-  ...['holdfast run-here site', 'holdfast run-here site --stop'].map((proposes) => ({
+  ...['holdfast run-here NAME', 'holdfast run-here site --stop'].map((proposes) => ({
     file: 'test/machines/run-here.test.ts',
     code: 'emergency-run',
     proposes,
