@@ -26,8 +26,8 @@ export class FreeUnits {
     // systemd may still call a unit active whose processes the heart has killed, and would not start it.
     const ended = tied.filter((it) => this.#ties.hasEndedWithLease(it));
     if (ended.length > 0) await systemctl('stop', '--', ...ended.map(withInstances));
-    for (const name of tied) this.#ties.untie(name);
-    // The drop-ins of the boot come back with each reload, and only ask for the permit.
+    for (const name of families.flatMap(namesIn)) this.#ties.untie(name);
+    // The drop-ins of the boot come back with each reload, and only ask for the permits.
     for (const { unit } of families) if (unit !== undefined) this.#ties.permit(unit);
     if (tied.length > 0) await systemctl('daemon-reload');
   }
