@@ -36,10 +36,25 @@ const frozenFuse: Row = {
     fuse.base
       ?.replace('options: write-rate=100, ', '')
       .replace(/ }$/, ', on-lease-lost: pause }') ?? '',
-  units: {
-    'fuse.service': `[Service] | ExecStart=/usr/local/bin/writer /srv/fuse/fuse main | ExecStartPost=perl -e 'fork and exit; fork; fork; open F, ">>/srv/fuse/busy"; syswrite F, "x" and truncate F, 0 while 1'`,
-  },
+  resource: '{ agent: process, with: { command: sh /srv/busy } }',
+  setUp: `${fuse.setUp}
+    cat >/srv/busy <<'END'
+perl -e 'fork; fork; open F, ">>/srv/fuse/busy"; syswrite F, "x" and truncate F, 0 while 1' &
+exec /usr/local/bin/writer /srv/fuse/fuse main
+END`,
 };
+
+/** Keeps the owner's systemd in a reload for 9 s. Runs a command meanwhile, and returns 4 s after it. */
+async function inSlowReload({ owner }: Trial, command: string): Promise<void> {
+  await owner.execOrThrow([
+    'sh',
+    '-c',
+    `mkdir -p $(dirname ${generator}); printf '#!/bin/sh\\nrm $0; exec sleep 9\\n' >${generator}; chmod +x ${generator}
+    systemctl daemon-reload >/dev/null 2>&1 &
+    while [ -e ${generator} ]; do sleep 0.05; done
+    ${command} || exit; timeout 4 sh -c 'while pgrep -fx "sleep 9"; do sleep 0.2; done'; true`,
+  ]);
+}
 
 async function cutOff({ cluster, owner, successor }: Trial): Promise<void> {
   await cluster.lab.partition([[owner.name], [successor.name, cluster.witness.name]]);
@@ -50,14 +65,17 @@ const faults: readonly CatalogueEvent[] = [
     name: 'slow-systemd',
     title: 'the owner gets a new agent and is cut off while its systemd does not answer',
     async run(trial) {
-      await trial.owner.execOrThrow([
-        'sh',
-        '-c',
-        `mkdir -p $(dirname ${generator}); printf '#!/bin/sh\\nrm $0; exec sleep 9\\n' >${generator}; chmod +x ${generator}
-        systemctl daemon-reload >/dev/null 2>&1 &
-        while [ -e ${generator} ]; do sleep 0.05; done
-        pkill -f 'dist/agent[.]js'; timeout 4 sh -c 'while pgrep -fx "sleep 9"; do sleep 0.2; done'; true`,
-      ]);
+      await inSlowReload(trial, `pkill -f 'dist/agent[.]js'`);
+      await cutOff(trial);
+      await trial.served('during the cut', trial.successor);
+    },
+  },
+  {
+    name: 'slow-start',
+    title: 'the owner is cut off while a start waits for its systemd',
+    async run(trial) {
+      await trial.cluster.command('resource', 'stop', 'nginx', '--wait');
+      await inSlowReload(trial, 'holdfast resource start nginx');
       await cutOff(trial);
       await trial.served('during the cut', trial.successor);
     },
