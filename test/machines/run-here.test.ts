@@ -136,6 +136,27 @@ describe('run-here on one of three nodes', () => {
     await expectTakeOver(host, await runHere(host), [other]);
   });
 
+  test('keeps its processes if a node was lost while it started the service', async () => {
+    const [owner, host, other] = await ownerAndStandbys();
+    await other.writeFile(
+      '/run/systemd/system/other.service.d/slow.conf',
+      '[Service]\nExecStartPre=sleep 80\n',
+    );
+    await holdfast(host, 'resource', 'move', 'other', owner.name, '--wait');
+    await type(other, `systemctl daemon-reload; holdfast resource move other ${other.name}`);
+    await status(host).toContain(`other starting ${other.name}`);
+    await leaveAlone(host);
+    await status(host).toContain('no quorum');
+    await holdfast(host, 'run-here', 'other', '--yes');
+    const pid = await type(host, 'systemctl show -P MainPID other');
+    await owner.powerOn();
+    await status(host).toMatch(/^0: (?!.*run-here)/);
+    expect(await type(host, 'systemctl show -P MainPID other')).toBe(pid);
+    await other.powerOn();
+    await holdfast(host, 'resource', 'cleanup');
+    await cluster.settled();
+  });
+
   test('works after a lone boot, and both other nodes may return together', async () => {
     const [owner, host, other] = await ownerAndStandbys();
     await Promise.all(cluster.lab.hosts.map((it) => it.powerOff()));

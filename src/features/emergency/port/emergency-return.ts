@@ -147,10 +147,14 @@ export class EmergencyReturn implements Port {
     const overlaps = mayOverlap(settingsOf(config, id), level);
     // One node of a pair runs such a resource alone, while its log cannot change.
     if (overlaps && state.memberCount <= 2) return false;
+    const starts = [...state.orders()].filter(
+      (it) => it.instance === instance && it.action === 'start',
+    );
     return state.members().some((member) => {
       const { node, presence, incarnation } = member;
       const role = state.instance(instance, node)?.role ?? 'stopped';
-      if (node === this.#around.self || role === 'stopped') return false;
+      const isStarting = starts.some((order) => order.node === node);
+      if (node === this.#around.self || (role === 'stopped' && !isStarting)) return false;
       if (presence !== 'joined') return mayStillRun(member, id, resourceNeedsProof(config, id));
       const peer = this.#view?.peers.find((it) => it.node === node);
       return !peer?.heard || peer.incarnation !== incarnation;

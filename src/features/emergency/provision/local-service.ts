@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { instanceId, type NodeId, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
@@ -17,6 +18,9 @@ import { announce, removeAddresses, setAddresses } from './free-addresses.ts';
 import { FreeUnits } from './free-units.ts';
 import { signsOfOwners } from './other-owners.ts';
 import { systemctl } from './systemctl.ts';
+
+/** With `Type=simple` each start succeeds at first, and a bad file shows a moment later. */
+const survivalMs = 650;
 
 /** The cluster as this node last knew it. */
 export interface KnownCluster {
@@ -103,7 +107,17 @@ export class LocalService {
         : systemctl('start', '--', run.unit));
       onStarted(run);
     }
-    const silent = await announce(runs.flatMap(({ addresses }) => addresses));
+    const [silent] = await Promise.all([
+      announce(runs.flatMap(({ addresses }) => addresses)),
+      pause(survivalMs),
+    ]);
+    for (const run of runs) {
+      if (run.unit !== undefined && !(await isRunning(run, [])))
+        throw new LocalError(
+          'unavailable',
+          `${run.unit} has exited: see systemctl status ${run.unit}`,
+        );
+    }
     return silent.map(
       (it) => `${it} could not be announced: clients may still use the previous node`,
     );
