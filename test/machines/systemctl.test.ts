@@ -99,7 +99,7 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
   });
 
   test('a server that exits by itself is repaired, and so is a stop with on-manual-stop: restart', async () => {
-    await sh(alpha, 'redis-cli shutdown');
+    await sh(alpha, 'sleep 5; redis-cli shutdown');
     await expect.poll(failures, soon).toHaveLength(1);
     await sh(
       alpha,
@@ -223,6 +223,37 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
       .toContain('holdfast run-here');
     await sh(beta, 'systemctl start holdfast');
     await cluster.settled();
+  });
+
+  test('a unit that may overlap is skipped at the boot of a standby, unless holdfast is disabled', async () => {
+    for (const host of [alpha, beta]) {
+      await host.writeFile(
+        '/etc/systemd/system/proxy.service',
+        exporter.slice(exporter.indexOf('[Service]')),
+      );
+      await sh(host, 'systemctl enable proxy');
+    }
+    expect(await says(alpha, 'holdfast resource create proxy systemd:proxy')).not.toContain(
+      'enabled',
+    );
+    await sh(
+      alpha,
+      'holdfast resource set proxy overlap=allowed --wait; holdfast resource move proxy alpha --wait',
+    );
+    const started = [];
+    for (const verb of ['enable', 'disable']) {
+      await sh(beta, `systemctl ${verb} holdfast`);
+      await beta.powerOff();
+      await beta.powerOn();
+      await says(beta, 'systemctl is-system-running --wait');
+      started.push(
+        await says(beta, 'systemctl show -P InactiveExitTimestampMonotonic proxy redis-server'),
+      );
+    }
+    expect(started).toEqual(['0 0', expect.stringMatching(/^[1-9]\d* 0$/)]);
+    await sh(beta, 'systemctl enable --now holdfast');
+    await cluster.settled();
+    await sh(alpha, 'holdfast resource delete proxy --yes --wait');
   });
 
   test('removing the package or the resource leaves only the drop-ins of the administrator', async () => {

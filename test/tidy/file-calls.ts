@@ -163,7 +163,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/service/socket-owners.ts': 1,
   'src/runtime/stored-secrets.ts': 2,
   'src/runtime/systemd/command-permits.ts': 7,
-  'src/runtime/systemd/hold-files.ts': 8,
+  'src/runtime/systemd/hold-files.ts': 7,
   'src/runtime/systemd/systemd-connection.ts': 1,
   'src/runtime/systemd/systemd-units.ts': 2,
   'src/runtime/systemd/unit-groups.ts': 1,

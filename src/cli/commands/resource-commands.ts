@@ -39,13 +39,13 @@ class ResourceStart extends ResourceCommand {
   }
 }
 
-/** The resource is set to run already, so the command would report a success and start nothing. */
-function checkNotHeld(report: StatusReport, resource: string): void {
+/** For the scheduler the resource runs already, so the command would report a success and start nothing. */
+function checkNotHeld(report: StatusReport, resource: string, node?: string): void {
   const status = withAssumed(report);
   if (stoppedPart(status, resource) !== undefined) return;
   const parts = partsOf(status, resource);
-  const held = heldStops(status, status.facts).find((it) =>
-    parts.includes(primitiveOf(it.instance)),
+  const held = heldStops(status, status.facts).find(
+    (it) => parts.includes(primitiveOf(it.instance)) && it.node === (node ?? it.node),
   );
   if (held !== undefined) throw new UserError('unsatisfied', held.text, held.command);
 }
@@ -131,6 +131,7 @@ class ResourceMove extends ChangeCommand {
     const { resource, node } = args;
     const status = await this.client.status();
     if (node !== undefined) checkKnown('node', node, nodeNames(status));
+    if (node !== undefined) checkNotHeld(status, resource, node);
     this.doubt(checkDataOf(status, resource, node));
     if (node !== undefined) {
       const moved = chainTo(status.resources, resourceId(resource))

@@ -4,8 +4,15 @@ import { journal } from '../journal.ts';
 import { removeIfEmpty } from '../remove-if-empty.ts';
 import { replaceFile } from '../replace-file.ts';
 
-/** The units that were stopped by hand, each with the `activeSinceMs` of the run that this has ended. */
-export type Hold = Readonly<Record<string, number>>;
+/** A stop by hand. */
+export interface Hold {
+  /** The real name of the main unit. */
+  readonly id: string;
+  /** In ms of CLOCK_MONOTONIC. */
+  readonly sinceMs: number;
+  /** The main unit is only a wrapper, so its own start does not show that the server runs. */
+  readonly isWrapped: boolean;
+}
 
 /**
  * The holds of this boot. Debian's packages stop a disabled unit for an upgrade, but do not start it again (deb-systemd-invoke(1)). So
@@ -21,37 +28,37 @@ export class HoldFiles {
   }
 
   of(name: string): Hold | undefined {
-    return this.#read(name)?.hold;
+    const path = this.#path(name);
+    return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
   }
 
-  /** Returns whether the hold could be written. `id`: the unit's real name. */
-  begin(name: string, id: string, hold: Hold): boolean {
+  begin(name: string, hold: Hold): void {
     try {
-      this.end(name);
-      replaceFile(this.#path(name), JSON.stringify({ id, hold }));
-      mkdirSync(this.#links, { recursive: true });
-      symlinkSync(join(dirname(this.#links), id), join(this.#links, id));
+      replaceFile(this.#path(name), JSON.stringify(hold));
     } catch (error) {
       journal('warning', `agent: cannot note that ${name} was stopped by hand: ${error}`);
     }
-    return existsSync(this.#path(name));
+  }
+
+  showEnabled({ id }: Hold, isEnabled: boolean): void {
+    try {
+      if (isEnabled) {
+        mkdirSync(this.#links, { recursive: true });
+        symlinkSync(join(dirname(this.#links), id), join(this.#links, id));
+      } else {
+        unlinkSync(join(this.#links, id));
+        removeIfEmpty(this.#links);
+      }
+    } catch {
+      // The link is already as it should be, or the directory is full.
+    }
   }
 
   end(name: string): void {
-    const id = this.#read(name)?.id;
-    if (id === undefined) return;
-    try {
-      unlinkSync(join(this.#links, id));
-    } catch {
-      // `systemctl disable --runtime` removes the link too.
-    }
-    removeIfEmpty(this.#links);
+    const hold = this.of(name);
+    if (hold === undefined) return;
+    this.showEnabled(hold, false);
     rmSync(this.#path(name), { force: true });
-  }
-
-  #read(name: string): { readonly id: string; readonly hold: Hold } | undefined {
-    const path = this.#path(name);
-    return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
   }
 
   #path(name: string): string {

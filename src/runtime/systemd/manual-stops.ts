@@ -1,17 +1,19 @@
 import type { Patience } from './systemd-connection.ts';
 import { isWorking, typeOf, type Unit } from './unit.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
-import { serverOfStoppedSocket } from './unit-faults.ts';
+import { isDaemon, serverOfStoppedSocket } from './unit-faults.ts';
 import type { UnitTable } from './unit-table.ts';
 import type { UnitTies } from './unit-ties.ts';
 
 /** Without `After=`, a dependency begins its stop just before the units that require it. */
 const SAME_STOP_MS = 1000;
+/** With `Type=simple` each start succeeds at first, and a bad file shows a moment later. */
+const START_MS = 5000;
 
 /**
  * The units that a person has stopped on their owner (docs/dev/adr/0158). Such a unit keeps its permit, and is no failure.
  *
- * Invariant: a hold ends when the unit is active again or loses its permit, and outlasts a restart of the agent.
+ * Invariant: a hold ends when the server has survived a start or loses its permit, and outlasts a restart of the agent.
  */
 export class ManualStops {
   readonly #table: Pick<UnitTable, 'related'>;
@@ -30,13 +32,24 @@ export class ManualStops {
 
   /** A start that fails does not end a hold: the person is still at work. */
   isHeld(family: Family): boolean {
-    const { name } = family;
+    const { name, main } = family;
     const hold = this.#ties.holds.of(name);
     if (hold === undefined) return false;
-    const hasRun = unitsOf(family).some((it) => it.activeSinceMs > (hold[it.id] ?? Infinity));
-    if (!hasRun && this.#isOwned(name)) return true;
-    this.#ties.holds.end(name);
-    return false;
+    const isServer = (unit: Unit): boolean =>
+      hold.isWrapped
+        ? unit !== main &&
+          typeOf(unit.id) === 'service' &&
+          (unit.type !== 'oneshot' || unit.remains)
+        : unit === main;
+    const started = unitsOf(family).filter((it) => isServer(it) && it.activeSinceMs > hold.sinceMs);
+    const isUp = isWorking(main) && started.some(isWorking);
+    const isBack = isWorking(main) || main.activeSinceMs > hold.sinceMs;
+    if (!this.#isOwned(name) || (isBack && started.some(hasSurvivedStart))) {
+      this.#ties.holds.end(name);
+      return false;
+    }
+    this.#ties.holds.showEnabled(hold, !isUp);
+    return !isUp;
   }
 
   /** The units that may have been stopped by hand: the main unit, or all `servers` behind a wrapper. */
@@ -54,8 +67,14 @@ export class ManualStops {
   async hold(family: Family, suspects: readonly Unit[], patience: Patience): Promise<boolean> {
     if (suspects.length === 0 || (await this.#hasOtherCause(family, suspects, patience)))
       return false;
-    const hold = Object.fromEntries(suspects.map((it) => [it.id, it.activeSinceMs]));
-    return this.#isOwned(family.name) && this.#ties.holds.begin(family.name, family.main.id, hold);
+    const { name, main, members } = family;
+    const isWrapped =
+      !suspects.includes(main) ||
+      (isWrapper(family) &&
+        members.some(({ role, unit }) => role === 'part' && isDaemon(unit) && unit.wasStopped));
+    const sinceMs = Math.max(...suspects.map((it) => it.activeUntilMs));
+    this.#ties.holds.begin(name, { id: main.id, sinceMs, isWrapped });
+    return this.isHeld(family);
   }
 
   /** A stop by hand of another unit of the cluster is no such cause: a repair would start that unit again. */
@@ -82,6 +101,11 @@ export class ManualStops {
   #isOwned(name: string): boolean {
     return this.#ties.hasStarted(name) && !this.#ties.hasEndedWithLease(name);
   }
+}
+
+function hasSurvivedStart(unit: Unit): boolean {
+  const untilMs = isWorking(unit) ? Number(process.hrtime.bigint()) / 1e6 : unit.activeUntilMs;
+  return untilMs - unit.activeSinceMs >= START_MS;
 }
 
 /** A required unit that has crashed long ago, or was only needed for this one, has not stopped it. */

@@ -77,6 +77,6 @@ export function serverOfStoppedSocket({ main, members }: Family): Unit | undefin
   return members.find(({ unit }) => main.triggers.includes(unit.id) && isWorking(unit))?.unit;
 }
 
-function isDaemon({ id, type, remains }: Unit): boolean {
+export function isDaemon({ id, type, remains }: Unit): boolean {
   return typeOf(id) === 'service' && type !== 'oneshot' && !remains;
 }

@@ -61,7 +61,8 @@ export class UnitJobs {
     // As with `systemctl restart`, nothing waits for these.
     const later = { patience: time.renew?.() ?? time.patience };
     for (const id of beside) this.#optional('StartUnit', id, later).catch(() => {});
-    if (!isRestart) this.#startEnabled(family, later).catch(() => {});
+    // The repair of a crash brings back only what was running.
+    if (!isRestart || main.wasStopped) this.#startEnabled(family, later).catch(() => {});
     return end;
   }
 

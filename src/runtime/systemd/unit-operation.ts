@@ -103,11 +103,7 @@ export class UnitOperation {
     const { table, places } = this.#parts;
     const { patience } = this.#time;
     const family = await table.read(this.#name, patience, 0);
-    const doubt = await doubtAbout(
-      family,
-      (id) => table.related(id, family, patience),
-      this.#operation.level,
-    );
+    const doubt = await doubtAbout(family, (id) => table.related(id, family, patience));
     return whyUnusable(family, places) ?? (doubt ? [ocf.notConfigured, doubt] : [ocf.ok, 'valid']);
   }
 
@@ -252,10 +248,10 @@ export class UnitOperation {
   #withoutSystemd(silence: string): Answer {
     const { table, footprints, ties } = this.#parts;
     const name = this.#name;
-    if (ties.holds.of(name) && !ties.hasEndedWithLease(name)) return this.#held;
     const family = table.last(name);
     const groups = family === undefined ? groupsByName(name) : footprints.of(family).groups;
     const isEmpty = !locatedGroups(groups).some(isPopulated);
+    if (isEmpty && ties.holds.of(name) && !ties.hasEndedWithLease(name)) return this.#held;
     const units = family === undefined ? [] : unitsOf(family);
     const hadServer = units.some(
       (it) => it.subState === 'running' && it.mainPid !== 0 && it.triggeredBy.length === 0,

@@ -9,16 +9,18 @@ const needing = (key: string, other: string) =>
   `${server}\n[Unit]\n${key}=${other}.service\nAfter=${other}.service`;
 const kill = (unit: string, signal = 'KILL') =>
   `systemctl kill --kill-who=main -s ${signal} ${unit}`;
-const resources = ['plain', 'deaf', 'db', 'app', 'bound', 'far', 'needy'];
+const resources = ['plain', 'simple', 'deaf', 'db', 'app', 'bound', 'far', 'needy'];
 
 beforeAll(() => {
   const units = {
     plain: `${server}\nExecStartPre=/bin/test ! -e /run/typo\nExecReload=/bin/sh -c "kill $MAINPID; sleep 0.2"\n[Install]\nWantedBy=multi-user.target`,
     deaf: `${server}\nKillSignal=SIGCONT\nTimeoutStopSec=200ms`,
     db: 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n[Unit]\nWants=db@main.service',
-    'db@': `${server}\n[Unit]\nPartOf=db.service\nBefore=db.service`,
+    'db@': `ExecStart=/bin/sh -c 'sleep 0.1; [ ! -e /run/typo ] && exec sleep 1000'\n[Unit]\nPartOf=db.service\nBefore=db.service`,
     app: needing('Requires', 'plain'),
     base: `${server}\nRestart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0`,
+    simple: `ExecStart=/bin/sh -c 'sleep 0.1; [ ! -e /run/typo ] && exec sleep 1000'`,
+    worker: `${needing('Requires', 'plain')}\n[Install]\nWantedBy=multi-user.target`,
     disk: server,
     bound: needing('BindsTo', 'disk'),
     middle: needing('BindsTo', 'disk'),
@@ -59,6 +61,31 @@ test.each([
   sh(line);
   await until(() => events.length > 0);
   expect([events[0].detail === 'by hand', await isHeld(unit)]).toEqual([holds, holds]);
+});
+
+test.each([
+  ['simple', 'simple'],
+  ['db', 'db@main'],
+])('a start of %s ends a hold only when %s has survived it', async (unit, inner) => {
+  await start(unit);
+  sh(`systemctl stop ${unit}`);
+  await until(() => events.length > 0);
+  sh(`touch /run/typo; systemctl start ${unit}`);
+  await until(() => show(inner, 'ActiveState') === 'failed');
+  expect(await isHeld(unit)).toBe(true);
+  sh(`rm /run/typo; systemctl start ${unit} ${inner}`);
+  expect(await perform('monitor', unit)).toMatchObject({ exitCode: 0 });
+  expect(events.filter(({ detail }) => detail !== 'by hand')).toEqual([]);
+  sh(`sleep 5; ${kill(inner)}`);
+  await until(() => events.at(-1).detail !== 'by hand');
+});
+
+test('a start by the cluster brings back an enabled unit that a stop by hand has taken down', async () => {
+  await start('plain');
+  sh('systemctl enable --now worker; systemctl stop plain');
+  await start('plain');
+  await until(() => show('worker', 'ActiveState') === 'active');
+  sh('systemctl disable --now worker');
 });
 
 test('a resource that requires the stopped one is not repaired, because that would start both', async () => {

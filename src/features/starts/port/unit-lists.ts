@@ -28,7 +28,7 @@ export class UnitLists {
   constructor(around: PortAround) {
     this.#around = around;
     this.#bootFile = new ListFile(join(around.directories.etc, 'units'));
-    this.#overlapFile = new ListFile(join(around.directories.run, 'units-overlapping'));
+    this.#overlapFile = new ListFile(join(around.directories.etc, 'units-overlapping'));
   }
 
   get trouble(): readonly string[] {
@@ -56,8 +56,10 @@ export class UnitLists {
       !isInMaintenance(config, instanceId(id), self);
     resources.units.allowHolds(unitsWhere((id) => isInCharge && mayHold(id)));
     this.#units = {
-      waiting: unitsWhere((id) => isInCharge && !mayRunAnywhere(config, id)),
-      overlapping: unitsWhere((id) => mayRunAnywhere(config, id)),
+      waiting: unitsWhere((id) => isInCharge && !runsEverywhere(config, id)),
+      overlapping: unitsWhere(
+        (id) => settingsOf(config, id).overlap === 'allowed' || runsEverywhere(config, id),
+      ),
     };
     this.#write();
   }
@@ -81,9 +83,8 @@ export class UnitLists {
   }
 }
 
-/** Whether a start outside the cluster does no harm. The copy of a clone may need another resource first, such as its file system. */
-function mayRunAnywhere(config: ClusterConfig, id: ResourceId): boolean {
-  if (settingsOf(config, id).overlap === 'allowed') return true;
+/** Whether each node has a copy that needs no other resource first, such as a file system. */
+function runsEverywhere(config: ClusterConfig, id: ResourceId): boolean {
   const shape = cloneShapeOf(config, id);
   if (shape === undefined || isBound(instanceId(`${id}:0`), shape)) return false;
   const needed = influencesOf(config).prerequisites.get(id) ?? [];
