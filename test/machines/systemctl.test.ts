@@ -64,7 +64,8 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     );
     [alpha, beta] = [cluster.lab.host('alpha'), cluster.lab.host('beta')];
     // The image keeps the alias of the unit, which counts as enabled although no target wants it.
-    for (const host of [alpha, beta]) await sh(host, 'systemctl disable redis-server');
+    for (const host of [alpha, beta])
+      await sh(host, 'update-rc.d -f redis-server remove; systemctl disable redis-server');
     await holdfast(alpha, 'resource', 'move', 'db', 'alpha', '--wait');
   });
   afterAll(() => cluster?.down());

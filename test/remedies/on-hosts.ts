@@ -105,7 +105,7 @@ export const onHosts: readonly HostCase[] = [
   },
   {
     screen: 'doctor',
-    cause: 'systemctl enable nginx && holdfast cluster upgrade --level 27',
+    cause: 'systemctl enable nginx && holdfast cluster upgrade --level 27 --yes',
     finds: /nginx\S* is enabled and starts at boot/,
     proposes: 'systemctl disable nginx',
     after: 'holdfast cluster upgrade --finish',
