@@ -17,6 +17,7 @@ const SETTLE_MS = 10_000;
 /** Beyond the silence after which a node is lost: a round of promises and the log; and an election, if it was the leader. */
 const LOSS_MS = 700;
 const ELECTION_MS = 2000;
+const LEAVE_FIRST_MS = 200;
 
 const database = instanceId('db');
 
@@ -27,7 +28,7 @@ export const sampleServices: readonly ServiceConfig[] = [
 ];
 
 function serviceOf(name: string, resource: ResourceId): ServiceConfig {
-  const common = { tags: [], meta: {}, weight: 1, leaveFirstMs: 200 };
+  const common = { tags: [], meta: {}, weight: 1, leaveFirstMs: LEAVE_FIRST_MS };
   return { name, of: { resource }, port: 80, ...common };
 }
 
@@ -41,6 +42,7 @@ export class ServiceDrill extends Observer {
   readonly #seen = new Map<number, number>();
   /** Set during a planned move: the resource whose stop is awaited. */
   #awaited: string | undefined;
+  #askedMs = 0;
   #stops = 0;
 
   follow(simulation: Simulation): void {
@@ -60,6 +62,12 @@ export class ServiceDrill extends Observer {
     if (simulation === undefined || active || why !== 'stop' || instance !== this.#awaited) return;
     this.#stops += 1;
     const node = simulation.names[host];
+    if (simulation.now < this.#askedMs + LEAVE_FIRST_MS)
+      simulation.fail(
+        'safety',
+        'listed-at-stop',
+        `db stopped on ${node} before its clients had their time to leave`,
+      );
     // After this event: an agent may be in the middle of a step.
     simulation.queue.after(0, () => {
       for (const [other, catalog] of this.#catalogs(simulation)) {
@@ -99,6 +107,7 @@ export class ServiceDrill extends Observer {
     const [host] = simulation.world.activeOn(database);
     if (host === undefined || simulation.hosts.length < 3) return true;
     this.#awaited = database;
+    this.#askedMs = simulation.now;
     const stops = this.#stops;
     const by = 'drill';
     const move: ApiRequest = { kind: 'move', resource: resourceId('db'), to: undefined, by };
