@@ -1,4 +1,9 @@
 import { describeCatalogue } from './describe-catalogue.ts';
+import { events } from './events.ts';
 import { sample, sampleSystem } from './table.ts';
 
-describeCatalogue(sample, sampleSystem);
+describeCatalogue(
+  sample,
+  sampleSystem,
+  events.filter(({ name }) => name !== 'reinstall-enabled'),
+);
