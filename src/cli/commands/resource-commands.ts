@@ -33,8 +33,15 @@ class ResourceStart extends ResourceCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceStart);
-    checkNotHeld(await this.client.status(), args.resource);
-    const result = await switchResource(this.client, args.resource, false, changeOptions(flags));
+    const status = await this.client.status();
+    checkNotHeld(status, args.resource);
+    const result = await switchResource(
+      this.client,
+      args.resource,
+      false,
+      changeOptions(flags),
+      status,
+    );
     return this.report(result, `${args.resource} is set to run`);
   }
 }

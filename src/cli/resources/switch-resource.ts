@@ -1,4 +1,5 @@
 import { quorumState } from '../../api/quorum.ts';
+import type { StatusReport } from '../../api/requests.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { resourceId } from '../../model/ids.ts';
@@ -30,11 +31,12 @@ export async function switchResource(
   resource: string,
   stopped: boolean,
   options: ChangeOptions,
+  known?: StatusReport,
 ): Promise<ChangeResult> {
   const what = `resource ${stopped ? 'stop' : 'start'} ${resource}`;
   const change = { key: 'stopped', on: stopped } as const;
   const wanted = stopped ? options : { ...options, mustRun: resource };
-  const status = await client.status();
+  const status = known ?? (await client.status());
   if (status.interim === undefined || quorumState(status) === 'quorate')
     return editResource(client, resource, what, change, wanted);
   checkKnown('resource', resource, resourceNames(status.resources));
