@@ -19,10 +19,10 @@ export class LeaseEnds {
   }
 
   /** The heart is stopping the unit. Its stop commands can run until the kill. */
-  begin(name: string): void {
+  begin(name: string, isLate = false): void {
     if (this.#underWay.has(name)) return;
     const work = this.#parts.table
-      .during(name, () => this.#stop(name))
+      .during(name, () => this.#stop(name, isLate))
       .finally(() => this.#underWay.delete(name));
     this.#underWay.set(name, work);
     work.catch(() => {}); // The next operation tries again.
@@ -30,11 +30,11 @@ export class LeaseEnds {
 
   /** Every operation waits for this, because the lease may have ended while no agent was running. */
   async completed(name: string): Promise<void> {
-    if (this.#parts.ties.hasEndedWithLease(name)) this.begin(name);
+    if (this.#parts.ties.hasEndedWithLease(name)) this.begin(name, true);
     await this.#underWay.get(name);
   }
 
-  async #stop(name: string): Promise<void> {
+  async #stop(name: string, isLate: boolean): Promise<void> {
     const { bus, table, footprints, ties, protection, jobs } = this.#parts;
     const patience: Patience = { ...patienceOf(answerMs), urgency: 'stop' };
     protection.revoke(name);
@@ -45,7 +45,7 @@ export class LeaseEnds {
       void footprints.stopContainers(footprint, 0);
     const family = await table.read(name, patience);
     if (ties.hasEndedWithLease(name)) await jobs.clear(family, 0);
-    await jobs.abort(family, patience);
+    await jobs.abort(family, patience, isLate);
     ties.endCommands(family);
     await jobs.clear(family, 0);
     // The kill was the cluster's own, so the host should not list the units as failed.

@@ -5,7 +5,7 @@ import { pause } from '../resources/command.ts';
 import type { Footprints } from './footprints.ts';
 import type { JobResult, SystemdBus } from './systemd-bus.ts';
 import { NoAnswer, type Patience } from './systemd-connection.ts';
-import { isOver, isWorking, typeOf, type Unit } from './unit.ts';
+import { isDown, isOver, isWorking, typeOf, type Unit } from './unit.ts';
 import { type Family, isServiceOrTrigger, unitsOf } from './unit-family.ts';
 import { locatedGroups } from './unit-groups.ts';
 import type { UnitTable } from './unit-table.ts';
@@ -103,10 +103,14 @@ export class UnitJobs {
     return ends.find((it) => it === 'cancelled' || it === 'timed-out') ?? end;
   }
 
-  /** Stops all units of a family at the same time, because the lease has ended. */
-  async abort(family: Family, patience: Patience): Promise<void> {
+  /**
+   * Stops all units of a family at the same time, because the lease has ended.
+   * @param sparesStarts a start that has not begun is left to be skipped, because it has no permit. Its cancellation would fail systemctl.
+   */
+  async abort(family: Family, patience: Patience, sparesStarts: boolean): Promise<void> {
     this.#noteStopped(family.name, []);
-    const units = [...unitsOf(family), ...family.sockets].filter((unit) => !isOver(unit));
+    const members = unitsOf(family).filter((unit) => !(sparesStarts && isDown(unit)));
+    const units = [...members, ...family.sockets].filter((unit) => !isOver(unit));
     const ids = [...units.map(({ id }) => id), ...this.#footprints.of(family).strays];
     await Promise.all(ids.map((id) => this.#bus.stopAlone(id, patience)));
   }

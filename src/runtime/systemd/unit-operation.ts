@@ -201,8 +201,10 @@ export class UnitOperation {
       runs.follow(footprints.of(table.last(name) ?? footprint.family), instance);
       return this.#held;
     }
+    // A start that waits without a permit will be skipped.
+    const mayComeUp = isOnItsWayUp(main) && (!isDown(main) || ties.isPermitted(name));
     // The second case is a unit that is restarted together with holdfast.
-    if (isOnItsWayUp(main) && (runs.has(name) || ties.hasStarted(name))) {
+    if (mayComeUp && (runs.has(name) || ties.hasStarted(name))) {
       runs.follow(footprint, instance);
       return [ocf.ok, `${name} is being restarted`];
     }

@@ -122,3 +122,18 @@ test('the end of the lease ends a hold with its permit', async () => {
     '0',
   ]);
 });
+
+test('a probe after a lost lease neither cancels a waiting start by hand nor takes it for a copy', async () => {
+  await start('plain');
+  writeUnit('ask-holdfast@', `Type=oneshot\n${server}`);
+  sh('systemctl daemon-reload; systemctl stop plain');
+  await until(() => events.length > 0);
+  await call('leaseEnds', 'plain', 'kill');
+  await call('open', 5);
+  sh('systemctl start --no-block plain');
+  expect(await perform('probe', 'plain')).toMatchObject({ exitCode: 7 });
+  expect(show('plain', 'Job')).not.toBe('');
+  sh('systemctl stop ask-holdfast@plain.service.service');
+  await until(() => show('plain', 'Job') === '');
+  expect(show('plain', 'MainPID')).toBe('0');
+});
