@@ -11,7 +11,6 @@ import { primitiveById } from './resources.ts';
 export const BY_HAND_LEVEL = 28;
 
 export interface HeldStop extends Pick<InstanceStatus, 'instance' | 'node'> {
-  readonly unit: string;
   /** What has happened, and how to move the service if there is only one. */
   readonly text: string;
   /** The command that starts it again. */
@@ -32,7 +31,7 @@ export function heldStops(
     if (unit === undefined || !isJoined) return [];
     const text = heldStopText(status);
     const word = unit.includes('\\') ? quoted(unit) : unit;
-    return { instance, node, unit, text, command: `on ${node}: systemctl start ${word}` };
+    return { instance, node, text, command: `on ${node}: systemctl start ${word}` };
   });
 }
 
