@@ -266,7 +266,7 @@ export class AddressWatch {
     const error =
       recent.length < restoresMax
         ? await this.#options.heart.setAddress(held, gate)
-        : `removed ${restoresMax} times within a minute`;
+        : await this.#giveUp(held);
     if (!isFollowed()) return; // It was stopped or paused meanwhile.
     if (error === undefined) {
       this.#options.announcements.announce([held]);
@@ -277,6 +277,12 @@ export class AddressWatch {
       this.#drop(watched);
       this.#options.onGone(held, `${held.address} was removed from ${held.device}: ${error}`);
     }
+  }
+
+  /** The heart must let go of the address too, or its next renewal would set it again. Returns the reason. */
+  async #giveUp(held: HeldAddress): Promise<string> {
+    await this.#options.heart.removeAddress(held);
+    return `removed ${restoresMax} times within a minute`;
   }
 
   /** Whether the device has lost the host's own address, too. */

@@ -228,9 +228,9 @@ describe('floating IPs between two hosts', () => {
     expect(gone).toEqual([inFamily('vip: 10.99.0.50 was removed from net0: the gate is shut')]);
   });
 
-  test('an address that is taken away again and again has failed', async () => {
+  test('an address that is taken away again and again has failed, and is not renewed', async () => {
     const ip = inFamily('10.99.0.50');
-    renews = false;
+    clearInterval(renewal);
     await perform('start', { ip });
     for (let times = 1; times <= 6; times += 1) {
       networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
@@ -240,6 +240,7 @@ describe('floating IPs between two hosts', () => {
     expect(gone).toEqual([
       inFamily('vip: 10.99.0.50 was removed from net0: removed 5 times within a minute'),
     ]);
+    expect(renewed).toEqual([]);
   });
 
   test('an address whose link is unplugged says so, and is announced again when it comes back', async () => {
