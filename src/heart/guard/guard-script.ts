@@ -168,6 +168,7 @@ read_times() { { IFS=' ' read -r normal_at kept_at && read -r passes; } <"$times
 is_unchanged() { read_times && [ "$normal_at $kept_at $passes" = "$seen" ]; }
 
 # The wait counts from now, so that the heart gets its turn when the whole host wakes up. It ends at the time of the kill.
+# An empty gate must be shut too: an agent that is late could still start a service in it.
 is_heart_stuck() {
   clock
   stuck_at=$((now + self_stop_ms / 2))
@@ -175,11 +176,6 @@ is_heart_stuck() {
     wait_until $((stuck_at - now < 50 ? stuck_at : now + 50))
     is_unchanged || return
   done
-  locate_units
-  pids=''
-  for group in $gate_groups $own_groups $unit_groups; do add_below "$group"; done
-  add_escaped
-  [ -n "$pids$addresses$permits" ] || return
   echo "$signature" >"$overtook"
   is_unchanged || { true >"$overtook"; return 1; }
 }
@@ -222,7 +218,9 @@ stop_gate() {
   [ "$now" -ge "$kill_at" ] || put_down TERM
   say 4 'stopping all exclusive resources: their lease has ended, and no heart is working'
   wait_until "$kill_at"
-  reset_at=$((now + self_stop_ms / 2))
+  # The rounded time and the sleep between two passes must not delay the reset beyond S. A short S leaves less room for that.
+  early_ms=$((self_stop_ms / 10 < late_ms + 20 ? self_stop_ms / 10 : late_ms + 20))
+  reset_at=$((now + self_stop_ms / 2 - early_ms))
   until is_replaced; do
     clock
     put_down KILL

@@ -105,6 +105,15 @@ test('it stops the resources of a heart that stands still, which exits when it w
   expect(readFileSync(at('reset'), 'utf8')).toBe('');
 });
 
+test('it shuts the empty gate of a stuck heart, so that a late agent cannot start anything', async () => {
+  const heart = await startHeart();
+  onTestFinished(() => void heart.process.kill('SIGKILL'));
+  heart.process.kill('SIGSTOP');
+  await expect.poll(() => gate.gates(), { timeout: 10_000 }).toEqual([-5]);
+  heart.process.kill('SIGCONT');
+  expect(await once(heart.process, 'close')).toEqual([75, null]);
+});
+
 test('it does nothing while its heart works, or after a heart without a guard has taken over', async () => {
   await service(5, 'plain');
   const heart = await startHeart();
