@@ -7,6 +7,7 @@ import type { PeerMessage } from '../../src/core/node/peer-message.ts';
 import { setResourceSwitch } from '../../src/model/config-file/edits/edit-config.ts';
 import type { FenceRun } from '../../src/model/fencing/fencing.ts';
 import type { NodeId } from '../../src/model/ids.ts';
+import { gateNameOf } from '../../src/model/lease/gate-number.ts';
 import type { HostClock } from './host-clock.ts';
 import type { AgentMachine } from './machines.ts';
 import type { ResourceRunner } from './resource-runner.ts';
@@ -36,6 +37,8 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
   readonly #machine: AgentMachine;
   readonly #clock: HostClock;
   readonly #outlets: AgentOutlets;
+  /** The incarnation in which the heart has paused the gate. */
+  #pausedIn: number | undefined;
 
   constructor(machine: AgentMachine, surroundings: ProcessSurroundings, outlets: AgentOutlets) {
     super(machine, surroundings);
@@ -77,7 +80,24 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
     this.#outlets.onInput(input);
   }
 
-  protected override afterStep(_input: NodeInput): void {}
+  /** The watch of addresses follows the gate, as in `src/daemon/agent.ts`. */
+  protected override afterStep(input: NodeInput): void {
+    if (input.kind !== 'heart') return;
+    const { message } = input;
+    const change = message.kind === 'hello' ? message.shut : message.kind === 'gate' && message;
+    if (!change) return;
+    const { incarnation, pause } = change;
+    this.#pausedIn = pause === 'begins' ? incarnation : undefined;
+    const gate = gateNameOf(this.state?.member(this.#outlets.self), incarnation);
+    this.runner.addressWatch.followGate(gate, pause === 'begins');
+  }
+
+  #prepareResume(message: AgentToHeart): void {
+    if (message.kind !== 'applied' || this.#pausedIn === undefined) return;
+    const { resumes, incarnation } = message.members.find((fact) => fact.resumes) ?? {};
+    if (resumes !== undefined && incarnation !== this.#pausedIn)
+      this.runner.addressWatch.keepOnly(resumes.instances);
+  }
 
   protected override perform(effect: NodeEffect): void {
     this.#outlets.onEffect(effect);
@@ -92,6 +112,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
         this.#outlets.persist(effect.ticket, effect.write);
         break;
       case 'heart':
+        this.#prepareResume(effect.message);
         this.#outlets.toHeart(effect.message);
         break;
       case 'operate': {

@@ -182,7 +182,13 @@ export const stormKinds: readonly FaultKind[] = [
   }),
   kind('address deleted', 0, 0, ({ host, simulation, prng }) => {
     const held = [...simulation.world.kernel(host.index).addresses.keys()];
-    if (held.length > 0) simulation.world.deleteAddress(host.index, prng.pick(held));
+    if (held.length === 0) return undefined;
+    const address = prng.pick(held);
+    // The agent gives an address up at the sixth deletion.
+    for (let left = prng.pick([1, 1, 8]); left > 0; left -= 1)
+      simulation.world.onHost(host.index, 30 * (left - 1), () =>
+        simulation.world.deleteAddress(host.index, address),
+      );
     return undefined;
   }),
   kind('bad agents', 1000, 15_000, ({ host, prng }) => {

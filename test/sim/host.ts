@@ -17,9 +17,8 @@
  *  - Messages between heart and agent arrive in order, and only if the receiver is still the same process.
  *  - All random numbers come from streams of the seed, so equal seeds give equal runs.
  *
- * The world notes when no process could stop resources here: the host was frozen, its heart had crashed, or it stalled
- * for more than `SHORT_MS`. Then, and for up to `AFTERMATH_MS` afterwards, a second owner of a resource is a known
- * limit and not a fault. An ordinary `restart()` has no such excuse.
+ * While the heart is dead or stalls, its guard stops what needs the lease. Nothing can do that on a frozen host. Then, and for up to
+ * `AFTERMATH_MS` afterwards, a second owner of a resource is a known limit and not a fault.
  */
 
 import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
@@ -42,6 +41,7 @@ import { applyWrite, type DiskImage, readImage } from './disk-image.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { AlertSink } from './features/alerts.ts';
 import type { FenceDevices } from './fence-devices.ts';
+import { SimulatedGuard } from './guard.ts';
 import { HeartProcess, type HostEffect } from './heart-process.ts';
 import { HostClock } from './host-clock.ts';
 import { LogFiles } from './log-files.ts';
@@ -83,12 +83,12 @@ export interface Surroundings {
   trace(host: number, text: () => string | undefined): void;
 }
 
-/** Longest time without a working heart that counts as a short stall, in ms. */
-const SHORT_MS = 40;
+/** The next heart works this long after one has exited, in ms. */
+const RESTART_MS = 100;
 /** The heart is held up for this time while its agent ends: the longest seen, at a load average of 20. */
 const REAP_MS = 950;
-/** After a stall of heart or host, resources are stopped within S and a small margin, in ms. */
-export const AFTERMATH_MS = 800;
+/** After a freeze of the host, resources are stopped within S and a small margin, in ms. */
+const AFTERMATH_MS = 800;
 
 export class Host {
   readonly index: number;
@@ -133,7 +133,8 @@ export class Host {
   #firstOperation = 1;
   #toAgentAt = 0;
   #toHeartAt = 0;
-  #heartDownSinceMs: number | undefined;
+  /** Set while the heart is dead or stalls. */
+  #guard: SimulatedGuard | undefined;
   /** The heart that ends in a restart, and the time until the next one begins. */
   #restart: { readonly heart: HeartProcess; readonly downMs: number } | undefined;
   readonly #fenceRuns = new Set<number>();
@@ -180,7 +181,6 @@ export class Host {
     this.#trace(() => 'power off');
     this.#endAgent('silent');
     this.#endHeart();
-    this.#settleImpairment();
     this.powered = false;
     this.frozen = false;
     this.#goDark();
@@ -212,7 +212,7 @@ export class Host {
     this.#trace(() => 'thawed');
     this.frozen = false;
     this.#world.world.thaw(this.index, AFTERMATH_MS);
-    this.heart?.resume();
+    this.#resumeHeart();
     this.agent?.resume();
   }
 
@@ -221,10 +221,7 @@ export class Host {
     this.#trace(() => `heart killed, down for ${Math.round(downMs)} ms`);
     this.#endHeart();
     this.#endAgent('closed');
-    if (this.#heartDownSinceMs === undefined) {
-      this.#heartDownSinceMs = this.#world.queue.now;
-      this.#world.world.impair(this.index);
-    }
+    this.#startGuard();
     this.#later(downMs, () => this.startHeart());
   }
 
@@ -248,15 +245,17 @@ export class Host {
     if (this.agent !== undefined) {
       this.#endAgent('closed');
       heart.stall();
+      this.#startGuard();
       this.#later(REAP_MS, () => {
         if (!heart.alive) return;
-        heart.resume();
+        this.#resumeHeart();
         heart.deliver({ kind: 'hand-over' });
       });
       return;
     }
     if (leaseMs > 0 && leaseMs < downMs) return this.killHeart(downMs);
     this.#endHeart();
+    this.#startGuard();
     this.#feedWatchdog(leaseMs);
     this.#later(downMs, () => this.startHeart());
   }
@@ -289,14 +288,46 @@ export class Host {
     if (heart === undefined) return;
     this.#trace(() => `heart stalls for ${Math.round(ms)} ms`);
     heart.stall();
-    if (ms > SHORT_MS) this.#world.world.impair(this.index);
-    const boots = this.#boots;
+    this.#startGuard();
     this.#world.queue.after(ms, () => {
-      if (ms > SHORT_MS && boots === this.#boots && this.powered) {
-        this.#world.world.repair(this.index, AFTERMATH_MS);
-      } else if (ms > SHORT_MS) this.#world.world.repair(this.index, 0);
-      if (heart.alive) heart.resume();
+      if (heart.alive) this.#resumeHeart();
     });
+  }
+
+  #resumeHeart(): void {
+    const { heart } = this;
+    if (heart?.stalls === 1) {
+      if (this.#guard?.hasActed) return this.killHeart(RESTART_MS);
+      this.#endGuard();
+    }
+    heart?.resume();
+  }
+
+  #startGuard(): void {
+    const { memory, clock, index: host } = this;
+    const { world, seed, queue } = this.#world;
+    if (memory === undefined) return;
+    this.#guard ??= new SimulatedGuard({
+      host,
+      world,
+      clock,
+      memory,
+      prng: forkPrng(seed, `guard ${host} ${queue.now}`),
+      isStuck: this.heart !== undefined,
+      reset: (reason) => this.#reset(reason),
+      trace: (text) => this.#trace(() => text),
+    });
+  }
+
+  /** For scenarios: with a heart that is dead or stalls, this is a gap that docs/concepts/protection.md states. */
+  killGuard(forMs: number): void {
+    this.#endGuard();
+    this.#world.world.impair(this.index, forMs + AFTERMATH_MS);
+  }
+
+  #endGuard(): void {
+    this.#guard?.end();
+    this.#guard = undefined;
   }
 
   stallAgent(ms: number): void {
@@ -338,11 +369,7 @@ export class Host {
 
   startHeart(): void {
     if (!this.powered || this.heart !== undefined) return;
-    if (this.#heartDownSinceMs !== undefined) {
-      const short = this.#world.queue.now - this.#heartDownSinceMs <= SHORT_MS;
-      this.#heartDownSinceMs = undefined;
-      this.#world.world.repair(this.index, short ? 0 : AFTERMATH_MS);
-    }
+    this.#endGuard();
     this.#heartRun += 1;
     const run = this.#heartRun;
     const machine = this.#world.machines.heart({
@@ -449,11 +476,7 @@ export class Host {
         break;
       }
       case 'renew-addresses':
-        world.renewAddresses(
-          this.index,
-          effect.held.map((held) => world.addressName(this.index, held)),
-          effect.forMs,
-        );
+        world.renewAddresses(this.index, effect.held, effect.forMs);
         break;
       case 'release-addresses': {
         const instances = effect.held.map((held) => world.addressName(this.index, held));
@@ -644,8 +667,14 @@ export class Host {
       quality: () => this.quality,
       outlets: {
         done: (operation, result) => agent().deliver({ kind: 'operation-done', operation, result }),
-        ended: (instance, detail) =>
-          agent().deliver({ kind: 'ended', instance, detail, certain: this.#prng.chance(0.7) }),
+        ended: (instance, detail, certain = this.#prng.chance(0.7)) =>
+          agent().deliver({ kind: 'ended', instance, detail, certain }),
+        restored: (instance) =>
+          agent().deliver({
+            kind: 'restored',
+            instance,
+            detail: 'it was removed and has been restored',
+          }),
         toHeart: (message) => this.#toHeart(message),
         connections: (facts) => agent().deliver({ kind: 'connections', facts }),
         secret: (name) => this.secret(name),
@@ -697,15 +726,9 @@ export class Host {
   }
 
   #endHeart(): void {
+    if (!this.#guard?.hasActed) this.#endGuard();
     this.heart?.end();
     this.heart = undefined;
-  }
-
-  #settleImpairment(): void {
-    if (this.frozen) this.#world.world.repair(this.index, 0);
-    if (this.#heartDownSinceMs === undefined) return;
-    this.#heartDownSinceMs = undefined;
-    this.#world.world.repair(this.index, 0);
   }
 
   #newClock(): HostClock {

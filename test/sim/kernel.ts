@@ -67,8 +67,6 @@ export class HostKernel {
   readonly gates: Map<number, boolean> = new Map();
   /** The paused gates, each with the steps of operations that stand still in it. */
   readonly paused: Map<number, PausedStep[]> = new Map();
-  /** The addresses whose lifetime has ended. The next renewal sets them again. */
-  readonly expired: Map<InstanceId, KernelAddress> = new Map();
   readonly things: Map<InstanceId, RunningThing> = new Map();
   readonly addresses: Map<InstanceId, KernelAddress> = new Map();
   /** Address commands are carried out one after the other. */

@@ -8,7 +8,7 @@ export interface DoubleOwner {
   readonly twin?: InstanceId;
   readonly hosts: readonly [number, number];
   /**
-   * `limit`: a known limit, outside the proof: the host or heart of the older owner was frozen, so that no process
+   * `limit`: a known limit, outside the proof: the host of the older owner was frozen, so that no process
    * could stop the instance, and no fence device was used; or one was, and lied.
    */
   readonly kind: 'violation' | 'limit';

@@ -96,9 +96,7 @@ export function summaryText(summary: Summary): string {
     );
   }
   if (summary.limits > 0) {
-    lines.push(
-      `${summary.limits} times a host or heart that was frozen ran something twice (stated limit)`,
-    );
+    lines.push(`${summary.limits} times a host that was frozen ran something twice (stated limit)`);
   }
   if (summary.takeoverMaxMs !== undefined) {
     lines.push(

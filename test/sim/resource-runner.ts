@@ -1,5 +1,5 @@
 import type { Prng } from '../../src/base/prng.ts';
-import type { AgentToHeart } from '../../src/core/membership/heart-protocol.ts';
+import type { AgentToHeart, HeldAddress } from '../../src/core/membership/heart-protocol.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../../src/core/node/node-io.ts';
 import { type InstanceId, primitiveOf } from '../../src/model/ids.ts';
 import { gateNumber, gateOf } from '../../src/model/lease/gate-number.ts';
@@ -7,6 +7,7 @@ import type { Operation, OperationResult } from '../../src/model/operation.ts';
 import { fileLack } from '../../src/model/readiness/file-readiness.ts';
 import type { Lack } from '../../src/model/readiness/lacks.ts';
 import type { PreparationAttempt } from '../../src/model/updates/preparation.ts';
+import { type AddressAnswered, SimulatedAddressWatch } from './address-watch.ts';
 import { familyOf, handleOf, serviceOf } from './definitions.ts';
 import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
@@ -19,6 +20,8 @@ const DUPLICATE_WAIT_MS = 2200;
 const DUPLICATE_ASK_MS = 100;
 /** How long an answer counts that was asked for in advance. */
 const PREPARED_MS = 3000;
+/** The agent collects restored addresses for this time before it reports them. */
+const RESTORE_REPORT_MS = 250;
 
 /** Longer than a decision of the leader, so that an update which does not wait for it is noticed. */
 const PREPARATION_MS = 150;
@@ -30,7 +33,9 @@ const FLOATING_DEVICE = 'net0';
 
 export interface RunnerOutlets {
   done(operation: number, result: OperationResult): void;
-  ended(instance: InstanceId, detail: string): void;
+  /** `isCertain`: false asks for a monitor; undefined: the host draws. */
+  ended(instance: InstanceId, detail: string, isCertain?: boolean): void;
+  restored(instance: InstanceId): void;
   toHeart(message: AgentToHeart): void;
   connections(facts: ConnectionFacts): void;
   /** The id of the value that the host has of a secret. */
@@ -43,9 +48,21 @@ export interface RunnerOutlets {
   reaches(other: number): boolean;
 }
 
+type AddressRequest =
+  | { readonly kind: 'set-address'; readonly gate: number; readonly held: HeldAddress }
+  | { readonly kind: 'remove-address'; readonly held: HeldAddress };
+
 interface Running {
   readonly operation: Operation;
   readonly startedMs: number;
+}
+
+function heldBy({ instance, parameters }: Operation): HeldAddress {
+  return { instance, address: parameters.ip ?? instance, prefix: 24, device: FLOATING_DEVICE };
+}
+
+function addressGate({ incarnation, keeps }: Operation): number {
+  return gateNumber(incarnation, keeps === true);
 }
 
 /**
@@ -54,6 +71,7 @@ interface Running {
  * before it begins anything of its own.
  */
 export class ResourceRunner {
+  readonly addressWatch: SimulatedAddressWatch;
   readonly #host: number;
   readonly #world: World;
   readonly #prng: Prng;
@@ -65,7 +83,7 @@ export class ResourceRunner {
   /** A start gets its secret when it begins, and may outlive the agent. */
   readonly #secrets = new WeakMap<Operation, Marks['secret']>();
   readonly #watched = new Set<InstanceId>();
-  readonly #asked = new Map<number, number>();
+  readonly #asked = new Map<number, AddressAnswered>();
   /** When no other host answered for an address, asked in advance. */
   readonly #foundFree = new Map<InstanceId, number>();
   #nextRequest = 1_000_000;
@@ -87,7 +105,22 @@ export class ResourceRunner {
     this.#now = parts.now;
     this.#quality = parts.quality;
     this.#outlets = parts.outlets;
+    this.addressWatch = new SimulatedAddressWatch({
+      now: parts.now,
+      isSet: (held) => this.#isThere(this.#world.addressName(this.#host, held)),
+      set: (held, gate, answered) => this.#askHeart({ kind: 'set-address', gate, held }, answered),
+      remove: (held, answered) => this.#askHeart({ kind: 'remove-address', held }, answered),
+      restored: (instance) =>
+        this.#later(RESTORE_REPORT_MS, () => this.#outlets.restored(instance)),
+      gone: (instance, detail) => this.#outlets.ended(instance, detail, true),
+    });
     this.#listener = {
+      addressGone: () => {
+        if (this.#alive) this.addressWatch.restoreAll();
+      },
+      changedByHand: (instance) => {
+        if (this.#alive) this.#outlets.ended(instance, 'changed by hand', false);
+      },
       ended: (instance, detail) => {
         if (this.#alive && this.#watched.has(instance)) this.#outlets.ended(instance, detail);
       },
@@ -170,7 +203,7 @@ export class ResourceRunner {
       const kernel = this.#world.kernel(this.#host);
       const name = kernel.nameOf(instance, kernel.handles.get(instance));
       if (!this.#watched.has(instance) || this.#isThere(name)) return;
-      this.#outlets.ended(instance, 'not running');
+      if (!this.addressWatch.isFollowing(instance)) this.#outlets.ended(instance, 'not running');
     });
   }
 
@@ -190,14 +223,9 @@ export class ResourceRunner {
     this.#later(1, () => this.#outlets.connections({ devices, reaches: undefined }));
   }
 
-  /** Whether the answer was for a question of this runner. */
-  addressDone(request: number, error: string | undefined): boolean {
-    const operation = this.#asked.get(request);
-    if (operation === undefined) return false;
+  addressDone(request: number, error: string | undefined): void {
+    this.#asked.get(request)?.(error);
     this.#asked.delete(request);
-    if (error === undefined) this.#finish(operation, 'done', 0, '');
-    else this.#finish(operation, 'done', 1, error);
-    return true;
   }
 
   #handle(operation: Operation): string | undefined {
@@ -353,11 +381,9 @@ export class ResourceRunner {
     const instance = this.#found(operation);
     // An address without a lifetime is the host's own, unless the operation looks for such.
     const isOfHost = this.#world.kernel(this.#host).isOutside(instance) && !operation.seeks;
+    if (action === 'stop' || action === 'release') this.addressWatch.forget(operation.instance);
     if (action === 'monitor') {
-      // A real one first asks the heart to set a missing address again.
-      this.#later(this.#world.kernel(this.#host).expired.has(instance) ? 20 : 1, () => {
-        this.#finish(operation.id, 'done', this.#isThere(instance) && !isOfHost ? 0 : 7, '');
-      });
+      this.#later(1, () => this.#monitorAddress(operation));
     } else if (action === 'kill' || action === 'release' || (action === 'stop' && isOfHost)) {
       this.#later(1, () => this.#finish(operation.id, 'done', 0, ''));
     } else if (action === 'stop') {
@@ -371,6 +397,21 @@ export class ResourceRunner {
         this.#setUnlessDouble(operation, this.#now() + DUPLICATE_WAIT_MS);
       });
     }
+  }
+
+  /** A missing address is restored first, and one that an earlier agent has set is followed from now on. */
+  #monitorAddress(operation: Operation): void {
+    const { id, instance, seeks } = operation;
+    const answer = (): void => {
+      const name = this.#found(operation);
+      const isOutside = this.#world.kernel(this.#host).isOutside(name);
+      const isSet = this.#isThere(name) && (!isOutside || seeks !== undefined);
+      if (isSet && !isOutside && !seeks?.isDisarmed && this.#running.has(id))
+        this.addressWatch.follow(heldBy(operation), addressGate(operation));
+      this.#finish(id, 'done', isSet ? 0 : 7, '');
+    };
+    if (seeks?.isDisarmed) answer();
+    else this.addressWatch.restore(instance, answer);
   }
 
   /** An answer counts for one start. */
@@ -402,18 +443,19 @@ export class ResourceRunner {
 
   #ask(operation: Operation, kind: 'set-address' | 'remove-address'): void {
     if (!this.#running.has(operation.id)) return;
+    const [held, gate] = [heldBy(operation), addressGate(operation)];
+    this.#askHeart(kind === 'set-address' ? { kind, gate, held } : { kind, held }, (error) => {
+      if (kind === 'set-address' && error === undefined && this.#running.has(operation.id))
+        this.addressWatch.follow(held, gate);
+      this.#finish(operation.id, 'done', error === undefined ? 0 : 1, error ?? '');
+    });
+  }
+
+  #askHeart(message: AddressRequest, answered: AddressAnswered): void {
     const request = this.#nextRequest;
     this.#nextRequest += 1;
-    this.#asked.set(request, operation.id);
-    const held = {
-      instance: operation.instance,
-      address: operation.parameters.ip ?? operation.instance,
-      prefix: 24,
-      device: FLOATING_DEVICE,
-    };
-    const gate = gateNumber(operation.incarnation, operation.keeps === true);
-    if (kind === 'remove-address') this.#outlets.toHeart({ kind, request, held });
-    else this.#outlets.toHeart({ kind, request, gate, held });
+    this.#asked.set(request, answered);
+    this.#outlets.toHeart({ ...message, request });
   }
 
   #gateShut(gate: number, except?: readonly InstanceId[]): void {

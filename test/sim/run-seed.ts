@@ -39,6 +39,7 @@ import { drawLogDrills, runLogDrill } from './log-drill.ts';
 import { loopDrill } from './loop-drill.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
+import { followAdvice } from './operator.ts';
 import { between, forkPrng } from './random-streams.ts';
 import {
   createdCluster,
@@ -140,7 +141,7 @@ export interface RunResult {
   readonly virtualMs: number;
   readonly hash: number;
   readonly events: number;
-  /** Double owners that a frozen host or heart explains: the stated limit. */
+  /** Double owners that a frozen host explains: the stated limit. */
   readonly limits: number;
   readonly losses: number;
   readonly takeovers: number;
@@ -204,7 +205,8 @@ class Run {
       hasOverlap,
       options.warmStandby ?? forkPrng(seed, 'warm').chance(0.3),
     );
-    const guarded = protect(sampleConfig(resources), protection, names);
+    const limits = forkPrng(seed, 'loss limit').chance(0.15) ? { lossLimit: 0 } : {};
+    const guarded = protect(sampleConfig(resources, limits), protection, names);
     const plain = this.#plan.profile === 'loss' ? withoutFenceLimit(guarded, size) : guarded;
     const hasWitness = options.witness ?? forkPrng(seed, 'witness').chance(hasUsers ? 0.2 : 0.5);
     const voting = hasWitness ? withWitness(plain, names) : plain;
@@ -539,7 +541,7 @@ class Run {
     return false;
   }
 
-  /** What an operator does after faults: brings nodes online again and clears failures. */
+  /** The operator takes back what people have done to nodes. Of all failures only a failed stop needs a person. */
   #tidy(): void {
     const simulation = this.#simulation;
     const by = 'operator';
@@ -560,9 +562,8 @@ class Run {
           );
         });
       });
-      const cleanup = { kind: 'cleanup', resource: undefined, node: undefined, by } as const;
-      simulation.queue.after(100, () => simulation.request(host, cleanup, () => {}));
     }
+    followAdvice(simulation, 'resource-blocked');
   }
 
   /** P4: after each loss every service is active again within the limit, seen by the world. */

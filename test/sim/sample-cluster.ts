@@ -123,8 +123,7 @@ export function sampleConfig(
 ): ClusterConfig {
   return {
     name: 'simulated',
-    // Hosts are lost again and again here, and are to take their part all the same.
-    options: { ...defaultOptions, lossLimit: 0, ...options },
+    options: { ...defaultOptions, ...options },
     nodes: {},
     resources,
     rules,

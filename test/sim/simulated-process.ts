@@ -52,6 +52,11 @@ export abstract class SimulatedProcess<Input, Effect> {
     return this.#stalls > 0;
   }
 
+  /** The number of resumes that it needs to run again. */
+  get stalls(): number {
+    return this.#stalls;
+  }
+
   deliver(input: Input): void {
     if (!this.#alive) return;
     if (this.#stalls > 0) {

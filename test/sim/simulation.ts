@@ -307,7 +307,7 @@ export class Simulation {
 }
 
 /**
- * Two owners at the same time are outside the guarantees if the host or the heart of the older one was frozen and only
+ * Two owners at the same time are outside the guarantees if the host of the older one was frozen and only
  * the time decided, or if a device reported a false success and there is no other protection.
  */
 

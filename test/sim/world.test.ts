@@ -77,7 +77,7 @@ describe('world', () => {
     const { world } = setup;
     world.setAddress(0, { instance: vip }, () => {});
     setup.run(500);
-    world.renewAddresses(0, [vip]);
+    world.renewAddresses(0, [{ instance: vip }]);
     // The kernel looks once a second at most: an address for one second may live for two.
     setup.run(1_900);
     expect(world.activeOn(vip)).toEqual([0]);

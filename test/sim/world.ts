@@ -16,8 +16,12 @@ import { between } from './random-streams.ts';
 
 /** Receives the events of a host. */
 export interface HostListener {
-  /** Something ended there without a request, or its address is gone. */
+  /** Something ended there without a request. */
   ended(instance: InstanceId, detail: string): void;
+  /** An address with a lifetime was deleted, or has expired. */
+  addressGone(): void;
+  /** A person has stopped or started its unit. */
+  changedByHand(instance: InstanceId): void;
   /** Everything in the gate gets a signal: operations under way too. */
   gateShut(gate: number, except?: readonly InstanceId[]): void;
 }
@@ -32,9 +36,8 @@ interface HostWorld {
   frozen: boolean;
   /** Actions that were due while the host was frozen. */
   deferred: (() => void)[];
-  /** Until when a double owner is attributed to a frozen host or heart. True time. */
+  /** Until when a double owner is attributed to a frozen host. True time. */
   impairedUntilMs: number;
-  impairments: number;
   /** The kernel cannot kill for a while: processes hang in uninterruptible sleep. */
   unkillable: boolean;
   listener: HostListener | undefined;
@@ -84,7 +87,6 @@ export class World implements WorldView {
         frozen: false,
         deferred: [],
         impairedUntilMs: 0,
-        impairments: 0,
         unkillable: false,
         listener: undefined,
       });
@@ -101,9 +103,10 @@ export class World implements WorldView {
     return kernel.holds(instance, this.#queue.now) || (!frozen && kernel.runs(instance));
   }
 
+  /** Whether the host is frozen, or has not had the time to stop its resources since. */
   wasImpaired(host: number): boolean {
-    const { impairments, impairedUntilMs } = this.#host(host);
-    return impairments > 0 || this.#queue.now < impairedUntilMs;
+    const { frozen, impairedUntilMs } = this.#host(host);
+    return frozen || this.#queue.now < impairedUntilMs;
   }
 
   isExcused(host: number, instance: InstanceId): boolean {
@@ -217,14 +220,13 @@ export class World implements WorldView {
 
   freeze(host: number): void {
     this.#host(host).frozen = true;
-    this.impair(host);
   }
 
   thaw(host: number, aftermathMs: number): void {
     const state = this.#host(host);
     if (!state.frozen) return;
     state.frozen = false;
-    this.repair(host, aftermathMs);
+    this.impair(host, aftermathMs);
     for (const instance of state.kernel.things.keys()) {
       if (state.kernel.runs(instance)) this.judge.activated(host, instance, this.#queue.now);
     }
@@ -233,16 +235,10 @@ export class World implements WorldView {
     for (const action of deferred) this.#queue.after(0, action);
   }
 
-  /** From now on no process can stop resources there (the host is frozen, or has no heart). */
-  impair(host: number): void {
-    this.#host(host).impairments += 1;
-  }
-
-  /** … and from now on one can again, and needs this time for it. */
-  repair(host: number, aftermathMs: number): void {
+  /** For this time the host may be unable to stop its resources. */
+  impair(host: number, forMs: number): void {
     const state = this.#host(host);
-    state.impairments -= 1;
-    state.impairedUntilMs = Math.max(state.impairedUntilMs, this.#queue.now + aftermathMs);
+    state.impairedUntilMs = Math.max(state.impairedUntilMs, this.#queue.now + forMs);
   }
 
   setUnkillable(host: number, on: boolean): void {
@@ -352,7 +348,7 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     if (!kernel.isOpen(gate)) return false;
     this.claim(host, instance, marks.handle);
-    if (kernel.things.has(instance)) return true;
+    if (kernel.things.has(instance) && !kernel.things.get(instance)?.isStoppedByHand) return true;
     kernel.things.set(instance, {
       ...marks,
       instance,
@@ -390,35 +386,48 @@ export class World implements WorldView {
     return true;
   }
 
+  /** A person stops or starts a unit that the cluster runs. Without a permit the start is skipped. */
+  systemctl(host: number, verb: 'stop' | 'start', instance: InstanceId): void {
+    const kernel = this.kernel(host);
+    const thing = kernel.things.get(instance);
+    const stops = verb === 'stop';
+    if (thing === undefined || !this.isActive(host, instance) || !kernel.isOpen(thing.gate)) return;
+    if ((thing.isStoppedByHand ?? false) === stops) return;
+    thing.isStoppedByHand = stops;
+    this.#note(host, instance, !stops, `${verb} by hand`);
+    this.onHost(host, 1, () => this.listener(host)?.changedByHand(instance));
+  }
+
+  /** It stays deleted only if the heart does not hold it. */
   deleteAddress(host: number, instance: InstanceId): boolean {
     const state = this.#host(host);
     if (!state.kernel.holds(instance, this.#queue.now)) return false;
+    const isOutside = state.kernel.isOutside(instance);
     this.#dropAddress(host, instance);
-    this.onHost(host, between(this.#prng, 1, 10), () => this.#ended(host, instance));
+    this.onHost(host, between(this.#prng, 1, 10), () =>
+      isOutside ? this.#ended(host, instance) : state.listener?.addressGone(),
+    );
     return true;
   }
 
-  setAddress(
-    host: number,
-    { instance, address, keeps = false }: Held,
-    done: (error: string | undefined) => void,
-  ): void {
+  setAddress(host: number, held: Held, done: (error: string | undefined) => void): void {
     this.#command(host, () => {
-      const { kernel } = this.#host(host);
-      const marks = this.#addressMarks(address);
-      this.claim(host, instance, marks.handle);
-      kernel.expired.delete(instance);
-      const fresh = !kernel.holds(instance, this.#queue.now);
-      const expiresAtMs = this.#queue.now + addressLifetimeMs();
-      if (kernel.isOutside(instance)) this.#watchExpiry(host, instance, expiresAtMs);
-      kernel.addresses.set(instance, { ...marks, instance, expiresAtMs, keeps });
-      if (fresh) {
-        this.#note(host, instance, true, 'address set');
-        this.judge.activated(host, instance, this.#queue.now);
-        this.#watchExpiry(host, instance, expiresAtMs);
-      }
+      this.#putAddress(host, held, this.#queue.now + addressLifetimeMs());
       done(undefined);
     });
+  }
+
+  #putAddress(host: number, { instance, address, keeps = false }: Held, expiresAtMs: number): void {
+    const { kernel } = this.#host(host);
+    const marks = this.#addressMarks(address);
+    this.claim(host, instance, marks.handle);
+    const fresh = !kernel.holds(instance, this.#queue.now);
+    if (kernel.isOutside(instance)) this.#watchExpiry(host, instance, expiresAtMs);
+    kernel.addresses.set(instance, { ...marks, instance, expiresAtMs, keeps });
+    if (!fresh) return;
+    this.#note(host, instance, true, 'address set');
+    this.judge.activated(host, instance, this.#queue.now);
+    this.#watchExpiry(host, instance, expiresAtMs);
   }
 
   removeAddress(host: number, instance: InstanceId, done: () => void): void {
@@ -478,31 +487,24 @@ export class World implements WorldView {
     this.judge.activated(host, instance, this.#queue.now);
   }
 
-  /** An address that another program has deleted is not set again by this. */
-  renewAddresses(host: number, instances: readonly InstanceId[], forMs = 0): void {
+  /** Like `ip address replace`, this also sets an address that was deleted or has expired. */
+  renewAddresses(host: number, all: readonly Held[], forMs = 0): void {
     // The kernel counts in whole seconds.
     const lifetimeMs = addressLifetimeMs(Math.max(1, Math.ceil(forMs / 1000)));
     this.#command(host, () => {
       const { kernel } = this.#host(host);
-      for (const instance of instances) {
-        this.#revive(host, instance);
+      const expiresAtMs = this.#queue.now + lifetimeMs;
+      for (const held of all) {
+        const instance = this.addressName(host, held);
         const address = kernel.addresses.get(instance);
-        if (address === undefined || address.expiresAtMs <= this.#queue.now) continue;
-        const expiresAtMs = this.#queue.now + lifetimeMs;
+        if (address === undefined || address.expiresAtMs <= this.#queue.now) {
+          this.#putAddress(host, held, expiresAtMs);
+          continue;
+        }
         if (expiresAtMs < address.expiresAtMs) this.#watchExpiry(host, instance, expiresAtMs);
         address.expiresAtMs = expiresAtMs;
       }
     });
-  }
-
-  #revive(host: number, instance: InstanceId): void {
-    const { expired, addresses } = this.kernel(host);
-    const address = expired.get(instance);
-    if (!expired.delete(instance) || address === undefined || addresses.has(instance)) return;
-    addresses.set(instance, { ...address, expiresAtMs: this.#queue.now + addressLifetimeMs() });
-    this.#note(host, instance, true, 'address set');
-    this.judge.activated(host, instance, this.#queue.now);
-    this.#watchExpiry(host, instance, this.#queue.now);
   }
 
   #command(host: number, action: () => void): void {
@@ -525,12 +527,7 @@ export class World implements WorldView {
       }
       kernel.addresses.delete(instance);
       this.#note(host, instance, false, 'address expired');
-      kernel.expired.set(instance, address);
-      // The agent's watch reports only an address that the heart does not set again.
-      const look = (): void => {
-        if (kernel.expired.has(instance)) this.#ended(host, instance);
-      };
-      this.onHost(host, 1, () => this.onHost(host, 20, look));
+      this.onHost(host, 1, () => this.listener(host)?.addressGone());
     });
   }
 
@@ -538,7 +535,6 @@ export class World implements WorldView {
     const { kernel } = this.#host(host);
     const held = kernel.holds(instance, this.#queue.now);
     kernel.addresses.delete(instance);
-    if (kernel.paused.size > 0) kernel.expired.delete(instance);
     if (held) this.#note(host, instance, false, 'address removed');
   }
 

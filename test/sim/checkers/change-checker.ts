@@ -29,6 +29,8 @@ export interface Difference {
   readonly rule: 'stray' | 'old-definition' | 'old-secret' | 'unprotected' | 'not-running';
   readonly text: string;
   readonly running?: Running;
+  /** The service runs, but with too few copies. */
+  readonly isPartial?: boolean;
 }
 
 export function allRunning({ world, hosts }: Simulation): readonly Running[] {
@@ -61,7 +63,11 @@ export function differences(simulation: Simulation, state: ClusterState): readon
         found.push(...outdated(simulation, state, primitive, running));
       }
       if (own.length < wanted && familyOf(id) !== TICKETED) {
-        found.push({ rule: 'not-running', text: `${id} runs ${own.length} times, not ${wanted}` });
+        found.push({
+          rule: 'not-running',
+          text: `${id} runs ${own.length} times, not ${wanted}`,
+          isPartial: own.length > 0,
+        });
       }
       const isPromoted = own.some(
         (it) => simulation.world.kernel(it.host.index).things.get(it.instance)?.isPromoted,
@@ -87,6 +93,8 @@ function outdated(
   running: Running,
 ): readonly Difference[] {
   const { host, instance, marks } = running;
+  if (world.kernel(host.index).things.get(instance)?.isStoppedByHand)
+    return [{ rule: 'not-running', text: `${instance} is still stopped by hand on ${host.id}` }];
   // The probe of its agent decides whether a service that the cluster has not started runs as configured.
   const started = canonicalJson(marks.parameters ?? parameters);
   if (started !== canonicalJson(parameters)) {

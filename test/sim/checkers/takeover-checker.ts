@@ -143,7 +143,10 @@ export class TakeoverChecker extends Observer {
     const host = simulation.names.indexOf(node);
     const { world } = simulation;
     const kernel = world.kernel(host);
-    simulation.queue.after(TOLERANCE_MS, () => {
+    const { heart, memory } = simulation.host(host);
+    // The guard gives a heart that is alive half of S to react.
+    const graceMs = heart?.stalled ? (memory?.selfStopMs ?? 0) / 2 : 0;
+    simulation.queue.after(TOLERANCE_MS + graceMs, () => {
       const isOpen =
         world.kernel(host) === kernel && kernel.isOpen(gateName(simulation, node, incarnation));
       if (!isOpen || world.wasImpaired(host)) return;

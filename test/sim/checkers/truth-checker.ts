@@ -159,7 +159,9 @@ export class TruthChecker extends Observer {
     const held = [...addresses.values()].filter(({ expiresAtMs }) => expiresAtMs > atMs);
     const isOf = (item: { readonly instance: InstanceId }): boolean =>
       primitiveOf(item.instance) === resource;
-    const copies = [...things.values()].filter((it) => isOf(it) && !it.isPaused);
+    const copies = [...things.values()].filter(
+      (it) => isOf(it) && !it.isPaused && !it.isStoppedByHand,
+    );
     const isPromoted = copies.some((copy) => copy.isPromoted);
     this.#reality.resource(node, resource, copies.length > 0 || held.some(isOf), atMs);
     this.#reality.resource(node, promoted(resource), isPromoted, atMs);

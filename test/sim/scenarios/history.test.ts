@@ -697,12 +697,12 @@ describe('the history with a second fault', () => {
     },
   );
 
-  it('counts from the freeze of a host if an address was lost during it', () => {
+  it('counts from the freeze of a host if a service died during it', () => {
     const { night, voter, other } = Night.pair(1, true);
     const { cluster } = night;
     night.moveTo(voter);
     voter.freeze();
-    cluster.simulation.world.deleteAddress(voter.index, instanceId('vip'));
+    cluster.simulation.world.kill(voter.index, instanceId('web'), true);
     cluster.run(5000);
     other.powerOff();
     cluster.run(4000);
@@ -710,7 +710,7 @@ describe('the history with a second fault', () => {
     cluster.run(3000);
     other.powerOn();
     night.untilMorning();
-    const shown = downtimesOf(knownEvents(night.answer(voter)), (id) => id === 'vip').at(-1);
+    const shown = downtimesOf(knownEvents(night.answer(voter)), (id) => id === 'web').at(-1);
     expect(shown?.isAtMost).toBe(true);
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(4000);
   });
@@ -723,12 +723,12 @@ describe('the history with a second fault', () => {
     cluster.run(3000);
     other.freeze();
     cluster.run(1000);
-    cluster.simulation.world.deleteAddress(other.index, instanceId('vip'));
+    cluster.simulation.world.kill(other.index, instanceId('web'), true);
     cluster.run(8000);
     other.thaw();
     cluster.run(3000);
-    const seenMs = night.client.gapsMs(['vip']).at(-1) ?? 0;
-    const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'vip').at(-1);
+    const seenMs = night.client.gapsMs(['web']).at(-1) ?? 0;
+    const shown = downtimesOf(knownEvents(night.answer(other)), (id) => id === 'web').at(-1);
     expect(seenMs).toBeGreaterThan(5000);
     expect(shown?.isAtMost).toBe(true);
     expect((shown?.untilMs ?? 0) - (shown?.fromMs ?? 0)).toBeGreaterThan(seenMs);

@@ -173,6 +173,7 @@ describe('a node whose heart stalls', () => {
     const { cluster, leader, owner } = withFollower(3);
     const asked = cluster.otherThan(leader, owner);
     asked.stallHeart(8000);
+    asked.killGuard(8000);
     cluster.run(300);
     for (const host of [leader, owner]) host.powerOff();
     cluster.run(7750);

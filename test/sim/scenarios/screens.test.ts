@@ -172,6 +172,7 @@ describe('the status', () => {
     const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
     const owner = cluster.ownerOf('backup');
     owner.killHeart(60_000);
+    owner.killGuard(60_000);
     cluster.run(5000);
     expect(cluster.ownersOf('backup')).toContain(owner.index);
     const problems = problemsOf(statusOf(cluster, cluster.otherThan(owner)));

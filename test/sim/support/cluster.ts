@@ -247,7 +247,7 @@ export class Cluster {
     return other;
   }
 
-  /** Double owners that the stated limit (a frozen host or heart) explains. */
+  /** Double owners that the stated limit (a frozen host) explains. */
   limits(): readonly string[] {
     return this.simulation.world.judge.doubles.map((double) => `${double.instance} ${double.kind}`);
   }

@@ -9,8 +9,10 @@ import type { Values } from '../../../src/model/arguments/argument.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources/resources.ts';
+import { differences } from '../checkers/change-checker.ts';
 import { HealthHost } from '../features/health.ts';
 import type { Host } from '../host.ts';
+import { followAdvice } from '../operator.ts';
 import { between, exponential } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
@@ -22,6 +24,7 @@ import { type Edit, edits, endModes } from './edits.ts';
 import { type Feature, hasSecrets } from './features.ts';
 import { HostPrograms } from './host-programs.ts';
 import { Mistakes } from './mistakes.ts';
+import { stopUnitByHand } from './systemctl.ts';
 import { secretNames, TICKET } from './things.ts';
 
 /** The users of one cluster. They confirm that a node or a site is off only if it is, and otherwise send anything. */
@@ -74,6 +77,13 @@ export class Users {
     if (state.sections.of(patch).newest?.pending.length) client.send('patch.cancel', {});
     for (const host of this.simulation.hosts) host.badFiles.clear();
     client.edit(endModes);
+    if (this.#features.includes('by-hand')) followAdvice(this.simulation, 'stopped-by-hand');
+    // `loss-limit` keeps copies from a node for an hour, but it must not keep a whole service down.
+    const lacking = differences(this.simulation, state).filter(
+      ({ rule }) => rule === 'not-running',
+    );
+    if (lacking.length > 0 && lacking.every(({ isPartial }) => isPartial))
+      followAdvice(this.simulation, 'node-unsteady');
   }
 
   /** Sets the secrets that no member has, or that are wrong. */
@@ -98,7 +108,8 @@ export class Users {
   #actionsOf(feature: Feature): readonly (() => void)[] {
     const { client } = this;
     if (feature === 'mistakes') return this.mistakes.actions;
-    if (feature === 'by-hand') return [() => startAndAdd(client), () => moveByHand(client)];
+    if (feature === 'by-hand')
+      return [() => startAndAdd(client), () => moveByHand(client), () => stopUnitByHand(client)];
     const commands = Object.entries(userCommands).flatMap(([name, { of, share = 1 }]) =>
       of.includes(feature) ? Array(share).fill(() => this.#command(name)) : [],
     );

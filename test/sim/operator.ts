@@ -1,0 +1,31 @@
+import { problemsOf } from '../../src/api/problems.ts';
+import type { ProblemCode } from '../../src/api/status-problem.ts';
+import { nodeId, resourceId } from '../../src/model/ids.ts';
+import type { Simulation } from './simulation.ts';
+
+/** Runs the commands that `status` on the leader advises for the problems with this code. */
+export function followAdvice(simulation: Simulation, code: ProblemCode): void {
+  for (const { agent, index } of simulation.members) {
+    const answer = agent?.peek({ kind: 'status' });
+    if (answer?.kind !== 'status' || answer.status.raft.role !== 'leader') continue;
+    const problems = problemsOf(answer.status).filter((it) => it.code === code);
+    for (const command of new Set(problems.map(({ next = '' }) => next))) {
+      simulation.tell(`operator: ${command}`);
+      run(simulation, index, command);
+    }
+  }
+}
+
+function run(simulation: Simulation, host: number, command: string): void {
+  const [, place, unit] = /^on (\S+): systemctl start (\S+)\.service$/.exec(command) ?? [];
+  if (place !== undefined) {
+    const owner = simulation.names.indexOf(nodeId(place));
+    for (const { instance, controlGroup } of simulation.world.kernel(owner).things.values())
+      if (controlGroup === `unit:${unit}`) simulation.world.systemctl(owner, 'start', instance);
+    return;
+  }
+  const [, isNode, name] = /^holdfast resource cleanup (--node )?(\S+)$/.exec(command) ?? [];
+  if (name === undefined) throw new Error(`the operator does not know "${command}"`);
+  const [resource, node] = isNode ? [undefined, nodeId(name)] : [resourceId(name), undefined];
+  simulation.request(host, { kind: 'cleanup', resource, node, by: 'operator' }, () => {});
+}
