@@ -7,6 +7,7 @@ import { fullUnitOf } from '../model/kinds/kinds.ts';
 import { type Lack, type Listening, listeningIn } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
 import { needsOn, pauseScale } from '../model/readiness/node-needs.ts';
+import { isHeld } from '../model/resources/by-hand.ts';
 import { onFailOf } from '../model/resources/on-fail.ts';
 import { allPrimitives, primitiveById } from '../model/resources/resources.ts';
 import type { Device } from '../runtime/gate/devices.ts';
@@ -71,7 +72,11 @@ export class ReadinessWatch {
     const here = instances.filter(({ node, role }) => node === self && role !== 'stopped');
     const running = new Set(here.map(({ instance }) => primitiveOf(instance)));
     const all = this.#needs(config);
-    const needs = all.filter(({ resource }) => !running.has(resource));
+    // A unit that was stopped by hand may have been masked too.
+    const held = new Set(here.filter(isHeld).map(({ instance }) => primitiveOf(instance)));
+    const needs = all.filter(
+      ({ resource, kind }) => !running.has(resource) || (kind === 'unit' && held.has(resource)),
+    );
     const hasPorts = all.some(({ kind }) => kind !== 'address');
     const hasDevices = needs.some(({ kind }) => kind === 'address' || kind === 'device');
     const listeners = hasPorts ? await this.#listeners.look() : undefined;

@@ -6,6 +6,7 @@ import {
   standingFailures,
 } from '../../model/resources/failure-limits.ts';
 import { onFailOf } from '../../model/resources/on-fail.ts';
+import { heldUnits } from './holds.ts';
 import { INFINITE } from './policy/scores.ts';
 import type { Situation } from './situation.ts';
 import type { Part } from './units.ts';
@@ -26,12 +27,17 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
       .map((node) => node.id),
     isCloned: unit.clone !== undefined,
   }));
-  return failureLimits(
+  const limits = failureLimits(
     units,
     { ...facts, failures },
     wallMs,
     (failure) => onFailOf(config, failure) === 'move',
   );
+  const held = heldUnits(situation);
+  return limits.map((limit) => {
+    const unit = situation.spans.get(limit.primitive)?.unit;
+    return unit && held.get(unit) === limit.node ? { ...limit, kind: 'pause' } : limit;
+  });
 }
 
 /** Why a start of the part must not begin on the node yet. */

@@ -29,6 +29,7 @@ import type { ClusterStatus, Failure, Interrupted, ShutdownLock } from '../../mo
 import type { InstanceRevision } from '../../model/updates/update-status.ts';
 import { type Facts, isActive, isUnprobed, type Local, readFacts } from './facts.ts';
 import { limitsOf } from './failures.ts';
+import { type Hold, holdBehind, readHolds } from './holds.ts';
 import { type LastingFailures, lastingFailures } from './lasting-failures.ts';
 import { type NodeView, readNodes } from './nodes.ts';
 import { skippedProbes } from './skipped-probes.ts';
@@ -63,6 +64,8 @@ export interface Situation extends Units {
   /** Bans and pauses that follow from failures at present. */
   readonly limits: readonly FailureLimit[];
   readonly wishes: readonly Wish[];
+  readonly holds: readonly Hold[];
+  /** Instances that restart for a new definition, unless that has to wait for a hold. */
   readonly changed: ReadonlySet<InstanceId>;
   readonly reloads: ReadonlySet<InstanceId>;
   readonly revisions: readonly InstanceRevision[];
@@ -87,6 +90,14 @@ export function readSituation(snapshot: Snapshot): Situation {
   const facts = readFacts(snapshot, nodes);
   const assumeStopped = skippedProbes(snapshot, nodes);
   const units = readUnits(snapshot.config, nodes, facts, lasting, snapshot.wallMs, assumeStopped);
+  const holds = readHolds(snapshot, units);
+  const isFree = (instance: InstanceId): boolean =>
+    holds.length === 0 ||
+    !facts
+      .get(instance)
+      ?.some(
+        (local, at) => isActive(local) && holdBehind({ ...units, holds }, instance, nodes[at]?.id),
+      );
   const situation: Situation = {
     ...units,
     wallMs: snapshot.wallMs,
@@ -104,7 +115,8 @@ export function readSituation(snapshot: Snapshot): Situation {
     lasting,
     limits: [],
     wishes: snapshot.wishes,
-    changed: new Set(snapshot.changed ?? []),
+    holds,
+    changed: new Set(snapshot.changed?.filter(isFree)),
     reloads: new Set(snapshot.reloads ?? []),
     revisions: snapshot.revisions ?? [],
     newcomers: new Set(snapshot.newcomers),

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { rebalanceMoves } from '../../../src/forecast/rebalance.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import { gateNameOf } from '../../../src/model/lease/gate-number.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
@@ -78,6 +80,108 @@ describe('an exclusive unit that is stopped by hand', () => {
   });
 });
 
+describe('a hold among other resources', () => {
+  const text = (rest = '', value = 1) => `cluster: demo
+resources:
+  base: { agent: "ocf:heartbeat:Dummy", with: { state: /run/${value} } }
+  db: { agent: "systemd:db" }
+  app: { agent: "systemd:app", restarts: 0 }
+${rest}
+`;
+  const group = 'groups: { all: { members: [base, db, app] } }';
+  const order = '{ order: { first: base, then: db } }';
+  const partsIn = (yaml) => {
+    const { resources, rules } = configOf(yaml);
+    return { resources, rules };
+  };
+
+  function held(rest) {
+    const cluster = new Disarmable(partsIn(text(rest))).start();
+    const owner = cluster.ownerOf('db');
+    systemctl(cluster, owner, 'stop', 'db');
+    cluster.run(300);
+    cluster.changes.clear();
+    const state = () => {
+      cluster.run(20_000);
+      return stateOn(cluster, owner, 'db');
+    };
+    const expectPostponed = (yaml) => {
+      expect(cluster.configure(() => partsIn(yaml)).kind).toBe('done');
+      expect([state(), cluster.changes.byCluster]).toEqual(['stopped by hand', []]);
+      systemctl(cluster, owner, 'start', 'db');
+      expect(state()).toBe('running');
+      expect(cluster.changes.byCluster.join()).toContain('stop');
+    };
+    return { cluster, owner, state, expectPostponed };
+  }
+
+  it.each([
+    ['db', 5000, '', ''],
+    ['db', 1_000_000, '', ''],
+    ['app', 50_000, group, ''],
+    ['base', 5000, '', order],
+    ['base', 1_000_000, '', '{ together: { dependent: db, with: base } }'],
+    ['app', 50_000, '', '{ together: { dependent: app, with: db } }'],
+  ])('postpones the failback of %s (score %i) %s%s', (name, score, rest, rule) => {
+    const { cluster, expectPostponed } = held(`${rest}\nrules: [${rule}]`);
+    const { id } = cluster.otherThan(cluster.ownerOf(name));
+    const prefer = `{ prefer: { resource: ${name}, node: ${id}, score: ${score} } }`;
+    expectPostponed(text(`${rest}\nrules: [${prefer}, ${rule}]`));
+  });
+
+  it.each([
+    group,
+    `rules: [${order}]`,
+    'clones: { bases: { of: base } }\nrules: [{ order: { first: bases, then: db } }]',
+  ])('postpones the update, and refuses the restart, of what it needs: %s', (rest) => {
+    const { cluster, expectPostponed } = held(rest);
+    expect(cluster.request({ kind: 'restart', resource: 'base' }).code).toBe('unsafe');
+    expectPostponed(text(rest, 2));
+  });
+
+  it('outlasts the restart and the failures of what needs it', () => {
+    const { cluster, owner, state } = held(group);
+    cluster.request({ kind: 'restart', resource: 'app' });
+    expect(state()).toBe('stopped by hand');
+    expect(cluster.changes.byCluster.join()).toContain('start');
+    cluster.stopByHand(owner, ['app']);
+    expect(state()).toBe('stopped by hand');
+  });
+
+  it('is left alone by rebalance', () => {
+    const cluster = new Disarmable(partsIn(text())).start();
+    const owner = cluster.ownerOf('db');
+    for (const resource of ['base', 'app'])
+      cluster.request({ kind: 'move', resource, to: owner.id });
+    cluster.run(5000);
+    for (const resource of ['db', 'app']) systemctl(cluster, owner, 'stop', resource);
+    cluster.run(300);
+    const moves = rebalanceMoves(cluster.ask(owner.index, { kind: 'state' }).state);
+    expect(moves.filter(({ resource }) => resource !== 'base')).toEqual([]);
+  });
+
+  it.each([
+    ['a move', (cluster) => cluster.request({ kind: 'move', resource: 'all' })],
+    ['its restart', (cluster) => cluster.request({ kind: 'restart', resource: 'db' })],
+    [
+      'the restart of its group',
+      (cluster) => cluster.request({ kind: 'restart', resource: 'all' }),
+    ],
+    ['the repair of what it needs', (cluster, owner) => cluster.stopByHand(owner, ['base'])],
+    [
+      'a standby',
+      (cluster, { id }) =>
+        cluster.configure(({ nodes }) => ({
+          nodes: { ...nodes, [id]: { ...defaultNode, standby: true } },
+        })),
+    ],
+  ])('ends with %s', (_, act) => {
+    const { cluster, owner, state } = held(group);
+    act(cluster, owner);
+    expect(state()).toBe('running');
+  });
+});
+
 describe.each([
   [
     'a warm standby',
@@ -107,6 +211,10 @@ ${rest}
     expect(typed(second, 'stop')).toEqual([second.id, ['critical', 'critical']]);
     expect(typed(first, 'start')).toEqual([first.id, ['warning']]);
     expect(typed(second, 'start')).toEqual([first.id, []]);
+    typed(second, 'stop');
+    cluster.askAndWait(first.index, { kind: 'restart', resource: 'web', by: 'test' }, 5000);
+    cluster.run(30_000);
+    expect(severities(cluster, first)).toEqual([]);
   });
 });
 

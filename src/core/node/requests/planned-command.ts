@@ -11,6 +11,7 @@ import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/network/member-links.ts';
 import { markText } from '../../../model/nodes/behind.ts';
 import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
+import { heldDependent } from '../../../model/resources/by-hand.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
 import { placedMembers } from '../../../model/resources/warm-standby.ts';
@@ -78,13 +79,19 @@ export function plannedCommand(
       return configureCommand(request, context);
     case 'move':
       return moveCommand(request, context);
-    case 'restart':
+    case 'restart': {
+      const held = heldDependent(state.config, state.facts(), request.resource);
+      if (held !== undefined) {
+        const text = `a restart of ${request.resource} would start ${held.instance}, which was stopped by hand on ${held.node}`;
+        return refuse('unsafe', text, held.command);
+      }
       return append({
         kind: 'wish',
         wish: { kind: 'restart', resource: request.resource },
         ...(request.together === true && state.level >= UPDATE_LEVEL && { isTogether: true }),
         by: request.by,
       });
+    }
     case 'cleanup':
     case 'refresh':
       if (request.resource !== undefined && !isKnown(state, request.resource)) {

@@ -2,6 +2,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { faultKinds, faultRules } from '../../../model/standing/fault-kinds.ts';
 import { isUp, localAt } from '../facts.ts';
 import { isLeftOut } from '../group-leads.ts';
+import { heldUnits } from '../holds.ts';
 import { warmFaults } from '../live/warm-addresses.ts';
 import type { Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
@@ -44,9 +45,15 @@ export class FaultTable {
       ...nodeFaults(situation, soft),
     ];
     const open = new Set(situation.nodes.flatMap(({ id, refusal }) => (refusal ? [] : id)));
+    const held = heldUnits(situation);
+    const isHeld = ({ unit, node, effect }: Fault): boolean =>
+      effect === 'avoids' && held.get(unit) === node;
     this.all = reported
       .filter(({ node, effect }) => open.has(node) || effect === 'excludes')
-      .map((fault): Fault => (this.#isIdle(fault) ? { ...fault, effect: 'none' } : fault))
+      .map(
+        (fault): Fault =>
+          isHeld(fault) || this.#isIdle(fault) ? { ...fault, effect: 'none' } : fault,
+      )
       .toSorted((a, b) => rankOf(a) - rankOf(b));
     this.#byUnit = Map.groupBy(this.all, ({ unit }) => unit);
   }

@@ -8,6 +8,7 @@ import { isUp, localAt } from '../facts.ts';
 import { type Avoiding, avoidFaults } from '../faults/avoid-faults.ts';
 import { FaultTable } from '../faults/fault-table.ts';
 import { withLeadsFirst } from '../group-leads.ts';
+import { holdWishes } from '../holds.ts';
 import { canBeOrdered } from '../links.ts';
 import { type GrantedMove, judgeMoves, type MoveVerdict } from '../moves.ts';
 import { placesOf } from '../places.ts';
@@ -80,7 +81,10 @@ export function askPolicy(snapshot: Snapshot, faults: FaultTable, copies: Desire
     const held = new Set(waiting.keys());
     const wanted = { moves: granted, held, stays: [...stays.values()] };
     const marked = place(wanted);
-    for (const wish of staysWishes(situation, marked.placements, moved)) {
+    for (const wish of [
+      ...staysWishes(situation, marked.placements, moved),
+      ...holdWishes(situation, marked.placements, granted),
+    ]) {
       stays.set(`${wish.resource} ${wish.node}`, wish);
     }
     if (stays.size > wanted.stays.length) continue;
@@ -105,7 +109,7 @@ interface Wanted {
   readonly moves: readonly GrantedMove[];
   /** Units that must not move now. */
   readonly held: ReadonlySet<number>;
-  /** Preferences that keep resources on nodes that are behind. */
+  /** Preferences that keep resources on nodes that are behind, or in place for a hold. */
   readonly stays?: readonly BanInput[] | undefined;
   /** Nothing is banned from nodes that are behind. */
   readonly isUnmarked?: boolean | undefined;

@@ -11,6 +11,7 @@ import {
   type UpdateStatus,
   type UpdateWait,
 } from '../../../model/updates/update-status.ts';
+import { holdBehind } from '../holds.ts';
 import type { Considered } from '../live/consider.ts';
 import type { NodeView } from '../nodes.ts';
 import { currentPlaces, placesOf } from '../places.ts';
@@ -92,7 +93,11 @@ export function updateCopies(
         runs,
         serves,
         isBroken: !serves && (runs || hasFailed || !active.every(works)),
-        hold: own.flatMap(({ frozen }) => frozen ?? [])[0] ?? node.handsOff ?? node.behind,
+        hold:
+          own.flatMap(({ frozen }) => frozen ?? [])[0] ??
+          node.handsOff ??
+          node.behind ??
+          active.flatMap(({ instance }) => holdBehind(situation, instance, node.id) ?? [])[0],
         isPromoted: active.some(({ role }) => role === 'promoted'),
         addresses: held.length === 0 ? 'none' : held.every(movesInstantly) ? 'movable' : 'fixed',
       },
