@@ -189,6 +189,7 @@ export class AgentQuestions {
       parameters,
       meta: { interval: '0' },
       timeoutMs: DEBUG_TIMEOUT_MS,
+      level: this.#options.facts().level ?? 1,
       incarnation:
         this.#options.facts().members.find(({ node }) => node === self)?.incarnation ?? 0,
       // Outside the gate: it changes nothing, and is also allowed without a lease.

@@ -20,7 +20,7 @@ export type QuestionMessage =
     };
 
 /** The only requests that a peer answers this way. */
-const kinds = ['ask-host', 'audit', 'alert-test', 'links'] as const;
+const kinds = ['ask-host', 'audit', 'alert-test', 'links', 'restart'] as const;
 
 export type NodeQuestion = Extract<ApiRequest, { readonly kind: (typeof kinds)[number] }>;
 

@@ -240,6 +240,8 @@ export class PeerRequests {
       void this.#authorityChange.replace(request.by).then(respond);
     } else if (request.kind === 'run-command') {
       void this.#commands.begin(request).then(respond);
+    } else if (request.kind === 'restart' && request.stoppedOn !== undefined) {
+      void this.#peers.ask(request.stoppedOn, request, HOST_ANSWER_MS).then(respond);
     } else if (
       request.kind === 'ask-host' ||
       request.kind === 'audit' ||

@@ -17,9 +17,16 @@ export const resourceRequests = {
     args: {
       resource: { type: 'resource' },
       together: { type: 'flag', optional: true, means: 'all copies at the same time' },
+      stoppedOn: {
+        type: 'node',
+        optional: true,
+        means: 'only start the unit that was stopped by hand on this node',
+      },
     },
-    text: ({ resource, together }: Values): string =>
-      `restart ${resource}${together === true ? ', all copies together' : ''}`,
+    text: ({ resource, together, stoppedOn }: Values): string =>
+      stoppedOn !== undefined
+        ? `start ${resource} on ${stoppedOn}`
+        : `restart ${resource}${together === true ? ', all copies together' : ''}`,
   },
   switch: {
     route: 'POST /v1/resources/{resource}/switch',

@@ -9,6 +9,7 @@ import { APPLIED } from '../../model/config-revision.ts';
 import { sharedWitnessesIn } from '../../model/quorum/shared-witness.ts';
 import type { Survival } from '../../model/quorum/survival.ts';
 import { survivalByRules } from '../../model/quorum/without-failover.ts';
+import { heldStops } from '../../model/resources/by-hand.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import { survivalLines } from '../../screen/survival-lines.ts';
 import { finish, writeText } from '../changes/change.ts';
@@ -101,6 +102,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     this.doubt(ignoredRoles(wanted, status));
     this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
     this.doubt(dataWarnings(kept.config ?? wanted, status));
+    this.doubt(heldStops(wanted, status.facts).map(({ text }) => text));
     if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));
     const after = isSame ? undefined : kept.config;

@@ -3,15 +3,15 @@ import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { withAssumed } from '../../api/seen-status.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { nodeId, primitiveOf, resourceId } from '../../model/ids.ts';
+import { nodeId, resourceId } from '../../model/ids.ts';
 import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
-import { heldStops } from '../../model/resources/by-hand.ts';
+import type { HeldStop } from '../../model/resources/by-hand.ts';
 import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { movesWith, moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
-import { partsOf, resourceViews } from '../../screen/resource-view.ts';
+import { resourceViews } from '../../screen/resource-view.ts';
 import { changeConfig, type Done } from '../changes/change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
 import { stopGuard, withConfig, withoutResource } from '../changes/guarded.ts';
@@ -24,6 +24,7 @@ import { checkDataOf } from '../nodes/check-data.ts';
 import { askResource } from '../resources/ask-resource.ts';
 import { CleanupCommand } from '../resources/cleanup-command.ts';
 import { ResourceCommand } from '../resources/resource-command.ts';
+import { heldParts, startHeld } from '../resources/start-held.ts';
 import { switchManagement, switchResource } from '../resources/switch-resource.ts';
 import { UserError } from '../user-error.ts';
 
@@ -34,27 +35,24 @@ class ResourceStart extends ResourceCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ResourceStart);
     const status = await this.client.status();
-    checkNotHeld(status, args.resource);
-    const result = await switchResource(
-      this.client,
-      args.resource,
-      false,
-      changeOptions(flags),
-      status,
+    const { resource } = args;
+    const options = changeOptions(flags);
+    const held = heldIn(status, resource);
+    if (!options.dryRun) await startHeld(this.client, held, options.waitMs);
+    const result = await switchResource(this.client, resource, false, options, status);
+    if (held.length === 0) return this.report(result, `${resource} is set to run`);
+    const plan = options.dryRun ? held.map((it) => `start ${it.instance} on ${it.node}`) : [];
+    return this.report(
+      { ...result, changed: true, plan: [...plan, ...result.plan] },
+      `${resource} is started`,
     );
-    return this.report(result, `${args.resource} is set to run`);
   }
 }
 
-/** For the scheduler the resource runs already, so the command would report a success and start nothing. */
-function checkNotHeld(report: StatusReport, resource: string, node?: string): void {
-  const status = withAssumed(report);
-  if (stoppedPart(status, resource) !== undefined) return;
-  const parts = partsOf(status, resource);
-  const held = heldStops(status, status.facts).find(
-    (it) => parts.includes(primitiveOf(it.instance)) && it.node === (node ?? it.node),
-  );
-  if (held !== undefined) throw new UserError('unsatisfied', held.text, held.command);
+/** For the scheduler these run already, so neither a start nor a move to their own node would start them. */
+function heldIn(status: StatusReport, resource: string): readonly HeldStop[] {
+  const held = heldParts(status, resource);
+  return held.length > 0 && stoppedPart(withAssumed(status), resource) === undefined ? held : [];
 }
 
 class ResourceStop extends ResourceCommand {
@@ -138,7 +136,8 @@ class ResourceMove extends ChangeCommand {
     const { resource, node } = args;
     const status = await this.client.status();
     if (node !== undefined) checkKnown('node', node, nodeNames(status));
-    if (node !== undefined) checkNotHeld(status, resource, node);
+    const held = heldIn(status, resource).find((it) => it.node === node);
+    if (held !== undefined) throw new UserError('unsatisfied', held.text, held.command);
     this.doubt(checkDataOf(status, resource, node));
     if (node !== undefined) {
       const moved = chainTo(status.resources, resourceId(resource))

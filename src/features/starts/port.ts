@@ -1,5 +1,6 @@
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
+import { endHold } from './port/end-hold.ts';
 import { HoldNotes } from './port/hold-notes.ts';
 import { StartQuestions } from './port/start-questions.ts';
 import { UnitLists } from './port/unit-lists.ts';
@@ -22,6 +23,8 @@ function open(around: PortAround): Port {
     },
     changed: () => lists.followConfig(),
     finished: (operation, result) => notes.finished(operation, result),
+    answer: (question) =>
+      question.kind === 'restart' ? endHold(question.resource, around) : undefined,
     close: () => questions.close(),
   };
 }

@@ -1,3 +1,5 @@
+import { constants } from 'node:os';
+import { withLoggedStop } from './logged-stops.ts';
 import type { Patience } from './systemd-connection.ts';
 import { isWorking, typeOf, type Unit } from './unit.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
@@ -13,7 +15,7 @@ const START_MS = 5000;
 /**
  * The units that a person has stopped on their owner (docs/dev/adr/0158). Such a unit keeps its permit, and is no failure.
  *
- * Invariant: a hold ends when the server has survived a start or loses its permit, and outlasts a restart of the agent.
+ * Invariant: a hold ends when the server has survived a start, crashes after one, or loses its permit. It outlasts a restart of the agent.
  */
 export class ManualStops {
   readonly #table: Pick<UnitTable, 'related'>;
@@ -44,7 +46,10 @@ export class ManualStops {
     const started = unitsOf(family).filter((it) => isServer(it) && it.activeSinceMs > hold.sinceMs);
     const isUp = isWorking(main) && started.some(isWorking);
     const isBack = isWorking(main) || main.activeSinceMs > hold.sinceMs;
-    if (!this.#isOwned(name) || (isBack && started.some(hasSurvivedStart))) {
+    if (
+      !this.#isOwned(name) ||
+      (isBack && started.some((it) => hasSurvivedStart(it) || wasKilled(it)))
+    ) {
       this.#ties.holds.end(name);
       return false;
     }
@@ -64,8 +69,13 @@ export class ManualStops {
   }
 
   /** Begins a hold unless a dependency has caused the stop. Returns whether it has. */
-  async hold(family: Family, suspects: readonly Unit[], patience: Patience): Promise<boolean> {
-    if (suspects.length === 0 || (await this.#hasOtherCause(family, suspects, patience)))
+  async hold(
+    family: Family,
+    suspects: readonly Unit[],
+    patience: Patience,
+    isUnseen = false,
+  ): Promise<boolean> {
+    if (suspects.length === 0 || (await this.#hasOtherCause(family, suspects, patience, isUnseen)))
       return false;
     const { name, main, members } = family;
     const isWrapped =
@@ -77,17 +87,35 @@ export class ManualStops {
     return this.isHeld(family);
   }
 
+  /** The same for a unit that this agent has never seen running. */
+  async holdUnseen(
+    family: Family,
+    servers: ReadonlySet<string>,
+    patience: Patience,
+  ): Promise<boolean> {
+    if (!this.#holdable.has(family.name) || !this.#isOwned(family.name)) return false;
+    const members = await Promise.all(
+      family.members.map(async (it) => ({ ...it, unit: await withLoggedStop(it.unit) })),
+    );
+    const main = members.find(({ role }) => role === 'main')?.unit ?? family.main;
+    const logged = { ...family, main, members };
+    return await this.hold(logged, this.suspects(logged, servers), patience, true);
+  }
+
   /** A stop by hand of another unit of the cluster is no such cause: a repair would start that unit again. */
   async #hasOtherCause(
     family: Family,
     suspects: readonly Unit[],
     patience: Patience,
+    isUnseen: boolean,
   ): Promise<boolean> {
     const stopped = new Map(suspects.map((unit) => [unit.id, unit]));
     for (const unit of stopped.values()) {
       const ids = unit.stopsWith.filter((id) => typeOf(id) !== 'slice' && !stopped.has(id));
       const all = await Promise.all(ids.map((id) => this.#table.related(id, family, patience)));
-      for (const other of all.filter((it) => hasTakenDown(it, unit))) {
+      // systemd forgets the times of a stopped unit that no agent refers to.
+      const causes = all.filter((it) => hasTakenDown(it, unit) || (isUnseen && !isWorking(it)));
+      for (const other of isUnseen ? await Promise.all(causes.map(withLoggedStop)) : causes) {
         const name = other.id === family.main.id ? family.name : other.id;
         const isOwned = [name, ...this.#ties.wholesOf(name)].some((it) => this.#isOwned(it));
         if (!isOwned || !other.wasStopped) return true;
@@ -106,6 +134,15 @@ export class ManualStops {
 function hasSurvivedStart(unit: Unit): boolean {
   const untilMs = isWorking(unit) ? Number(process.hrtime.bigint()) / 1e6 : unit.activeUntilMs;
   return untilMs - unit.activeSinceMs >= START_MS;
+}
+
+/** A server that rejects its files exits by itself. systemd counts a death by SIGTERM as a success. */
+function wasKilled(unit: Unit): boolean {
+  const { result, exitStatus, job, wasStopped } = unit;
+  if (isWorking(unit) || job !== undefined || wasStopped) return false;
+  return result === 'success'
+    ? exitStatus === constants.signals.SIGTERM
+    : ['signal', 'core-dump', 'oom-kill', 'watchdog'].includes(result);
 }
 
 /** A required unit that has crashed long ago, or was only needed for this one, has not stopped it. */

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { isSameData } from '../../base/same-data.ts';
 import type { GuardEntry } from '../../core/membership/heart-protocol.ts';
 import { unitName } from '../../model/agents/unit-name.ts';
-import type { InstanceId } from '../../model/ids.ts';
+import type { InstanceId, ResourceId } from '../../model/ids.ts';
 import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { Hazards } from '../../model/lease/hazards.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
@@ -159,6 +159,11 @@ export class SystemdUnits {
   /** From now on a stop by hand holds for exactly these units. */
   allowHolds(units: readonly string[]): void {
     this.#stops.allow(units);
+  }
+
+  /** While a resource is stopped by hand on this node: its unit, and the servers behind it if it is a wrapper. */
+  heldUnitsOf(resource: ResourceId): readonly string[] {
+    return this.#parts.runs.heldUnitsOf(resource);
   }
 
   /** The units that need the permit of a unit of the configuration at the next boot; undefined until systemd has answered. */

@@ -3,6 +3,7 @@
 import { nearestWord } from '../../base/nearest-word.ts';
 import { missingAgentText } from '../../model/agents/missing-agent.ts';
 import type { OperationResult } from '../../model/operation.ts';
+import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { handedWork } from '../hazards/handed-work.ts';
 import { type AgentPlaces, findUnits } from '../resources/find-agents.ts';
 import { ocf } from '../resources/result.ts';
@@ -28,12 +29,15 @@ export function whyUnusable({ name, main }: Family, places: AgentPlaces): Answer
 export async function doubtAbout(
   { name, main }: Family,
   related: (name: string) => Promise<Unit>,
+  level: number = BY_HAND_LEVEL,
 ): Promise<string | undefined> {
   const isHanded = main.execStart.some((argv) => handedWork({ argv, directory: '/' }));
   if (main.remains && main.type === 'oneshot' && main.parts.length === 0 && !isHanded) {
     const text = `${name} counts as active without a process (RemainAfterExit=yes)`;
     return `${text}: unless its command leaves a server running, the end of the lease cannot stop it`;
   }
+  if (main.fileState === 'enabled' && level < BY_HAND_LEVEL)
+    return `${name} is enabled: below feature level ${BY_HAND_LEVEL} it starts at boot even if another node runs it; run: systemctl disable ${name}`;
   for (const timer of main.triggeredBy.filter((id) => typeOf(id) === 'timer')) {
     const { fileState, activeState } = await related(timer);
     if (fileState !== 'enabled' && activeState !== 'active') continue;

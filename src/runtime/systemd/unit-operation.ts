@@ -103,7 +103,11 @@ export class UnitOperation {
     const { table, places } = this.#parts;
     const { patience } = this.#time;
     const family = await table.read(this.#name, patience, 0);
-    const doubt = await doubtAbout(family, (id) => table.related(id, family, patience));
+    const doubt = await doubtAbout(
+      family,
+      (id) => table.related(id, family, patience),
+      this.#operation.level,
+    );
     return whyUnusable(family, places) ?? (doubt ? [ocf.notConfigured, doubt] : [ocf.ok, 'valid']);
   }
 

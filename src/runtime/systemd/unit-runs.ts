@@ -1,4 +1,4 @@
-import type { InstanceId } from '../../model/ids.ts';
+import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { pause } from '../resources/command.ts';
 import type { Footprint, Footprints } from './footprints.ts';
 import type { ManualStops } from './manual-stops.ts';
@@ -41,6 +41,8 @@ const answerMs = 20_000;
 export class UnitRuns {
   readonly #options: UnitRunsOptions;
   readonly #runs = new Map<string, Run>();
+  /** The units that this agent has followed at some time, so that it has seen how they ended. */
+  readonly #seen = new Set<string>();
 
   constructor(options: UnitRunsOptions) {
     this.#options = options;
@@ -54,6 +56,14 @@ export class UnitRuns {
     return this.#runs.entries().find(([, run]) => run.instance === instance)?.[0];
   }
 
+  heldUnitsOf(resource: ResourceId): readonly string[] {
+    return [...this.#runs].flatMap(([name, { isHeld, instance, servers }]) =>
+      isHeld && primitiveOf(instance) === resource
+        ? [name, ...[...servers].filter((id) => this.#options.ties.wholesOf(id).includes(name))]
+        : [],
+    );
+  }
+
   restartedAtMs(instance: InstanceId): number | undefined {
     const atMs = this.#runs.get(this.nameOf(instance) ?? '')?.restartedAtMs;
     return atMs && Math.min(atMs, performance.now());
@@ -64,6 +74,7 @@ export class UnitRuns {
     const servers = this.#servers(footprint.family);
     const run = this.#runs.get(name) ?? { instance, invocation: main.invocation, servers };
     this.#runs.set(name, Object.assign(run, { instance }));
+    this.#seen.add(name);
     this.#options.ties.noteStarted(name);
     this.look(footprint);
   }
@@ -107,7 +118,11 @@ export class UnitRuns {
   async isStoppedByHand(family: Family, patience: Patience): Promise<boolean> {
     const { stops } = this.#options;
     if (stops.isHeld(family)) return true;
-    return await stops.hold(family, stops.suspects(family, this.#servers(family)), patience);
+    const servers = this.#servers(family);
+    const suspects = stops.suspects(family, servers);
+    if (suspects.length === 0 && !this.#seen.has(family.name))
+      return await stops.holdUnseen(family, servers, patience);
+    return await stops.hold(family, suspects, patience);
   }
 
   async #judgeStop(run: Run, footprint: Footprint): Promise<void> {

@@ -31,20 +31,23 @@ beforeAll(() => {
   sh('systemctl daemon-reload');
 });
 
+const allowHolds = () =>
+  call(
+    'allowHolds',
+    resources.map((it) => `${it}.service`),
+  );
+
 async function start(...units: string[]) {
   sh('rm -f /run/typo');
   await call('all', 'stop', resources);
   await call('prepare', resources, 5);
-  await call(
-    'allowHolds',
-    resources.map((it) => `${it}.service`),
-  );
+  await allowHolds();
   for (const unit of units) expect(await perform('start', unit)).toMatchObject({ exitCode: 0 });
 }
 
 const isHeld = async (unit: string) => (await perform('monitor', unit)).isStoppedByHand === true;
 
-test.each([
+const ends = [
   ['a stop', 'plain', 'systemctl stop plain', true],
   ['a stop that ends with a kill', 'deaf', 'systemctl stop deaf', true],
   ['a stop of a wrapper', 'db', 'systemctl stop db', true],
@@ -56,11 +59,46 @@ test.each([
   ['a failed restart', 'plain', 'touch /run/typo; ! systemctl restart plain', false],
   ['the crash of a dependency', 'bound', kill('disk'), false],
   ['the crash of the dependency of a dependency', 'far', kill('disk'), false],
-])('%s (%s: %s) holds: %s', async (_, unit, line, holds) => {
+] as const;
+
+test.each(ends)('%s (%s: %s) holds: %s', async (_, unit, line, holds) => {
   await start(unit);
   sh(line);
   await until(() => events.length > 0);
   expect([events[0].detail === 'by hand', await isHeld(unit)]).toEqual([holds, holds]);
+});
+
+test.each([
+  ...ends,
+  ['the clean exit of a dependency', 'bound', kill('disk', 'TERM'), false],
+  ['a crash after a restart', 'plain', `systemctl restart plain; ${kill('plain', 'TERM')}`, false],
+])('while no agent runs, %s (%s: %s) holds: %s', async (_, unit, line, holds) => {
+  await start(unit);
+  await stopWorker();
+  sh(line);
+  await startWorker();
+  await allowHolds();
+  expect(await isHeld(unit)).toBe(holds);
+});
+
+test.each([
+  ['plain', 'plain', 'KILL'],
+  ['plain', 'plain', 'TERM'],
+  ['db', 'db@main', 'SEGV'],
+])('a crash just after the start of %s is reported (%s, %s)', async (unit, inner, signal) => {
+  await start(unit);
+  for (const [verb, holds] of [
+    ['stop', true],
+    ['start', false],
+    ['stop', true],
+    ['start', false],
+  ]) {
+    sh(`systemctl ${verb} ${unit}`);
+    expect(await isHeld(unit)).toBe(holds);
+  }
+  sh(kill(inner, signal));
+  await until(() => events.some(({ detail }) => detail !== 'by hand'));
+  expect(await isHeld(unit)).toBe(false);
 });
 
 test.each([
