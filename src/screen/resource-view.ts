@@ -192,13 +192,13 @@ function primitiveView(
   };
 }
 
-/** A node that continues alone shows its own state of a resource, although a partner that is only cut off may run it. */
+/** A node that continues alone, or after `run-here`, shows its own state of a resource, although a node that is only cut off may run it. */
 function whileAlone(status: Seen, { id }: PrimitiveConfig, view: ResourceView): ResourceView {
   if (view.isStoppedByHand || (view.state !== 'unknown' && view.state !== 'stopped')) return view;
   const isAlone = status.interim?.assumed
     ? isRunAlone(status, id)
     : missingPartner(status) !== undefined;
-  if (!isAlone) return view;
+  if (!isAlone && !status.emergencyRuns?.some(({ resource }) => resource === id)) return view;
   const { self, facts, bans = [], actions } = status;
   const isOwn = ({ instance, node }: Pick<InstanceStatus, 'instance' | 'node'>): boolean =>
     node === self && primitiveOf(instance) === id;

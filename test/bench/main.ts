@@ -56,6 +56,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   scheduler: async () => (await import('./scheduler.ts')).scheduler,
   shutdown: async () => (await import('./shutdown.ts')).shutdown,
   boot: async () => (await import('./boot.ts')).boot,
+  'run-here': async () => (await import('./run-here.ts')).runHere,
   agents: async () => (await import('./agents.ts')).agents,
   coordination: async () => (await import('./coordination.ts')).coordination,
   services: async () => (await import('./services.ts')).servicesAndFarms,
@@ -71,6 +72,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
 /** What a bench needs of Debian, where that is not what the tests on hosts need. */
 const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   overview: machinePackages,
+  'run-here': machinePackages,
   create: machinePackages,
   repository: machinePackages,
   adopt: machinePackages,

@@ -110,6 +110,7 @@ describe('run-here on one of three nodes', () => {
     expect(await type(host, 'systemctl start other')).toContain('Assertion failed');
     await type(host, 'systemctl stop nginx');
     await status(host).toContain('but web is not running');
+    await status(host).toContain(' web stopped here ');
     await runHere(host);
     expect(await type(host, 'holdfast run-here site --stop')).toBe('0: stopped web stopped ip ');
     expect(await type(host, 'ip -o address')).not.toContain(floatingIp);
@@ -119,6 +120,22 @@ describe('run-here on one of three nodes', () => {
     await type(host, 'systemctl restart holdfast');
     await expectTakeOver(host, pid, [other]);
     expect(await type(host, `cat ${override}`)).toBe('0: [Unit] ');
+  });
+
+  test('fails for a unit that exits at once, and works after its repair', async () => {
+    const [host, other] = await ownerAndStandbys();
+    const typo = '/run/systemd/system/other.service.d/typo.conf';
+    await leaveAlone(host);
+    await status(host).toContain('has paused');
+    await host.writeFile(typo, '[Service]\nExecStart=\nExecStart=sh -c "sleep 0.1; false"\n');
+    expect(await type(host, 'systemctl daemon-reload; holdfast run-here other --yes')).toMatch(
+      /^69: .*other.service has exited/,
+    );
+    await status(host).toContain(' other stopped here ');
+    expect(
+      await type(host, `rm ${typo}; systemctl daemon-reload; holdfast run-here other --yes`),
+    ).toMatch(/^0: /);
+    await expectTakeOver(host, await runHere(host), [other]);
   });
 
   test('works where holdfast was killed in a pause', async () => {
