@@ -1,5 +1,5 @@
 # Two nodes that run resources, and a small third one that only votes.
-# On both: apt install samba postfix; systemctl disable --now smbd postfix
+# On both: apt install samba postfix; systemctl stop smbd postfix
 cluster: office
 
 nodes:

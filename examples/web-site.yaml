@@ -7,7 +7,7 @@ resources:
     agent: address
     with: { ip: 192.0.2.100/24 } # a free address of your network
   web:
-    # The unit of the package nginx. The cluster starts it: systemctl disable --now nginx
+    # The unit of the package nginx. The cluster starts it, so stop it first: systemctl stop nginx
     agent: systemd:nginx
     # The nodes ask whether it answers at the floating address: docs/concepts/health.md
     health: http
