@@ -33,7 +33,19 @@ const playbook = `- hosts: localhost
 `;
 const exporter = `[Unit]\nRequires=redis-server.service\nAfter=redis-server.service
 [Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n`;
-const packages = ['redis-server', 'ansible-core', 'python3-apt'];
+const packages = ['redis-server', 'ansible-core', 'python3-apt', 'certbot', 'pebble'];
+const pebble = {
+  listenAddress: '127.0.0.1:14000',
+  certificate: '/srv/ca.pem',
+  privateKey: '/srv/ca.key',
+  httpPort: 80,
+  tlsPort: 443,
+};
+const startPebble = `echo 127.0.0.1 shop.example >>/etc/hosts
+openssl req -x509 -newkey ed25519 -nodes -keyout /srv/ca.key -out /srv/ca.pem -subj /CN=ca -addext subjectAltName=IP:127.0.0.1
+systemd-run -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 -E PEBBLE_AUTHZREUSE=0 pebble -config /srv/pebble.json
+curl -fsS --cacert /srv/ca.pem --retry 20 --retry-delay 1 --retry-connrefused https://${pebble.listenAddress}/dir`;
+const certbot = `REQUESTS_CA_BUNDLE=/srv/ca.pem certbot -n --server https://${pebble.listenAddress}/dir`;
 const soon = { timeout: 60_000, interval: 500 };
 
 describe.each(debianReleases)('systemctl on %s', (release) => {
@@ -70,6 +82,19 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
   });
   afterAll(() => cluster?.down());
 
+  test('a new resource gets a warning about its enabled unit only below feature level 28', async () => {
+    const create = 'holdfast resource create early systemd:early --dry-run';
+    await alpha.writeFile(
+      '/etc/systemd/system/early.service',
+      exporter.slice(exporter.indexOf('[Service]')),
+    );
+    await sh(alpha, 'systemctl enable early; holdfast cluster upgrade --level 27 --yes');
+    const before = await says(alpha, create);
+    await sh(alpha, 'holdfast cluster upgrade --finish');
+    expect(before).toContain('early.service is enabled');
+    expect(await says(alpha, create)).not.toContain('enabled');
+  });
+
   test('a restore works, even with a restart of holdfast and a failed start in the middle', async () => {
     await sh(
       alpha,
@@ -81,7 +106,7 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     for (const line of [
       'holdfast why db',
       'holdfast events',
-      'holdfast resource start db',
+      'holdfast apply -f /srv/cluster.yaml --wait',
       'systemctl status redis-server',
     ])
       await expect.poll(() => says(alpha, line), soon).toContain('db was stopped by hand on alpha');
@@ -114,19 +139,67 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     await shows(/ db running alpha /);
   });
 
-  test('the warm standby takes the address while a hook uses the port, twice', async () => {
-    for (const _ of [1, 2]) {
-      const owner = await cluster.activeHost();
-      await sh(owner, 'systemctl stop nginx');
-      expect(await cluster.activeHost()).not.toBe(owner);
-      await sh(owner, 'timeout 3 python3 -m http.server 80 || [ $? = 124 ]; systemctl start nginx');
+  test('a stop during a restart of the agent holds, and a crash just after the start is repaired', async () => {
+    await sh(
+      alpha,
+      `agent=$(pgrep -P "$(systemctl show -P MainPID holdfast)" -f agent)
+      kill -STOP $agent; systemctl stop redis-server; kill -KILL $agent`,
+    );
+    await shows(/ db stopped by hand alpha /);
+    expect(await failures()).toEqual([]);
+    await sh(alpha, 'systemctl start redis-server; systemctl kill --signal=KILL redis-server');
+    await expect.poll(failures, soon).toHaveLength(1);
+    await shows(/ db running alpha /);
+    await sh(alpha, 'holdfast resource cleanup db --wait');
+  });
+
+  test('resource start ends a hold from any node, and says why it cannot', async () => {
+    const typed = (line: string) => says(beta, `holdfast resource ${line} 2>&1; echo exit $?`);
+    await sh(alpha, 'systemctl stop redis-server');
+    await shows(/ db stopped by hand alpha /);
+    expect(await typed('move db alpha')).toMatch(/stopped by hand on alpha.* exit 113$/);
+    expect(await typed('start db --dry-run')).toMatch(/start db on alpha exit 0$/);
+    await mistype(alpha);
+    expect(await typed('start db --wait')).toMatch(/did not start on alpha.* exit 113$/);
+    await correct(alpha);
+    await sh(alpha, 'systemctl mask redis-server');
+    expect(await typed('start db')).toMatch(/systemctl unmask redis-server.* exit 113$/);
+    await shows(/systemctl unmask redis-server.service && systemctl start/);
+    await sh(alpha, 'systemctl unmask redis-server');
+    expect(await typed('start db --wait')).toBe('db is started exit 0');
+    expect([await runs(alpha), await failures()]).toEqual([true, []]);
+  });
+
+  test('certbot gets and renews a certificate with stop and start hooks, while the warm standby serves', async () => {
+    await alpha.writeFile('/srv/pebble.json', JSON.stringify({ pebble }));
+    await sh(alpha, startPebble);
+    const hooks = `--pre-hook 'systemctl stop nginx' --post-hook 'systemctl start nginx'`;
+    const certificates = new Set();
+    for (const verb of [
+      `certonly --standalone -d shop.example --agree-tos --register-unsafely-without-email ${hooks}`,
+      'renew --force-renewal --no-random-sleep-on-renew',
+    ]) {
+      await sh(alpha, `holdfast resource move site alpha --wait; ${certbot} ${verb}`);
+      certificates.add(await sh(alpha, 'cat /etc/letsencrypt/live/shop.example/cert.pem'));
+      expect((await cluster.activeHost()).name).toBe('beta');
       await shows(/ web running /);
     }
+    expect([certificates.size, await runs(alpha, 'nginx'), await failures()]).toEqual([
+      2,
+      true,
+      [],
+    ]);
+  });
+
+  test('the address goes to the first copy that is started, and resource start leaves that copy alone', async () => {
     for (const host of [alpha, beta]) await sh(host, 'systemctl stop nginx');
     await shows(/ site stopped by hand /);
     await sh(beta, 'systemctl start nginx');
     expect(await cluster.activeHost()).toBe(beta);
-    await sh(alpha, 'systemctl start nginx');
+    const pid = await sh(beta, 'systemctl show -P MainPID nginx');
+    await sh(beta, 'holdfast resource start site --wait');
+    expect(await runs(alpha, 'nginx')).toBe(true);
+    expect(await sh(beta, 'systemctl show -P MainPID nginx')).toBe(pid);
     expect(await failures()).toEqual([]);
   });
 
@@ -180,6 +253,23 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     }
     expect([await runs(alpha), await runs(beta), await failures()]).toEqual([true, false, []]);
     expect(await says(beta, 'systemctl status redis-server')).toContain('because it runs on alpha');
+  });
+
+  test('a client of a socket on a standby closes the socket without a failure', async () => {
+    await beta.writeFile(
+      '/run/systemd/system/door.socket',
+      '[Socket]\nListenStream=127.0.0.1:7000\nService=redis-server.service\n',
+    );
+    await sh(
+      beta,
+      'systemctl daemon-reload; systemctl start door.socket; systemctl start redis-server',
+    );
+    expect(await runs(beta, 'door.socket')).toBe(true);
+    await sh(beta, '! curl -m 20 http://127.0.0.1:7000/');
+    expect(await says(beta, 'systemctl is-active door.socket redis-server')).toBe(
+      'inactive inactive',
+    );
+    await sh(beta, 'rm /run/systemd/system/door.socket; systemctl daemon-reload');
   });
 
   test('a unit that requires the service waits on a standby, even at boot, and starts with the service', async () => {

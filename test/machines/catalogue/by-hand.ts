@@ -1,4 +1,5 @@
 /** What administrators, packages and the boot do to the units, on the owner and on a standby. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { script } from '../../kernels/script.ts';
 import type { Host } from '../../lab/host.ts';
@@ -7,6 +8,7 @@ import type { CatalogueCluster } from './catalogue-cluster.ts';
 import type { CatalogueEvent } from './events.ts';
 import { inRelease, type Row } from './row.ts';
 import { servers } from './servers.ts';
+import { addressOf } from './table.ts';
 import type { Trial } from './trial.ts';
 
 /** Longer than the interval of a monitor, so each unit is checked while it is stopped. */
@@ -35,6 +37,7 @@ export const stopByHand: CatalogueEvent = {
     const rows = cluster.rows.filter((row) => unitsOf(cluster, [row]).length > 0);
     const systemctl = (host: Host, verb: string): Promise<string> =>
       host.execOrThrow(['systemctl', verb, ...unitsOf(cluster)], slowly);
+    const value = await writeData(cluster);
     await systemctl(owner, 'stop');
     // systemd does not start a socket again while its service runs.
     const triggered = `$(systemctl show -P Triggers ${unitsOf(cluster).join(' ')})`;
@@ -46,7 +49,7 @@ export const stopByHand: CatalogueEvent = {
     await systemctl(successor, 'stop');
     await systemctl(owner, 'start');
     if (missing.size > 0) throw new Error(`status does not report the stop of ${[...missing]}`);
-    await checkUndisturbed(trial);
+    await checkUndisturbed(trial, value);
   },
 };
 
@@ -60,8 +63,9 @@ export const reinstall: CatalogueEvent = {
       .flatMap((row) => row.serverPackages ?? inRelease(row.packages ?? [], release).slice(0, 1));
     if (packages.length === 0) return;
     const argv = ['sh', '-c', reinstallation, 'sh', ...packages];
+    const value = await writeData(trial.cluster);
     await Promise.all(nodes.map((node) => node.execOrThrow(argv, slowly)));
-    await checkUndisturbed(trial);
+    await checkUndisturbed(trial, value);
   },
 };
 
@@ -77,10 +81,11 @@ export const boot: CatalogueEvent = {
         { update-rc.d -f $unit remove; systemctl enable $unit; }
     done; systemctl daemon-reload`;
     await Promise.all(cluster.nodes.map((node) => script(node, enable)));
+    const value = await writeData(cluster);
     await trial.powerOff(successor);
     await trial.recover();
     await checkNeverStarted(successor, cluster);
-    await checkUndisturbed(trial);
+    await checkUndisturbed(trial, value);
   },
 };
 
@@ -101,9 +106,29 @@ async function checkAll(
   if (wrong.length > 0) throw new Error(`${host.name} has started ${wrong}`);
 }
 
-async function checkUndisturbed(trial: Trial): Promise<void> {
+/** Stores a new value in each server that keeps data, and returns it. */
+async function writeData(cluster: CatalogueCluster): Promise<string> {
+  const value = `note${Date.now()}`;
+  for (const row of cluster.rows) if (row.data) await asClient(cluster, row, row.data.write, value);
+  return value;
+}
+
+function asClient(
+  { pc }: CatalogueCluster,
+  row: Row,
+  line: string,
+  value: string,
+): Promise<string> {
+  return pc.execOrThrow(['sh', '-c', line], { env: { IP: addressOf(row), VALUE: value } });
+}
+
+async function checkUndisturbed(trial: Trial, value: string): Promise<void> {
   const { cluster, owner } = trial;
   await trial.served('afterwards', owner);
+  for (const row of cluster.rows) {
+    if (row.data && !(await asClient(cluster, row, row.data.read, value)).includes(value))
+      throw new Error(`${row.name} has lost its data`);
+  }
   await until('nothing is stopped by hand', async () => (await heldIn(cluster)).size === 0, 30_000);
   const { failures } = JSON.parse(await cluster.command('status', '--json')).status.facts;
   if (failures.length > 0) throw new Error(`failures were counted: ${JSON.stringify(failures)}`);

@@ -31,6 +31,8 @@ export interface Row {
   readonly leaseClass: ByRelease<ClassKind>;
   /** A line of sh(1) on the client's machine that succeeds if the service works. */
   readonly client?: string;
+  /** Lines like `client` for a server that keeps data on its disk: `write` stores `$VALUE`, and `read` prints it. */
+  readonly data?: { readonly write: string; readonly read: string };
   /** A TCP port at which the server also listens on the node's own address. */
   readonly port?: number;
   /** Matches the command lines of the server's processes. */

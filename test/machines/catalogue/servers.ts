@@ -17,6 +17,10 @@ export const servers: readonly Row[] = [
     resource: unit('postgresql'),
     leaseClass: 'pause',
     client: `psql -h $IP -p 5432 -U postgres -c 'select txid_current()'`,
+    data: {
+      write: `psql -h $IP -p 5432 -U postgres -c "create table if not exists notes (note text); insert into notes values ('$VALUE')"`,
+      read: `psql -h $IP -p 5432 -U postgres -c 'table notes'`,
+    },
     port: 5432,
     server: /^(?:\S+\/bin\/postgres -D|postgres: )/,
     keepsProcesses: true,
@@ -26,10 +30,15 @@ export const servers: readonly Row[] = [
     title: 'MariaDB',
     packages: ['mariadb-server'],
     setUp: `echo "create user if not exists shop identified by 'shop';" >/etc/mysql/lab.sql
+      echo 'grant all on shop.* to shop;' >>/etc/mysql/lab.sql
       printf '[mysqld]\\nbind-address=0.0.0.0\\nskip-name-resolve\\ninit-file=/etc/mysql/lab.sql\\n' >/etc/mysql/mariadb.conf.d/99-lab.cnf`,
     resource: unit('mariadb'),
     leaseClass: 'pause',
     client: `mariadb -h $IP -u shop -pshop -e 'select 1'`,
+    data: {
+      write: `mariadb -h $IP -u shop -pshop -e "create database if not exists shop; create or replace table shop.notes as select '$VALUE' as note"`,
+      read: `mariadb -h $IP -u shop -pshop -e 'select * from shop.notes'`,
+    },
     port: 3306,
     server: /^\/usr\/sbin\/mariadbd$/,
     keepsProcesses: true,
@@ -42,6 +51,7 @@ export const servers: readonly Row[] = [
     resource: unit('redis-server'),
     leaseClass: 'pause',
     client: 'redis-cli -h $IP set key value | grep -x OK',
+    data: { write: 'redis-cli -h $IP set note $VALUE', read: 'redis-cli -h $IP get note' },
     port: 6379,
     server: /^\/usr\/bin\/redis-server /,
     keepsProcesses: true,
@@ -65,6 +75,10 @@ export const servers: readonly Row[] = [
     resource: unit('mosquitto'),
     leaseClass: 'pause',
     client: 'mosquitto_pub -h $IP -q 1 -t door -m open',
+    data: {
+      write: 'mosquitto_pub -h $IP -q 1 -t note -r -m $VALUE',
+      read: 'mosquitto_sub -h $IP -t note -C 1 -W 10',
+    },
     port: 1883,
     server: /^\/usr\/sbin\/mosquitto /,
   },
@@ -76,6 +90,11 @@ export const servers: readonly Row[] = [
     resource: unit('rabbitmq-server'),
     leaseClass: 'pause',
     client: 'amqp-declare-queue --url amqp://$IP --durable -q orders',
+    data: {
+      write:
+        'amqp-declare-queue --url amqp://$IP --durable -q $VALUE && amqp-publish --url amqp://$IP -p -r $VALUE -b $VALUE',
+      read: 'amqp-get --url amqp://$IP -q $VALUE',
+    },
     port: 5672,
     server: /^\S+\/beam\.smp .* -s rabbit boot/,
   },
@@ -101,6 +120,10 @@ export const servers: readonly Row[] = [
     resource: unit('dovecot'),
     leaseClass: 'pause',
     client: 'curl -sSk -u reader:letters imaps://$IP/ | grep INBOX',
+    data: {
+      write: 'curl -sSk -u reader:letters imaps://$IP/ -X "CREATE $VALUE"',
+      read: 'curl -sSk -u reader:letters imaps://$IP/',
+    },
     port: 993,
     server: /^(?:\/usr\/sbin\/dovecot |dovecot\/)/,
   },
