@@ -70,6 +70,8 @@ function armingProblems(status: StatusReport, { unarmed }: Disarmed): readonly S
 export function outsideProblems(status: StatusReport): readonly StatusProblem[] {
   const { members, level } = status.facts;
   const left = unreportedRuns(status.facts).filter((run) => {
+    // In maintenance no node would take over anyway.
+    if (status.facts.released?.includes(primitiveOf(run.instance))) return false;
     const member = members.find(({ node }) => node === run.node);
     if (isExclusive(run.instance) && isLeftRunning(run, member, level)) return true;
     return !mayRunTwice(status, primitiveOf(run.instance), level);

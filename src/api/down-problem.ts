@@ -5,6 +5,7 @@ import { kindOf } from '../model/kinds/kinds.ts';
 import { mustRunOnce } from '../model/lease/outlasting.ts';
 import { settingsOf } from '../model/resources/resource-settings.ts';
 import { primitivesOf } from '../model/resources/resources.ts';
+import { unreportedRuns } from '../model/runs/run-record.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
 import { goneForGood } from './partner-problems.ts';
@@ -45,7 +46,9 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     const text = `${node} was down when ${status.self} last had a quorum; it may have joined the others since`;
     return problem('critical', 'node-lost', node, text, look);
   }
-  if (proof === 'lease' && status.facts.disarmed?.unarmed.includes(node)) {
+  const isReleased =
+    status.options.maintenance && unreportedRuns(status.facts).some((it) => it.node === node);
+  if (proof === 'lease' && (isReleased || status.facts.disarmed?.unarmed.includes(node))) {
     return said('. If it is only cut off, its resources keep running', look);
   }
   if (proof === 'fencing' || proof === 'confirmed') {

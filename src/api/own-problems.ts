@@ -35,9 +35,13 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
     return [problem('note', 'lease-awaited', self, text)];
   }
-  if (facts.disarmed?.unarmed.includes(self) && !facts.disarmed.holding.includes(self)) {
+  const isDisarmed =
+    facts.disarmed?.unarmed.includes(self) && !facts.disarmed.holding.includes(self);
+  const isBound = (it: InstanceStatus): boolean =>
+    it.node === self && (it.assignment ?? it.outside?.isPending) !== undefined;
+  if (isDisarmed || (options.maintenance && facts.released && !facts.instances.some(isBound))) {
     if (silentVoter(status) !== undefined) return []; // Nothing stops, and the cause is a problem itself.
-    const text = `${self} has lost its lease, and keeps its resources because the cluster is disarmed: too few voters receive its heartbeats`;
+    const text = `${self} has lost its lease, and keeps its resources because the cluster is ${isDisarmed ? 'disarmed' : 'in maintenance'}: too few voters receive its heartbeats`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }
   const own = facts.instances.filter(

@@ -11,7 +11,8 @@ import { problem, type StatusProblem } from './status-problem.ts';
 export function missingPartner(status: StatusReport): NodeId | undefined {
   const { pair, peers, facts, interim } = status;
   if (pair === undefined || peers.some(({ heard }) => heard)) return undefined;
-  if (facts.disarmed !== undefined) return undefined;
+  if (facts.disarmed !== undefined || (status.options.maintenance && facts.released))
+    return undefined;
   if (interim !== undefined) return pair.partner;
   const presence = facts.members.find(({ node }) => node === pair.partner)?.presence;
   const isAway = presence === 'lost' || presence === 'down';

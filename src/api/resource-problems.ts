@@ -14,7 +14,8 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../model/ids.ts';
-import { unitOf } from '../model/kinds/kinds.ts';
+import { fullUnitOf, unitOf } from '../model/kinds/kinds.ts';
+import { isReleasedAndDown } from '../model/lease/released.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
@@ -22,7 +23,7 @@ import { reasonText } from '../model/reason-text.ts';
 import { heldStops } from '../model/resources/by-hand.ts';
 import { unfitCopies } from '../model/resources/fitness.ts';
 import { chainTo, settingsOf } from '../model/resources/resource-settings.ts';
-import { primitivesOf } from '../model/resources/resources.ts';
+import { primitiveById, primitivesOf } from '../model/resources/resources.ts';
 import { unboundServers } from '../model/resources/warm-standby.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import {
@@ -128,6 +129,7 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
     return [problem('warning', 'resource-degraded', instance, text, next)];
   }
   if (failed === undefined) return runsTwice(item, status) ? [startedOutside(item, status)] : [];
+  if (isReleasedAndDown(item)) return [releasedAndDown(item, status)];
   if (item.assignment === undefined && runningCodes.includes(failed.exitCode)) {
     return [startedOutside(item, status)];
   }
@@ -136,6 +138,16 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   const text = `${what} on ${node}: ${shownFailure(failed.reason)}`;
   const next = repairCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
   return [problem('critical', 'resource-failed', instance, text, next)];
+}
+
+function releasedAndDown({ instance, node }: InstanceStatus, status: StatusReport): StatusProblem {
+  const id = primitiveOf(instance);
+  const agent = primitiveById(status, id)?.agent;
+  const unit = agent && fullUnitOf(agent);
+  const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
+  const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
+  const isServed = workingCopies(id, status.facts).length > 0;
+  return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);
 }
 
 /** Whether an instance that the cluster does not own is known to run on another node too. */

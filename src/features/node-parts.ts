@@ -24,4 +24,5 @@ export { featureNode as rebalance } from './rebalance/node.ts';
 export { featureNode as secrets } from './secrets/node.ts';
 export { featureNode as services } from './services/node.ts';
 export { featureNode as sites } from './sites/node.ts';
+export { featureNode as starts } from './starts/node.ts';
 export { featureNode as tasks } from './tasks/node.ts';

@@ -1,4 +1,5 @@
 import { assert } from '../base/assert.ts';
+import { assumeAdoption } from '../core/store/armed-copy.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import { nextOrders } from '../core/transition/next-orders.ts';
 import type { Command, NewOrder } from '../model/command.ts';
@@ -41,7 +42,10 @@ export class DryRun {
 
   apply(command: Unstamped<Command>): Outcome {
     const stamped = { ...command, atMs: this.wallMs } as Command;
-    return this.state.apply(stamped, this.state.index + 1);
+    const mayAdopt = command.kind === 'configure' || command.kind === 'refresh';
+    const outcome = this.state.apply(stamped, this.state.index + 1);
+    if (mayAdopt && this.state.hasOutside) assumeAdoption(this.state, this.wallMs);
+    return outcome;
   }
 
   /** Whether anything follows from a plan, or is under way. */

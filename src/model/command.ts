@@ -5,6 +5,7 @@ import type { HealthCommand } from './health/health-status.ts';
 import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { DisarmCommand } from './lease/disarmed.ts';
 import type { HazardsCommand } from './lease/hazards.ts';
+import type { ReleaseCommand } from './lease/released.ts';
 import type { DataStatus } from './local-data/data-status.ts';
 import type { Eviction } from './nodes/eviction.ts';
 import type { BehindCause } from './nodes/progress.ts';
@@ -151,6 +152,8 @@ type CoreCommand =
       readonly node: NodeId;
       readonly incarnation: number;
       readonly on: boolean;
+      /** What maintenance has released keeps running. Since feature level 28. */
+      readonly keepsReleased?: true | undefined;
     }
   /** Stops everything on all nodes, or lets it start again. */
   | {
@@ -366,6 +369,7 @@ type CoreCommand =
   | HazardsCommand
   /** Since feature level 16. */
   | DisarmCommand
+  | ReleaseCommand
   /** A node has repaired a resource without a restart, such as an address that was deleted. For the history only. */
   | {
       readonly kind: 'mended';

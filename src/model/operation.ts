@@ -47,6 +47,8 @@ export interface Operation {
   readonly mayOverlap?: boolean;
   /** For a start of an address: another member has just removed it. */
   readonly isHandedOver?: boolean;
+  /** For a release: the cluster stays armed, and must be able to take the instance back without a restart. */
+  readonly isForMaintenance?: true;
   /**
    * For a copy that a lost lease only demotes: outside the gate, where the heart can end it by itself all the same; inside,
    * where it cannot.
@@ -93,7 +95,7 @@ export interface OperationResult {
   readonly isStoppedByHand?: true | undefined;
   /** For a start, and for a probe that finds it running. */
   readonly data?: DataAnswer | undefined;
-  /** For a probe with `seeks`: it runs, and something else has started it. */
+  /** For a probe with `seeks`: it runs, and something else has started it. Or it is a released unit that is down. */
   readonly outside?: Outside | undefined;
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;

@@ -19,7 +19,7 @@ interface FailedOperation {
 /** Why something was decided. One renderer (`reason-text.ts`) makes the sentence. */
 export type Reason =
   | { readonly rule: 'new-member'; readonly node: NodeId }
-  /** `isRestored`: it is in maintenance or unmanaged, and the end of a lease has stopped it. */
+  /** `isRestored`: only in the events of releases up to feature level 27, for a start after the end of a lease. */
   | { readonly rule: 'should-run'; readonly resource: ResourceId; readonly isRestored?: true }
   | { readonly rule: 'intended-stop'; readonly resource: ResourceId }
   | { readonly rule: 'removed'; readonly resource: ResourceId }

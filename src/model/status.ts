@@ -56,6 +56,8 @@ export interface ClusterStatus {
   readonly halt?: HaltStatus | undefined;
   /** Set while the end of a lease may stop nothing. Since feature level 16. */
   readonly disarmed?: Disarmed | undefined;
+  /** The primitives whose runs maintenance releases from the lease; undefined: none. Since feature level 28. */
+  readonly released?: readonly ResourceId[] | undefined;
 }
 
 /** A lost lease has stopped it while it was in maintenance or unmanaged. */
@@ -145,6 +147,10 @@ export interface MemberStatus {
   readonly behind?: Behind | undefined;
   /** It is still a member, and some of its instances have `isGivenUp`. Since feature level 18. */
   readonly isSilent?: true | undefined;
+  /** It went away during a maintenance, so a person may have started something on it unseen. Since feature level 28. */
+  readonly isUnseen?: true | undefined;
+  /** The released primitives that keep running although it leaves. Since feature level 28. */
+  readonly leavesRunning?: readonly ResourceId[] | undefined;
   /** R20: the lease of this incarnation ends, or has ended, because the node cannot work. Since feature level 14. */
   readonly evicted?: Eviction | undefined;
   /** The member's program only votes, also for other clusters, so its role is always `witness`. Since feature level 11. */
@@ -199,6 +205,8 @@ export interface InstanceStatus {
   readonly unfit?: Unfit | undefined;
   /** It is not under the lease. With an assignment, its node is taking it over. Since feature level 16. */
   readonly outside?: Outside | undefined;
+  /** Why its node could not release it for the present maintenance. Since feature level 28. */
+  readonly keepsLease?: string | undefined;
   /** Its processes are frozen. Only a node without a lease says that, of its own instances. */
   readonly isPaused?: true;
   /** H7: its node is lost, and nothing has happened since that would keep its paused processes from continuing. Since feature level 18. */

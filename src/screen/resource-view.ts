@@ -7,6 +7,7 @@ import { sortedTexts } from '../base/order.ts';
 import { agentName } from '../model/agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
+import { isReleasedAndDown } from '../model/lease/released.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resources/resource-settings.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../model/resources/warm-standby.ts';
 import { concernedBy } from '../model/runs/rivals.ts';
@@ -239,10 +240,14 @@ function stateOf(
   if (orders.some(({ action }) => action === 'start')) return 'starting';
   if (orders.some(({ action }) => action === 'stop')) return 'stopping';
   const started = known.filter(({ role }) => role !== 'stopped');
-  if (started.some(({ failed }) => failed !== undefined)) return 'failed';
+  if (started.some(hasFailed)) return 'failed';
   if (started.length > 0) return started.every(works) ? 'running' : 'stopped';
   if (mayRunElsewhere) return 'unknown';
-  return facts.some(({ failed }) => failed !== undefined) ? 'failed' : 'stopped';
+  return facts.some(hasFailed) ? 'failed' : 'stopped';
+}
+
+function hasFailed(status: InstanceStatus): boolean {
+  return status.failed !== undefined && !isReleasedAndDown(status);
 }
 
 /** The states from worst to best: a group or clone is as bad as its worst part. */

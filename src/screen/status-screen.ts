@@ -7,10 +7,12 @@ import type { StatusReport } from '../api/requests.ts';
 import { nodesInReach, seenStatus } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
+import { resourceId } from '../model/ids.ts';
 import { highestLoad, loadText } from '../model/nodes/load.ts';
 import { patienceCause, secondsText } from '../model/patience/patience-text.ts';
 import { MESH_NODES_MAX } from '../model/quorum/cluster-size.ts';
 import { counted, listText } from '../model/reason-text.ts';
+import { settingsOf } from '../model/resources/resource-settings.ts';
 import { spanText } from '../model/text/duration.ts';
 import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
@@ -263,8 +265,11 @@ function featureLines(status: StatusReport, { width, paint }: Screen): readonly 
 }
 
 /** One line for the nodes that have the same wait and cause; without `--all` only the longest waits. */
-function patienceLines({ patience = [], facts }: StatusReport, screen: Screen): readonly string[] {
-  if (facts.disarmed !== undefined) return [];
+function patienceLines(
+  { patience = [], facts, options }: StatusReport,
+  screen: Screen,
+): readonly string[] {
+  if (facts.disarmed !== undefined || options.maintenance) return [];
   const alike = Map.groupBy(
     patience.toSorted((a, b) => b.ms - a.ms),
     (it) => `${secondsText(it.ms)}, because ${patienceCause(it)}`,
@@ -381,11 +386,12 @@ export function resourceTable(status: StatusReport, views: readonly ResourceView
 function resourceRow(status: StatusReport, view: ResourceView): Row {
   const odd = view.state === 'stopped' && !view.stoppedByWish && !status.options.maintenance;
   const state = stateText(view);
+  const mode = settingsOf(status, resourceId(view.name)).maintenance ? 'maintenance' : 'unmanaged';
   const mood = odd ? 'bad' : view.lacksPrimary ? 'warn' : resourceMoods[view.state];
   return [
     '  '.repeat(view.depth) + view.name,
     // Maintenance of all is said once, above.
-    { text: view.managed || status.options.maintenance ? state : `${state} (unmanaged)`, mood },
+    { text: view.managed || status.options.maintenance ? state : `${state} (${mode})`, mood },
     placesText(view, ' '),
     view.sinceMs === undefined || view.sinceMs <= 0 ? '-' : spanText(status.wallMs - view.sinceMs),
     view.agent ?? view.kind,

@@ -30,7 +30,11 @@ class Operations extends Observer {
   readonly done: string[] = [];
 
   override onNodeEffect(host: number, effect: NodeEffect): void {
-    if (effect.kind !== 'operate' || effect.operation.action === 'monitor') return;
+    if (
+      effect.kind !== 'operate' ||
+      ['monitor', 'release', 'adopt'].includes(effect.operation.action)
+    )
+      return;
     const { action, instance } = effect.operation;
     this.done.push(`${action} ${instance} on ${hostNames[host]}`);
   }

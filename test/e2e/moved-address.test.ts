@@ -82,11 +82,17 @@ describe('an address that a person changes in maintenance', () => {
     expect(await holders()).toEqual([to.name]);
   });
 
-  it('is restored if no other node gets it', async () => {
-    const { from, since } = await begin();
+  it('stays deleted through a lost lease, and returns at the end', async () => {
+    const { from } = await begin();
     await change(from, 'del');
-    const kinds = async () => (await cluster.events(from, since)).map(({ what }) => what.kind);
-    await expect.poll(kinds, { timeout: 15_000 }).toContain('mended');
+    await untilOn();
+    const hasLease = async () => (await cluster.status(from))?.lease.standing;
+    await cluster.lab.partition(cluster.lab.hosts.map(({ name }) => [name]));
+    await expect.poll(hasLease, { timeout: 20_000 }).toBe(false);
+    await cluster.lab.heal();
+    await expect.poll(hasLease, { timeout: 20_000 }).toBe(true);
+    await holdfast(from, ['wait', '--timeout', '30s']);
+    expect(await holders()).toEqual([]);
     await end(from);
     expect(await holders()).toEqual([from.name]);
   });

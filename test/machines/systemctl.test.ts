@@ -204,8 +204,7 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
   });
 
   test.each([
-    ['maintenance on', 'maintenance off'],
-    ['resource maintenance db', 'resource maintenance db --off'],
+    ['node maintenance alpha', 'node online alpha'],
     ['resource unmanage db', 'resource manage db'],
   ])(
     'after `%s`, only the owner can start a unit that was stopped or has failed',

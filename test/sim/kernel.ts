@@ -69,6 +69,8 @@ export class HostKernel {
   readonly paused: Map<number, PausedStep[]> = new Map();
   readonly things: Map<InstanceId, RunningThing> = new Map();
   readonly addresses: Map<InstanceId, KernelAddress> = new Map();
+  /** The units that maintenance has released here, so that a person can start them without asking. */
+  readonly releasedUnits: Set<string> = new Set();
   /** Address commands are carried out one after the other. */
   commandsUntilMs = 0;
 

@@ -330,6 +330,7 @@ export class ResourceRunner {
     if (gate !== undefined && !this.#world.kernel(this.#host).isOpen(gate)) return undefined;
     const acts = outcome !== 'fail' && outcome !== 'lie';
     const error = outcome === 'fail' || outcome === 'fail-late';
+    if (!error) this.#tie(operation, instance);
     switch (action) {
       case 'start':
         if (acts) this.#start(operation, gate);
@@ -359,6 +360,15 @@ export class ResourceRunner {
       default:
         return 0;
     }
+  }
+
+  /** What an operation does to the drop-in of a unit. */
+  #tie({ agent, action, seeks, isForMaintenance }: Operation, name: InstanceId): void {
+    if (agent.kind !== 'systemd') return;
+    const { releasedUnits } = this.#world.kernel(this.#host);
+    if (isForMaintenance) releasedUnits.add(agent.unit);
+    else if (action !== 'monitor' || !(seeks?.keepsUnit || this.#isThere(name)))
+      releasedUnits.delete(agent.unit);
   }
 
   #start(operation: Operation, gate: number | undefined): void {
@@ -486,7 +496,10 @@ export class ResourceRunner {
     const [kernel, name] = [this.#world.kernel(this.#host), this.#found(running.operation)];
     const isOfOther = (kernel.item(name)?.owner ?? instance) !== instance;
     const isOutside = seeks?.isDisarmed || (seeks && (isOfOther || kernel.isOutside(name)));
-    const found = action === 'monitor' && works && isOutside ? { outside: {} } : {};
+    const { agent } = running.operation;
+    const mayStart =
+      exitCode === 7 && agent.kind === 'systemd' && kernel.releasedUnits.has(agent.unit);
+    const found = action === 'monitor' && ((works && isOutside) || mayStart) ? { outside: {} } : {};
     const durationMs = Math.round(this.#now() - running.startedMs);
     this.#outlets.done(id, {
       status,

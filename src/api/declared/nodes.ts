@@ -31,6 +31,13 @@ export const nodeRequests = {
   leave: {
     route: 'POST /v1/leave',
     role: 'admin',
+    args: {
+      keepReleased: {
+        type: 'flag',
+        optional: true,
+        means: 'leave the resources running that are in maintenance',
+      },
+    },
     text: (): string => 'shut this node down',
     means: '`done`; only root can start the node again',
   },

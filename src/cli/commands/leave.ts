@@ -1,12 +1,16 @@
 import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
 import { harmWarnings, withoutNode } from '../changes/guarded.ts';
 import { previewCommand } from '../changes/preview.ts';
+import { switchFlag } from '../flags.ts';
 import { checkDataOn } from '../nodes/check-data.ts';
 import { waitUntilLeft } from '../waiting/wait-until-settled.ts';
 
 export default class Leave extends ChangeCommand {
   static override summary = 'Shut this node down in the cluster: its resources move away first.';
   static override examples: string[] = ['leave --wait'];
+  static override flags: { readonly 'keep-released': ReturnType<typeof switchFlag> } = {
+    'keep-released': switchFlag('leave the resources running that are in maintenance'),
+  };
 
   async run(): Promise<ChangeReport> {
     const { flags } = await this.parse(Leave);
@@ -17,8 +21,9 @@ export default class Leave extends ChangeCommand {
     this.doubt(checkDataOn(status, [node], true));
     const member = facts.members.find((item) => item.node === node);
     const changed = member?.presence === 'joined' && status.removedBy === undefined;
-    // A disarmed cluster leaves its services running.
-    if (changed && facts.disarmed === undefined)
+    const keeps = flags['keep-released'] && facts.released !== undefined;
+    const leavesAllRunning = facts.disarmed !== undefined || (keeps && status.options.maintenance);
+    if (changed && !leavesAllRunning)
       this.doubt(await harmWarnings(this.client, withoutNode(node, 'off')));
     const { index = 0, steps = [] } = !changed
       ? {}
@@ -28,8 +33,9 @@ export default class Leave extends ChangeCommand {
             node,
             incarnation: member.incarnation,
             on: true,
+            ...(keeps && { keepsReleased: true }),
           })
-        : { ...(await this.client.ask('leave', {})), steps: [] };
+        : { ...(await this.client.ask('leave', keeps ? { keepReleased: true } : {})), steps: [] };
     if (waitMs !== undefined && !dryRun) await waitUntilLeft(this.client, waitMs);
     const result = { changed, dryRun, index, plan: steps, status: undefined };
     const left = `${node} has left the cluster`;

@@ -17,7 +17,7 @@ class MaintenanceOn extends ChangeCommand {
   static override flags = {
     reason: text({ description: 'reason, shown by status', helpValue: 'TEXT' }),
     for: durationFlag('for', 'planned duration; after that, status reminds you, and --disarm ends'),
-    disarm: switchFlag('also keep resources running on a node that loses its lease'),
+    disarm: switchFlag('also close the watchdog, and let units start on any node'),
   };
 
   async run(): Promise<ChangeReport> {
@@ -48,13 +48,13 @@ class MaintenanceOn extends ChangeCommand {
       return after === before ? before : checkedText(after, 'the maintenance cannot be set');
     };
     const result = await changeConfig(this.client, 'maintenance on', edit, changeOptions(flags));
+    const { maintenanceNotes } = await import('../waiting/wait-for-maintenance.ts');
+    const notes = await maintenanceNotes(this.client, result, { isOn: true });
     const report = this.report(
       result,
       'the cluster is in maintenance: it changes nothing until `holdfast maintenance off`',
     );
-    this.log(
-      'note: a node that loses its lease, for example in a network failure, still pauses or stops its resources; they run again when it has a lease. To prevent that: holdfast maintenance on --disarm',
-    );
+    for (const note of notes) this.log(`note: ${note}`);
     return report;
   }
 }
@@ -80,7 +80,11 @@ class MaintenanceOff extends ChangeCommand {
       changeConfig(this.client, 'maintenance off', edit, options);
     const { endMaintenance } = await import('../nodes/disarm.ts');
     const result = await endMaintenance(this.client, end, changeOptions(flags));
-    return this.report(result, 'the cluster is not in maintenance');
+    const { maintenanceNotes } = await import('../waiting/wait-for-maintenance.ts');
+    const notes = await maintenanceNotes(this.client, result, { isOn: false });
+    const report = this.report(result, 'the cluster is not in maintenance');
+    for (const note of notes) this.log(`note: ${note}`);
+    return report;
   }
 }
 

@@ -322,7 +322,14 @@ class ResourceMaintenance extends ResourceCommand {
       !flags.off,
       options,
     );
-    return this.report(result, `${resource} is ${flags.off ? 'no longer ' : ''}in maintenance`);
+    const { maintenanceNotes } = await import('../waiting/wait-for-maintenance.ts');
+    const notes = await maintenanceNotes(this.client, result, { isOn: !flags.off, resource });
+    const report = this.report(
+      result,
+      `${resource} is ${flags.off ? 'no longer ' : ''}in maintenance`,
+    );
+    for (const note of notes) this.log(`note: ${note}`);
+    return report;
   }
 }
 

@@ -40,6 +40,17 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, services in [maintenance](../guides/maintenance.md) keep running if their node is cut off or holdfast is stopped. A lost node is fenced only when the maintenance of the cluster ends',
+        remedy:
+          'if a node dies in maintenance and has no fence device, run `holdfast fence confirm NODE`',
+      },
+      {
+        change:
+          'Until `--finish`, and with `node maintenance`, an address that you delete in maintenance returns even if you have added it on another node',
+        remedy: 'move it with `holdfast resource move`, or use `maintenance on --disarm`',
+      },
+      {
+        change:
           'A service that [cannot be paused safely](../concepts/protection.md#the-three-classes) is stopped when its node loses the lease',
         remedy:
           '`holdfast resource show` gives the reason, and `on-lease-lost: pause` overrides it',

@@ -1,5 +1,5 @@
 import type { ControlClient } from '../../client/control-client.ts';
-import { listText } from '../../model/reason-text.ts';
+import { listText, reasonText } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';
 import type { ChangeOptions, ChangeResult } from '../changes/change.ts';
 import { UpdateWatch } from '../waiting/update-watch.ts';
@@ -76,7 +76,8 @@ async function previewArming(client: ControlClient): Promise<ChangeResult> {
         : `${instance} on ${node} cannot be taken over: ${obstacle}`,
     ),
     ...[...actions, ...updated].map(
-      ({ action, instance, node }) => `${action} ${instance} on ${node}`,
+      (it) =>
+        `${it.action} ${it.instance} on ${it.node}${'blockedBy' in it && it.blockedBy ? `, but ${reasonText(it.blockedBy)}` : ''}`,
     ),
   ];
   return { changed: true, dryRun: true, index: 0, plan, status: undefined };

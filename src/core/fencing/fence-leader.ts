@@ -59,6 +59,8 @@ export interface FenceFacts {
   readonly fencing: FencingConfig;
   readonly status: FencingStatus;
   readonly members: readonly MemberStatus[];
+  /** In maintenance a lost node is fenced only on request. */
+  readonly sparesLost?: boolean;
   /** Failures on working nodes that must be fenced because of them. */
   readonly failures: readonly FencedFailure[];
   readonly self: NodeId;
@@ -112,7 +114,7 @@ export class FenceLeader implements Machine<FenceLeaderInput, FenceLeaderEffect>
     const { status, fencing, members, wallMs } = facts;
     const held = heldByStorm(status.requests, fencing, members, wallMs);
     const effects = [
-      ...this.#missing(facts, now),
+      ...(facts.sparesLost ? [] : this.#missing(facts, now)),
       ...this.#failed(facts, now),
       ...status.requests.flatMap((request) => {
         if (!held.includes(request)) return this.#request(request, facts, now);

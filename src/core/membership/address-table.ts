@@ -1,4 +1,5 @@
 import { addMs, type Instant } from '../../base/instant.ts';
+import type { InstanceId } from '../../model/ids.ts';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { HeartEffect } from './heart-machine.ts';
 import type { HeldAddress } from './heart-protocol.ts';
@@ -74,6 +75,13 @@ export class AddressTable {
   /** The addresses of a paused gate are gone, and only some return. */
   keepOnly(returns: (held: HeldAddress) => boolean): void {
     for (const held of this.#held) if (!held.keeps && !returns(held)) this.#drop(held);
+  }
+
+  /** Returns the addresses of an instance, which are neither renewed nor removed from now on. */
+  release(instance: InstanceId): readonly HeldAddress[] {
+    const own = this.#held.filter((held) => held.instance === instance);
+    for (const held of own) this.#drop(held);
+    return own;
   }
 
   /** Works also for an address that is not in the table: it may have been set earlier. */

@@ -66,6 +66,9 @@ export class AgentDialogue {
       case 'disarm':
         guard.arming.wantsDisarmed = message.on;
         break;
+      case 'release-run':
+        guard.arming.releaseOne(message.instance, guard.isRunning);
+        break;
       case 'put-down':
         guard.stopAll(now, message.sparesPause);
         break;

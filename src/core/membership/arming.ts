@@ -1,3 +1,4 @@
+import type { InstanceId } from '../../model/ids.ts';
 import type { AddressTable } from './address-table.ts';
 import type { HeartOutbox } from './heart-outbox.ts';
 import type { StopPlan } from './stop-plan.ts';
@@ -15,6 +16,8 @@ export class Arming {
   readonly #out: HeartOutbox;
   #state: 'armed' | 'releasing' | 'disarmed' = 'armed';
   #releaseError: string | undefined;
+  /** The instances whose addresses are being made permanent. The host answers in this order. */
+  readonly #single: InstanceId[] = [];
   /** What the agent has asked for last, until that is so. */
   wantsDisarmed: boolean | undefined;
 
@@ -48,7 +51,20 @@ export class Arming {
     this.#out.toAgent({ kind: 'disarmed', on, error: this.#releaseError });
   }
 
+  /** M2: a release is never put off, because the cluster may have adopted the instance again by then. */
+  releaseOne(instance: InstanceId, isOpen: boolean): void {
+    if (!isOpen || this.isDisarmed)
+      return this.#out.toAgent({ kind: 'released', instance, isRefused: true });
+    this.#single.push(instance);
+    this.#out.push({ kind: 'release-addresses', held: this.#guarded.addresses.release(instance) });
+  }
+
   released(error: string | undefined): void {
+    const instance = this.#single.shift();
+    if (instance !== undefined) {
+      this.#guarded.remember();
+      return this.#out.toAgent({ kind: 'released', instance, error });
+    }
     this.#state = 'disarmed';
     this.#releaseError = error;
     for (const keeps of [false, true]) this.#guarded.addresses.clear(keeps);

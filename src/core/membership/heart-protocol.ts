@@ -193,6 +193,8 @@ export type AgentToHeart =
   | { readonly kind: 'remove-address'; readonly request: number; readonly held: HeldAddress }
   /** A2, A3: the heart releases its addresses and stop plan, or ends that. Answered by `disarmed`. Since feature level 16. */
   | { readonly kind: 'disarm'; readonly on: boolean }
+  /** M2: the addresses of one instance become permanent. Answered by `released`. Since feature level 28. */
+  | { readonly kind: 'release-run'; readonly instance: InstanceId }
   /** R12: this node wants to join again: shut the gate, stop everything, then report `all-down`. `sparesPause`: H7. */
   | { readonly kind: 'put-down'; readonly sparesPause?: true }
   /** Kills the paused processes, and continues the incarnation. Since feature level 20. */
@@ -243,6 +245,13 @@ export type HeartToAgent =
     }
   /** `error`: why an address could not be made permanent. */
   | { readonly kind: 'disarmed'; readonly on: boolean; readonly error?: string | undefined }
+  /** `isRefused`: the gate is not open, so nothing has changed. */
+  | {
+      readonly kind: 'released';
+      readonly instance: InstanceId;
+      readonly isRefused?: true;
+      readonly error?: string | undefined;
+    }
   /** K5: the heart has ended the incarnation, so the node has to join again. */
   | { readonly kind: 'deadline-passed'; readonly incarnation: Incarnation }
   /** The lease was gained, or has ended. Renewals are not reported. */

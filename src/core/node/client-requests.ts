@@ -121,15 +121,15 @@ export class ClientRequests {
       case 'override':
         return pair.override(request.peer, request.by, context);
       case 'leave':
-        return whyNotLeave(context) ?? this.#leave(context);
+        return whyNotLeave(context) ?? this.#leave(request.keepReleased === true, context);
       default:
         return undefined;
     }
   }
 
-  #leave(context: NodeContext): ApiResponse {
+  #leave(keepsReleased: boolean, context: NodeContext): ApiResponse {
     this.#parts.leadership.handOver(context);
-    this.#parts.membership.leave(context);
+    this.#parts.membership.leave(context, keepsReleased);
     context.changed();
     return { kind: 'done', changed: true, index: context.state.index, plan: undefined };
   }

@@ -57,12 +57,12 @@ import { Connections } from './work/connections.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
 import { ManualStarts } from './work/manual-starts.ts';
-import { MovedAddresses } from './work/moved-addresses.ts';
 import { Observer } from './work/observer.ts';
 import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
 import { OwnPreparations } from './work/own-preparations.ts';
 import { OwnReadiness } from './work/own-readiness.ts';
+import { OwnReleases } from './work/own-releases.ts';
 import { OwnRuns } from './work/own-runs.ts';
 import { OwnWork } from './work/own-work.ts';
 import { Reports } from './work/reports.ts';
@@ -116,7 +116,6 @@ export class NodeAssembly {
   readonly history: LocalHistory;
   readonly expected: ExpectedStarts = new ExpectedStarts();
   readonly manualStarts: ManualStarts = new ManualStarts(this.reports, () => this.interim.state);
-  readonly movedAddresses: MovedAddresses;
   readonly loss: LossController;
   readonly fencing: FenceController;
   readonly pair: PairController;
@@ -227,8 +226,8 @@ export class NodeAssembly {
       (context) => this.pair.mayLeave(context),
     );
     const troubles = new Troubles(now);
-    const observer = new Observer(start, this.proposals);
-    this.movedAddresses = new MovedAddresses(start, this.work, this.currentReads);
+    const releases = new OwnReleases(start, around, this.interim);
+    const observer = new Observer(start, around, releases);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
@@ -237,7 +236,9 @@ export class NodeAssembly {
       new InterimRequests(this.interim, this.switches, this.proposals),
       this.switches,
       ...(start.isSharedWitness ? [] : [new OutsideProbes(start, this.runs, this.interim)]),
-      ...(start.isSharedWitness ? [] : [observer, new OwnArming(start, around, observer)]),
+      ...(start.isSharedWitness
+        ? []
+        : [releases, observer, new OwnArming(start, around, observer, releases)]),
       this.runs,
       failures,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),
@@ -248,7 +249,6 @@ export class NodeAssembly {
       this.preparations,
       this.expected,
       this.manualStarts,
-      this.movedAddresses,
       new ShorterSelfStop(this.heartLink, this.gates, this.proposals),
       this.proposals,
       this.currentReads,

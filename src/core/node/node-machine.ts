@@ -122,7 +122,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   /** How the host treats what the cluster has not started, in an operation that a step has returned. */
   seekingOf(operation: Operation): Seeking | undefined {
-    return seekingOf(this.state, this.#context.self, operation, this.#parts.movedAddresses.movable);
+    return seekingOf(this.state, this.#context.self, operation);
   }
 
   get raft(): Raft {
@@ -207,7 +207,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       case 'appeared':
         return this.#parts.manualStarts.appeared(input.resource, this.#context);
       case 'restored':
-        this.#parts.movedAddresses.restored(input.instance);
         return this.#parts.reports.restored(input.instance, input.detail, this.#context);
       case 'possible':
         return this.#parts.reports.possible(input.instance, this.#context);

@@ -1,6 +1,6 @@
 import { sortedBy } from '../../base/order.ts';
 import { defaultNode } from '../../model/config.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { type Unsteady, unsteadyNodes } from '../../model/nodes/unsteady.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import type { Reason, ReasonOf } from '../../model/reason.ts';
@@ -23,8 +23,9 @@ export interface NodeView {
   /** Set while it gets no new resources, and keeps those that it has. */
   readonly behind: ReasonOf<'node-behind'> | undefined;
   readonly unsteady: Unsteady | undefined;
-  /** The node leaves the cluster, and stops everything that it runs, including resources in maintenance. */
+  /** The node leaves the cluster, and stops everything that it runs, even in maintenance, except `leavesRunning`. */
   readonly leaving: boolean;
+  readonly leavesRunning: MemberStatus['leavesRunning'];
   /** Why the cluster must not touch its resources. */
   readonly handsOff: Reason | undefined;
   /** The attributes that end with its membership, by name. */
@@ -65,10 +66,16 @@ export function readNodes(
       unsteady: unsteady.get(node),
       behind: cause && { rule: 'node-behind', node, cause },
       leaving: leaving.has(node),
+      leavesRunning: member.leavesRunning,
       handsOff: leaving.has(node) ? undefined : maintenance,
       attributes: member.attributes ?? {},
     };
   });
+}
+
+/** Whether a primitive in maintenance is stopped because its node leaves. */
+export function endsWith({ leaving, leavesRunning }: NodeView, primitive: ResourceId): boolean {
+  return leaving && !leavesRunning?.includes(primitive);
 }
 
 function absence(member: MemberStatus): Reason | undefined {

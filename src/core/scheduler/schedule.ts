@@ -11,6 +11,7 @@ import type {
 import type { Reason } from '../../model/reason.ts';
 import { DISRUPTION_MS, presentDisruption } from '../../model/standing/disruption.ts';
 import { isUp, localAt } from './facts.ts';
+import { withRecovery } from './lease-recovery.ts';
 import { type Considered, consider } from './live/consider.ts';
 import type { Draft } from './live/draft.ts';
 import { type Drafts, planActions } from './live/plan-actions.ts';
@@ -38,6 +39,10 @@ export function schedule(snapshot: Snapshot): Plan {
 }
 
 export function planOf(considered: Considered, snapshot: Snapshot): Plan {
+  return withRecovery(ownPlan(considered, snapshot), snapshot, (it) => ownPlan(consider(it), it));
+}
+
+function ownPlan(considered: Considered, snapshot: Snapshot): Plan {
   const { situation, written } = considered;
   const { notes } = considered.answer.copies;
   const actions = sequenceActions(planActions(considered)).map((action) =>

@@ -25,7 +25,7 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import type { Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { FailureFacts, FailureLimit } from '../../model/resources/failure-limits.ts';
-import type { ClusterStatus, Failure, Interrupted, ShutdownLock } from '../../model/status.ts';
+import type { ClusterStatus, Failure, ShutdownLock } from '../../model/status.ts';
 import type { InstanceRevision } from '../../model/updates/update-status.ts';
 import { type Facts, isActive, isUnprobed, type Local, readFacts } from './facts.ts';
 import { limitsOf } from './failures.ts';
@@ -46,7 +46,6 @@ export interface Situation extends Units {
   readonly failures: readonly Failure[];
   /** Shutdown locks that have not ended. */
   readonly locks: readonly ShutdownLock[];
-  readonly interrupted: readonly Interrupted[];
   readonly facts: FailureFacts &
     Pick<
       ClusterStatus,
@@ -110,7 +109,6 @@ export function readSituation(snapshot: Snapshot): Situation {
     locks: (snapshot.status.locks ?? []).filter(
       (lock) => lockEndMs(snapshot.config.options, lock) > snapshot.wallMs,
     ),
-    interrupted: snapshot.status.interrupted ?? [],
     facts: snapshot.status,
     lasting,
     limits: [],

@@ -1,5 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { NOT_RUNNING } from '../../model/status.ts';
 import { ClusterState } from './cluster-state.ts';
 
 /** A copy of the state without maintenance, in which all is adopted that can be. Nodes that are away count as off. */
@@ -20,10 +22,32 @@ export function armedCopy(state: ClusterState, atMs: number): ClusterState {
       apply({ kind: 'armed', node, incarnation, index, sightings: [], atMs });
     else apply({ kind: 'down', node, incarnation, proof: 'confirmed', atMs });
   }
-  for (const { instance, node, assignment, outside } of copy.facts().instances) {
-    const incarnation = copy.member(node)?.incarnation ?? 0;
-    if (assignment === undefined || outside === undefined) continue;
-    apply({ kind: 'adopted', node, incarnation, instance, assignment, atMs });
-  }
+  assumeAdoption(copy, atMs);
   return copy;
 }
+
+/** For a copy of the state: the probes after a maintenance find what the log shows, and each adoption succeeds. */
+export function assumeAdoption(copy: ClusterState, atMs: number): void {
+  const apply = (command: Command): unknown => copy.apply(command, copy.index + 1);
+  const placeOf = (node: NodeId) => ({ node, incarnation: copy.member(node)?.incarnation ?? 0 });
+  const asked = copy.facts().instances.filter((it) => it.lookAgain && it.assignment === undefined);
+  for (const { instance, node, role, failed, outside } of asked) {
+    const [order, place] = [copy.nextOrder, placeOf(node)];
+    const reason = { rule: 'probe-again', resource: primitiveOf(instance), node } as const;
+    const probe = { ...place, action: 'probe', instance, takeover: false, reason } as const;
+    apply({ kind: 'order', decision: 0, orders: [probe], atMs });
+    const exitCode = failed?.exitCode ?? exitCodes[role];
+    const found = {
+      exitCode,
+      reason: failed?.reason ?? '',
+      ...(outside && !failed && { outside }),
+    };
+    apply({ kind: 'result', order, ...place, status: 'done', ...found, durationMs: 0, atMs });
+  }
+  for (const { instance, node, assignment, outside } of copy.facts().instances) {
+    if (assignment !== undefined && outside !== undefined)
+      apply({ kind: 'adopted', ...placeOf(node), instance, assignment, atMs });
+  }
+}
+
+const exitCodes = { stopped: NOT_RUNNING, started: 0, promoted: 8 } as const;

@@ -10,8 +10,10 @@ import {
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import type { FencingStatus } from '../../model/fencing/fencing.ts';
-import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
+import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { actingConfig, type Disarmed } from '../../model/lease/disarmed.ts';
+import { isLeftAlone } from '../../model/lease/outside.ts';
+import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import type { Objection } from '../../model/outcome.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
@@ -51,9 +53,12 @@ import { noteHazards } from './hazards.ts';
 import { health } from './health.ts';
 import { instanceKey } from './instance-key.ts';
 import { finished, found, order, restored, result, unprobedCopies } from './instances.ts';
-import { forgetReplaced, isLeftAlone } from './interrupted.ts';
 import { assertInvariants } from './invariants.ts';
 import { lowerLevel } from './lower-level.ts';
+import { forgetReplaced } from './maintenance/former-restoration.ts';
+import { followKills } from './maintenance/lease-kills.ts';
+import { followReleases, runReleased } from './maintenance/releases.ts';
+import { unitClaimed } from './maintenance/unit-claims.ts';
 import type { MemberMarks } from './member-table.ts';
 import {
   addNode,
@@ -70,7 +75,7 @@ import {
 } from './members.ts';
 import { notified } from './notified.ts';
 import { objectionAtEntry } from './objections.ts';
-import { adopted, awaitingAdoption, seen } from './outside.ts';
+import { adopted, awaitingAdoption, followOutside, seen } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
 import { mayRestartLocally } from './restarts/may-restart.ts';
 import { failureWithRestart } from './restarts/restart-entry.ts';
@@ -164,6 +169,11 @@ export class ClusterState {
 
   get disarmed(): Disarmed | undefined {
     return this.#state.disarmed;
+  }
+
+  /** Whether maintenance releases the runs of an instance from the lease. */
+  isReleased(instance: InstanceId): boolean {
+    return this.#state.released?.includes(primitiveOf(instance)) === true;
   }
 
   /** Whether any instance runs outside the lease. */
@@ -416,6 +426,7 @@ export class ClusterState {
       level: state.level,
       halt: state.halt,
       ...(state.disarmed && { disarmed: state.disarmed }),
+      ...(state.released && { released: state.released }),
     };
     return this.#facts;
   }
@@ -497,8 +508,12 @@ export class ClusterState {
     if (objection !== undefined) return refused('unsafe', objection.text);
     const outcome = this.#applyCore(command);
     if (command.kind === 'configure' || command.kind === 'remove-node') keepEarlier(state, []);
-    if (state.disarmed !== undefined || state.outside !== undefined) followDisarmed(state);
-    forgetReplaced(state);
+    if (state.disarmed !== undefined) followDisarmed(state);
+    // Each level keeps the order of these steps with which its logs were written.
+    if (state.level >= RELEASE_LEVEL) followKills(state);
+    followReleases(state);
+    followOutside(state);
+    if (state.level < RELEASE_LEVEL) forgetReplaced(state);
     return outcome;
   }
 
@@ -555,6 +570,10 @@ export class ClusterState {
         return seen(state, command);
       case 'adopted':
         return adopted(state, command);
+      case 'run-released':
+        return runReleased(state, command);
+      case 'unit-claimed':
+        return unitClaimed(state, command);
       case 'evict':
         return evict(state, command);
       case 'lost':

@@ -11,7 +11,7 @@ import type { Disarmed } from '../../model/lease/disarmed.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
 import { endFencing, fenceLost } from './fencing.ts';
-import { disownAll, followOutside, noteArmed, noteSighting, runsOutside } from './outside.ts';
+import { disownAll, noteArmed, noteSighting, runsOutside } from './outside.ts';
 import { keepsRuns } from './runs/run-notes.ts';
 import type { State } from './state.ts';
 
@@ -144,23 +144,21 @@ export function whyNotWhileDisarmed(state: State, { action, node }: NewOrder): s
   return action === 'stop' && !isUnarmed(state, node) ? undefined : 'the cluster is disarmed';
 }
 
-/** What follows from any entry while something may run outside the lease. */
+/** What follows from any entry while the cluster is disarmed. */
 export function followDisarmed(state: State): void {
   const before = state.disarmed;
-  if (before !== undefined) {
-    const isJoined = (node: NodeId): boolean => state.members.get(node)?.presence === 'joined';
-    const isOn = before.phase === 'on';
-    const holding = before.holding.filter((node) => mayRunResources(state, node) && isJoined(node));
-    const unarmed = before.unarmed.filter(
-      (node) => mayRunResources(state, node) && (isOn || isJoined(node) || !isOff(state, node)),
-    );
-    const isOver = !isOn && unarmed.length === 0;
-    state.disarmed = isOver ? undefined : { ...before, holding, unarmed };
-    if (isOver) noteArmed(state);
-    if (isOver) record(state, state.lastMs, { kind: 'armed' });
-    if (isOn) disownAll(state);
-  }
-  followOutside(state);
+  if (before === undefined) return;
+  const isJoined = (node: NodeId): boolean => state.members.get(node)?.presence === 'joined';
+  const isOn = before.phase === 'on';
+  const holding = before.holding.filter((node) => mayRunResources(state, node) && isJoined(node));
+  const unarmed = before.unarmed.filter(
+    (node) => mayRunResources(state, node) && (isOn || isJoined(node) || !isOff(state, node)),
+  );
+  const isOver = !isOn && unarmed.length === 0;
+  state.disarmed = isOver ? undefined : { ...before, holding, unarmed };
+  if (isOver) noteArmed(state);
+  if (isOver) record(state, state.lastMs, { kind: 'armed' });
+  if (isOn) disownAll(state);
 }
 
 function mayRunResources({ members, config }: State, node: NodeId): boolean {

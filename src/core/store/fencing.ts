@@ -18,6 +18,7 @@ import {
   withTryEnd,
 } from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { isHandsOff } from '../../model/lease/released.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { record } from './event-log.ts';
@@ -96,7 +97,7 @@ const fromStart = { rounds: 0, level: 0, levelFailed: false, off: [] } as const;
 
 /** A lost node is fenced automatically if that is possible, unless it was fenced already. */
 export function fenceLost(state: State, node: NodeId, incarnation: number, atMs: number): void {
-  const fencing = state.disarmed?.phase === 'on' ? undefined : state.config?.fencing;
+  const fencing = isHandsOff(state) ? undefined : state.config?.fencing;
   if (fencing === undefined || levelsFor(fencing, node).length === 0) return;
   if (state.fencing.requests.some((request) => isProofOf(request, node, incarnation))) return;
   const cause = { kind: 'lost' } as const;

@@ -1,5 +1,6 @@
 import type { Command } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
+import { runNumberOf } from '../../model/lease/released.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { fitResources, isSameFitness } from '../../model/resources/fitness.ts';
 import type { InstanceStatus } from '../../model/status.ts';
@@ -18,7 +19,11 @@ export function fitness(
   const { instance, node, incarnation, assignment, unfit, atMs: sinceMs } = command;
   const key = instanceKey(instance, node);
   const status = state.instances.get(key);
-  if (state.members.get(node)?.incarnation !== incarnation || status?.assignment !== assignment) {
+  if (
+    state.members.get(node)?.incarnation !== incarnation ||
+    !status ||
+    runNumberOf(status) !== assignment
+  ) {
     return unchanged;
   }
   if (isSameFitness(status.unfit, unfit)) return unchanged;

@@ -16,6 +16,7 @@ import {
   type StandbyPort,
 } from '../../model/health/health-status.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { runNumberOf } from '../../model/lease/released.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { resourceContains } from '../../model/resources/resources.ts';
@@ -117,7 +118,8 @@ function afterVerdict(
 ): HealthStatus | undefined {
   const { instance, assignment, verdict, isCopy, stop } = news;
   const server = state.instances.get(instanceKey(instance, node));
-  if (server?.assignment !== assignment || !works(server)) return undefined;
+  if (server === undefined || runNumberOf(server) !== assignment || !works(server))
+    return undefined;
   const { step, text } = verdict;
   const sinceMs = before?.isDown ? before.sinceMs : atMs - agoMs;
   const incident: Incident = {

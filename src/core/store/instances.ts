@@ -4,6 +4,7 @@ import { mayFenceFor } from '../../model/fencing/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { ENDED_WITH_LEASE, PAUSE_LEVEL } from '../../model/lease/hiccup.ts';
 import { MAINTENANCE_LEVEL, sightingOf } from '../../model/lease/outside.ts';
+import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { cloneShapeOf } from '../../model/resources/clone-shape.ts';
@@ -12,6 +13,7 @@ import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import { isConfigured } from '../../model/runs/configured-instance.ts';
 import { mayRunOnce } from '../../model/runs/rivals.ts';
+import { isOutside } from '../../model/runs/run-record.ts';
 import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
 import { noteDuration } from './costs.ts';
 import { definitionOn } from './definition-on.ts';
@@ -19,9 +21,10 @@ import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteReprieve } from './health.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
-import { noteInterrupted, noteRestored, noteSuccessor } from './interrupted.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
-import { probeBeforeRestoring } from './maintenance-ends.ts';
+import { probeBeforeRestoring } from './maintenance/former-probes.ts';
+import { noteRestored } from './maintenance/former-restoration.ts';
+import { noteKilled, noteSuccessor } from './maintenance/lease-kills.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
 import { listenersTo } from './notices.ts';
 import { PendingOrders, whyNotOrdered } from './order-guard.ts';
@@ -231,13 +234,15 @@ function forgetFormer(state: State, order: Order, answer: StampedAnswer): Outcom
 
 /** Whether a probe is about what the cluster does not own, and may take over. */
 function isFoundOutside(
-  { disarmed }: State,
-  { action }: Order,
+  { disarmed, level, runs }: State,
+  { action, instance, node }: Order,
   before: InstanceStatus | undefined,
   { status, outside, isOwn }: StampedAnswer,
 ): boolean {
   if (action !== 'probe' || status === 'cancelled' || before?.assignment !== undefined)
     return false;
+  if (level >= RELEASE_LEVEL && !isOwn && isOutside(runs.get(instanceKey(instance, node))))
+    return true;
   return disarmed === undefined ? outside !== undefined && !isOwn : outside !== undefined || !isOwn;
 }
 
@@ -272,7 +277,7 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const { instance, node, action, exitCode, reason, atMs, check } = command;
   const what = { instance, node, action, exitCode, reason, atMs, ...(check && { check }) };
   const found = marked(state, what, command);
-  if (command.byLease === true) noteInterrupted(state, status);
+  if (command.byLease === true) noteKilled(state, status);
   amend(state, { ...status, failed: found });
   if (command.byLease === true) probeBeforeRestoring(state, node, instance);
   recordFailure(state, found, command);

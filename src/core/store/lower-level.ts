@@ -3,7 +3,9 @@
 import type { Command } from '../../model/command.ts';
 import { gateLevelOf, LOWERING_LEVEL } from '../../model/former-levels.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
+import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
+import { listText } from '../../model/reason-text.ts';
 import { BY_HAND_LEVEL, heldStops } from '../../model/resources/by-hand.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../model/status.ts';
@@ -30,11 +32,16 @@ export function againstLowering(state: ClusterState, level: number): Objection |
   const [held] = state.config ? heldStops(state.config, state.facts()) : [];
   if (held !== undefined && level < BY_HAND_LEVEL)
     return { text: `${held.instance} was stopped by hand`, hint: held.command };
+  const { released } = state.facts();
+  if (released !== undefined && level < RELEASE_LEVEL) {
+    const end = state.config?.options.maintenance ? 'maintenance off' : 'status';
+    return { text: `${listText(released)} must not be in maintenance`, hint: `holdfast ${end}` };
+  }
   const restart = orders.find(({ restartOf }) => restartOf !== undefined);
   if (restart !== undefined) return { text: `${restart.node} is restarting ${restart.instance}` };
   // Below that level, only statuses and the present configuration say what may run.
   const run = runs.find(
-    (it) => level < RUNS_LEVEL && (it.isUnprobed || it.former || it.successors),
+    (it) => it.isSuspected || (level < RUNS_LEVEL && (it.isUnprobed || it.former || it.successors)),
   );
   return run && { text: `${run.instance} waits for a probe or a stop on ${run.node}` };
 }

@@ -5,6 +5,7 @@ import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../mo
 import { isKept } from '../../model/lease/lease-lost.ts';
 import { outlasting } from '../../model/lease/outlasting.ts';
 import { MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
+import { isHandsOff } from '../../model/lease/released.ts';
 import { isConnectionAttribute } from '../../model/network/connections.ts';
 import { numberLinks } from '../../model/network/member-links.ts';
 import { LOSSES_KEPT } from '../../model/nodes/unsteady.ts';
@@ -26,9 +27,10 @@ import { joinedWhileHalted } from './halt.ts';
 import { forgetChecksOn } from './health.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { isCopyConfigured } from './instances.ts';
-import { noteAllInterrupted } from './interrupted.ts';
 import { noteNodeRemoved } from './local-data.ts';
-import { probeBeforeRestoring } from './maintenance-ends.ts';
+import { probeBeforeRestoring } from './maintenance/former-probes.ts';
+import { noteKilled } from './maintenance/lease-kills.ts';
+import { holdStorageOf, leftRunningOn } from './maintenance/releases.ts';
 import { noteUnfinished } from './migrations.ts';
 import { dropListener } from './notified.ts';
 import { whyStillPresent } from './objections.ts';
@@ -140,7 +142,7 @@ export function join(state: State, command: Of<'join'>): Outcome {
   const known = state.members.get(command.node);
   if (known === undefined) return refused('not-found', `there is no node ${command.node}`);
   const { outlasting: _, evicted: _e, watchdogResetMs: _w, isSilent: _s, ...lasting } = known;
-  const { gate, keptGate: _k, ...member } = lasting;
+  const { gate, keptGate: _k, isUnseen: _u, leavesRunning: _l, ...member } = lasting;
   const { alone } = command;
   if (member.incarnation !== command.previous) {
     return refused('stale', `node ${command.node} asked to follow an older incarnation`);
@@ -151,7 +153,8 @@ export function join(state: State, command: Of<'join'>): Outcome {
   const resumed = isPutDown && command.isPaused ? resumedOn(state, known) : [];
   for (const status of resumed) state.instances.delete(keyOf(status));
   if (isPutDown || (command.isAfterCrash && state.level >= MAINTENANCE_LEVEL))
-    noteAllInterrupted(state, command.node);
+    for (const status of [...state.instances.values()])
+      if (status.node === command.node && status.failed === undefined) noteKilled(state, status);
   noteJoin(state, known, command.isAfterBoot === true);
   forgetNode(state, command.node, (status) => isUnconfiguredCopy(state, status));
   probeBeforeRestoring(state, command.node);
@@ -277,6 +280,11 @@ export function leaving(state: State, command: Of<'leaving'>): Outcome {
   if (command.on) {
     state.leaving.add(command.node);
     lockWhatRuns(state, command.node, command.atMs);
+    if (command.keepsReleased && state.released !== undefined)
+      state.members.set(member.node, {
+        ...member,
+        leavesRunning: leftRunningOn(state, member.node),
+      });
   } else {
     state.leaving.delete(command.node);
   }
@@ -296,7 +304,7 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
   noteMemberEnds(state, command.node, command.atMs);
   forgetNode(state, command.node);
   endFencing(state, command.node, storedTexts.hasLeft, command.atMs);
-  setPresence(state, member, 'left', command.atMs);
+  setPresence(state, member.leavesRunning ? unseen(state, member) : member, 'left', command.atMs);
   followPresence(state, command.node);
   dropListener(state, command.node, command.atMs);
   record(state, command.atMs, {
@@ -309,7 +317,13 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
 }
 
 function unarmedMark(state: State, node: NodeId): { readonly isUnarmed?: true } {
-  return isUnarmed(state, node) ? { isUnarmed: true } : {};
+  const { leavesRunning, isUnseen } = state.members.get(node) ?? {};
+  const keepsAll = isHandsOff(state) && (leavesRunning ?? isUnseen) !== undefined;
+  return isUnarmed(state, node) || keepsAll ? { isUnarmed: true } : {};
+}
+
+function unseen({ released }: State, member: MemberStatus): MemberStatus {
+  return released === undefined ? member : { ...member, isUnseen: true };
 }
 
 /** R20: the member keeps its resources until it is lost. It is marked too, so that it gets none right after its next join. */
@@ -334,9 +348,10 @@ export function lost(state: State, command: Of<'lost'>): Outcome {
   endLocks(state, ({ node }) => node === command.node);
   const lossesMs = [...(member.lossesMs ?? []), command.atMs].slice(-LOSSES_KEPT);
   // Losses during work on the network must not move the resources away afterwards.
-  const counted = state.disarmed?.phase === 'on' ? member : { ...member, lossesMs };
+  const counted = isHandsOff(state) ? member : { ...member, lossesMs };
   noteMemberEnds(state, command.node, command.atMs);
-  setPresence(state, counted, 'lost', command.atMs);
+  setPresence(state, unseen(state, counted), 'lost', command.atMs);
+  holdStorageOf(state, command.node);
   markResumable(state, member);
   dropListener(state, command.node, command.atMs);
   record(state, command.atMs, {
@@ -405,10 +420,12 @@ export function down(state: State, command: Of<'down'>): Outcome {
 
 /** An operator confirms that a node which has left, or has never joined, runs nothing. Returns whether that is news. */
 function confirmGone(state: State, node: NodeId): boolean {
-  const presence = state.members.get(node)?.presence;
-  if (presence !== 'left' && presence !== 'absent') return false;
+  const member = state.members.get(node);
+  if (member?.presence !== 'left' && member?.presence !== 'absent') return false;
+  const { isUnseen = false, ...seen } = member;
+  if (isUnseen) state.members.set(node, seen);
   const hadRuns = noteOff(state, node);
-  return confirmUnarmed(state, node) || hadRuns;
+  return confirmUnarmed(state, node) || hadRuns || isUnseen;
 }
 
 /** Resources that the end of its lease has not stopped on a node. */

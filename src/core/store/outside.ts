@@ -15,27 +15,31 @@ import {
   type ResourceId,
 } from '../../model/ids.ts';
 import {
+  isLeftAlone,
   isNews,
   MAINTENANCE_LEVEL,
   type Sighting,
   staysInGate,
 } from '../../model/lease/outside.ts';
+import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
 import { primitiveById, promotedMaxOf } from '../../model/resources/resources.ts';
+import { isConfigured } from '../../model/runs/configured-instance.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import {
   type Failure,
   type InstanceStatus,
   isAlive,
+  type MemberStatus,
   promotionAttribute,
 } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
+import { kept } from '../../sections/kept/kept.ts';
 import { definitionOn } from './definition-on.ts';
 import { record } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
-import { isLeftAlone } from './interrupted.ts';
 import { mayRun } from './may-run.ts';
 import { mayRevive, revive } from './revivals.ts';
 import { hasFormerDefinition, keepsRuns, noteAdopted, noteStatus } from './runs/run-notes.ts';
@@ -69,7 +73,7 @@ export function noteArmed(state: State): void {
     const outside = { ...status.outside, isFromDisarmed: true } as const;
     // The status of a node that is proven off must not become a record again.
     if (keepsRuns(state)) state.instances.set(keyOf(status), { ...status, outside });
-    else put(state, { ...status, outside });
+    else putStatus(state, { ...status, outside });
   }
 }
 
@@ -78,8 +82,8 @@ export function awaitingAdoption(state: State): ReadonlySet<ResourceId> {
   const { config, outside, disarmed } = state;
   if (config === undefined || outside === undefined || disarmed !== undefined) return new Set();
   const found = outsideOf(state).filter(
-    ({ instance, node, failed, assignment }) =>
-      failed === undefined &&
+    ({ instance, node, failed, assignment, lookAgain }) =>
+      (failed === undefined || (lookAgain && state.level >= RELEASE_LEVEL)) &&
       isWorking(state, node) &&
       (assignment !== undefined || !isLeftAlone(config, instance, node)),
   );
@@ -92,7 +96,7 @@ export function isWorking({ members }: State, node: NodeId): boolean {
   return member?.presence === 'joined' && member.behind === undefined;
 }
 
-function put(state: State, status: InstanceStatus): void {
+export function putStatus(state: State, status: InstanceStatus): void {
   const key = instanceKey(status.instance, status.node);
   state.instances.set(key, status);
   // Snapshots do not have `probedOnly`, so no record may depend on it.
@@ -128,12 +132,37 @@ export function setSighting(
       : { instance, node, action: 'monitor', exitCode, reason: obstacle ?? '', atMs };
   const outside = { ...(obstacle !== undefined && { obstacle }) };
   const running = { ...status, role, failed, outside, ...(reloadable && { reloadable }) };
-  put(state, role === 'stopped' ? status : running);
+  putStatus(state, withMarksOf(state, before, role === 'stopped' ? status : running, order));
   // The present definition has not been probed.
   if (isFormer && role === 'stopped') state.instances.delete(key);
   if (isSameRole) return;
   const probe = { order, action: 'probe', instance, node, durationMs: 0 } as const;
   record(state, atMs, { kind: 'done', ...probe, outcome: role });
+}
+
+/** What a sighting does not change. A service that a person has stopped returns to the same node, where its files were changed. */
+function withMarksOf(
+  state: State,
+  before: InstanceStatus | undefined,
+  next: InstanceStatus,
+  order: number,
+): InstanceStatus {
+  if (state.level < RELEASE_LEVEL || before === undefined) return next;
+  const { lookAgain, unfit, keepsLease, outside: { run, isPending } = {} } = before;
+  // Only an ordered probe is known to have begun after the request for it.
+  const status = { ...next, ...(order === 0 && lookAgain && { lookAgain }) };
+  if (next.role === 'stopped') {
+    const reason = { rule: 'resource-maintenance', resource: primitiveOf(next.instance) } as const;
+    const lastStop =
+      before.role === 'stopped' ? before.lastStop : { order: state.nextOrder++, reason };
+    return { ...status, ...(lastStop && { lastStop }) };
+  }
+  const outside = {
+    ...next.outside,
+    ...(run !== undefined && { run }),
+    ...(isPending && { isPending }),
+  };
+  return { ...status, outside, ...(unfit && { unfit }), ...(keepsLease && { keepsLease }) };
 }
 
 export function noteSighting(
@@ -174,7 +203,7 @@ export function adopted(state: State, command: Of<'adopted'>): Outcome {
   if (status?.assignment !== assignment || !status.outside || status.failed) return unchanged;
   if (obstacle === undefined) {
     const { outside: _, ...inside } = status;
-    put(state, inside);
+    putStatus(state, inside);
     noteAdopted(state, inside);
     record(state, atMs, { kind: 'adopted', instance, node });
   } else refuse(state, status, obstacle);
@@ -197,7 +226,7 @@ export function disownAll(state: State): void {
     if (definition !== undefined && staysInGate(definition)) continue;
     const { degraded: _, unfit: __, ...rest } = status;
     const found = failed === undefined ? {} : { obstacle: failed.reason };
-    put(state, { ...rest, assignment: undefined, outside: found });
+    putStatus(state, { ...rest, assignment: undefined, outside: found });
   }
 }
 
@@ -207,6 +236,7 @@ export function followOutside(state: State): void {
   let isProbed: ((id: ResourceId) => boolean) | undefined;
   // All are judged by the same facts, so that two of one instance both fail.
   const found = outsideOf(state).filter(({ assignment }) => assignment === undefined);
+  let doubted: ReadonlySet<ResourceId> | undefined;
   for (const status of found) {
     const { instance, node, failed } = status;
     const key = instanceKey(instance, node);
@@ -217,8 +247,13 @@ export function followOutside(state: State): void {
     }
     if (state.members.get(node)?.presence !== 'joined') continue;
     if (failed === undefined) forgetDeadOwners(state, status);
-    if (state.disarmed !== undefined || isLeftAlone(state.config, instance, node)) continue;
+    const isKept = isLeftAlone(state.config, instance, node);
+    if (state.disarmed !== undefined || (isKept && !needsLeaseBack(state, status))) continue;
+    doubted ??= new Set(probedAgain(state));
+    const isOld = state.level >= RELEASE_LEVEL && status.lookAgain && !isWorking(state, node);
+    if (isOld || doubted.has(primitiveOf(instance))) continue;
     const obstacle = obstacleOf(state, status);
+    if (isKept && obstacle !== undefined) continue;
     if (obstacle === undefined) isProbed ??= probedIn(state);
     if (obstacle === undefined && !isProbed?.(primitiveOf(instance))) continue;
     const definition = state.runs.definitions.get(key) ?? definitionOn(state, instance, node);
@@ -231,15 +266,34 @@ export function followOutside(state: State): void {
   state.outside = keys.length === 0 ? undefined : keys;
 }
 
+/** M3: the cluster has started it, and leaves it alone in a way that keeps the lease. */
+function needsLeaseBack({ level, runs, released }: State, status: InstanceStatus): boolean {
+  if (level < RELEASE_LEVEL || runs.get(keyOf(status))?.custody !== 'released') return false;
+  return status.keepsLease !== undefined || !released?.includes(primitiveOf(status.instance));
+}
+
+/** The primitives with a status that is to be probed again, as at the end of a maintenance. */
+function probedAgain(state: State): readonly ResourceId[] {
+  if (state.level < RELEASE_LEVEL) return [];
+  return [...state.instances.values()]
+    .filter(
+      ({ instance, node, lookAgain }) =>
+        lookAgain && isWorking(state, node) && isConfigured(state.config, instance),
+    )
+    .map(({ instance }) => primitiveOf(instance));
+}
+
 /** A person has moved it in maintenance: its end on the former node was no failure. */
 function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): void {
-  if (!isExclusive(instance) || !isLeftAlone(state.config, instance, node)) return;
+  if (!isExclusive(instance)) return;
   for (const other of othersOf(state, instance, node)) {
+    const nodes = state.level < RELEASE_LEVEL ? [node] : [node, other.node];
+    if (!nodes.some((it) => isLeftAlone(state.config, instance, it))) continue;
     const isDead = other.assignment !== undefined && other.blocked === undefined && !isAlive(other);
     const isOrdered = keepsRuns(state) && hasOrder(state, instance, other.node);
     if (!isDead || isOrdered) continue;
     const endedMs = other.failed?.atMs;
-    put(state, stoppedStatus(instance, other.node, endedMs ?? state.lastMs));
+    putStatus(state, stoppedStatus(instance, other.node, endedMs ?? state.lastMs));
     if (state.level < MAINTENANCE_LEVEL) continue;
     state.failures = state.failures.filter(
       (it) => keyOf(it) !== keyOf(other) || it.atMs !== endedMs,
@@ -261,6 +315,7 @@ function probedIn(state: State): (id: ResourceId) => boolean {
   );
   const open = [
     ...probes.map(({ instance }) => primitiveOf(instance)),
+    ...probedAgain(state),
     ...members.list.flatMap(({ node }) =>
       isWorking(state, node) ? lackingProbes(state, node) : [],
     ),
@@ -309,8 +364,11 @@ function obstacleOf(state: State, status: InstanceStatus): string | undefined {
 /** The assignment takes the number of an order, so that it is newer than all before. */
 function assign(state: State, status: InstanceStatus): void {
   const { instance, node, role } = status;
-  put(state, uncheckedCopy(state, { ...status, assignment: state.nextOrder }));
+  putStatus(state, uncheckedCopy(state, { ...status, assignment: state.nextOrder }));
   state.nextOrder += 1;
+  // M6: a person has started or left it here, and so not on a node that is away.
+  for (const run of state.runs.concerning(primitiveOf(instance)))
+    if (run.isSuspected) state.runs.delete(keyOf(run));
   // The proof that a former owner is off does not last beyond its next join, which forgets this status too.
   for (const other of othersOf(state, instance, node)) {
     state.instances.delete(instanceKey(instance, other.node));
@@ -319,13 +377,19 @@ function assign(state: State, status: InstanceStatus): void {
   if (role === 'promoted') keepPromoted(state, status);
 }
 
-/** Many agents set the score only in their start or promotion. Without one the copy would be demoted. */
+/** Many agents set the score only in their start or promotion. Without the best score, a copy that a person has promoted would be demoted. */
 function keepPromoted(state: State, { instance, node }: InstanceStatus): void {
   const name = promotionAttribute(primitiveOf(instance));
   const member = state.members.get(node);
-  if (member === undefined || member.attributes?.[name] !== undefined) return;
-  const scores = state.members.list.map(({ attributes }) => Number(attributes?.[name]));
-  const score = String(Math.max(1, ...scores.filter(Number.isFinite)));
+  const isCurrent = state.level >= RELEASE_LEVEL;
+  const written = (id: NodeId): string | undefined =>
+    state.sections.of(kept).get(id)?.[name] ?? state.config?.nodes[id]?.attributes[name];
+  const scoreOf = (it: MemberStatus): number =>
+    Number(it.attributes?.[name] ?? (isCurrent ? written(it.node) : undefined));
+  const best = Math.max(1, ...state.members.list.map(scoreOf).filter(Number.isFinite));
+  if (member === undefined || member.attributes?.[name] === 'INFINITY') return;
+  if (isCurrent ? scoreOf(member) >= best : member.attributes?.[name] !== undefined) return;
+  const score = String(best);
   state.members.set(node, { ...member, attributes: { ...member.attributes, [name]: score } });
 }
 
@@ -340,7 +404,7 @@ function refuse(state: State, status: InstanceStatus, obstacle: string): void {
     exitCode: role === 'promoted' ? 8 : 0,
   } as const;
   const failed = { ...what, reason: storedTexts.isFound, atMs };
-  put(state, {
+  putStatus(state, {
     ...status,
     assignment: undefined,
     failed,

@@ -17,7 +17,7 @@ import {
   type MemberStatus,
 } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
-import { REPLACED_LEVEL } from './interrupted.ts';
+import { REPLACED_LEVEL } from './maintenance/former-restoration.ts';
 import type { State } from './state.ts';
 
 /** Call it when a member is lost. */

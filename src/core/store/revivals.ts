@@ -3,10 +3,10 @@
 import type { InstanceId, NodeId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
 import { ENDED_WITH_LEASE } from '../../model/lease/hiccup.ts';
+import { isLeftAlone } from '../../model/lease/outside.ts';
 import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { record } from './event-log.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
-import { isLeftAlone } from './interrupted.ts';
 import type { State } from './state.ts';
 
 /** No other node starts the instance while this holds: the assignment ends only after an order for this node, or with its lease. */

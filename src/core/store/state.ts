@@ -3,7 +3,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { type FencingStatus, noFencingStatus } from '../../model/fencing/fencing.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Disarmed } from '../../model/lease/disarmed.ts';
 import type { InstanceHazards } from '../../model/lease/hazards.ts';
 import type { DataStatus } from '../../model/local-data/data-status.ts';
@@ -62,6 +62,7 @@ export interface State {
   fencing: FencingStatus;
   halt: HaltStatus | undefined;
   disarmed?: Disarmed | undefined;
+  released?: readonly ResourceId[] | undefined;
   /** The keys of the instances that have `outside`, sorted; undefined: none. */
   outside?: readonly string[] | undefined;
   /** The cluster's feature level. */

@@ -5,6 +5,7 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/work/reports.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { runNumberOf } from '../../model/lease/released.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { fitResources } from '../../model/resources/fitness.ts';
 import { works } from '../../model/status.ts';
@@ -90,7 +91,8 @@ function copiesOn({ state, self, incarnation }: NodeContext): readonly FitCopy[]
   const busy = new Set<InstanceId>();
   for (const order of state.orders()) if (order.node === self) busy.add(order.instance);
   return state.facts().instances.flatMap((status): readonly FitCopy[] => {
-    const { instance, node, assignment, unfit } = status;
+    const { instance, node, unfit } = status;
+    const assignment = runNumberOf(status);
     const fit = resources.get(primitiveOf(instance))?.fit;
     const isOwn = node === self && works(status) && !busy.has(instance);
     if (fit === undefined || !isOwn || assignment === undefined) return [];

@@ -30,10 +30,17 @@ export function awaitingProof(
 }
 
 /** Whether a confirmation that a node is off would be news. */
-export function isDoubted({ node, presence, proof }: MemberStatus, facts: Facts): boolean {
+export function isDoubted(
+  { node, presence, proof, isUnseen }: MemberStatus,
+  facts: Facts,
+): boolean {
   if (presence === 'joined' || presence === 'lost') return presence === 'lost';
   if (presence === 'down') return proof === 'lease';
-  return facts.disarmed?.unarmed.includes(node) === true || instancesAt(facts, node).length > 0;
+  return (
+    isUnseen ||
+    facts.disarmed?.unarmed.includes(node) === true ||
+    instancesAt(facts, node).length > 0
+  );
 }
 
 /**

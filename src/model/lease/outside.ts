@@ -13,7 +13,7 @@ import {
   runningCodes,
 } from '../status.ts';
 
-/** From this feature level on a move by hand leaves no failure. Maintenance also restores after a crash, and demotes first. */
+/** From this feature level on a move by hand leaves no failure. A join also reports a crash of holdfast. */
 export const MAINTENANCE_LEVEL = 26;
 
 /** An instance runs where the end of the lease does not stop it: something else has started it, or it was released. */
@@ -22,6 +22,12 @@ export interface Outside {
   readonly obstacle?: string | undefined;
   /** It has run since the cluster was disarmed. */
   readonly isFromDisarmed?: true | undefined;
+  /** Set while maintenance releases it: the number of its run. This and the next two fields exist since feature level 28. */
+  readonly run?: number | undefined;
+  /** Its node has not confirmed the release yet, so the end of the lease may still stop it. */
+  readonly isPending?: true | undefined;
+  /** It is a unit that is down, and a person wants to start it on another node. */
+  readonly isWanted?: true | undefined;
 }
 
 /** How an operation treats what the cluster has not started. */
@@ -30,6 +36,8 @@ export interface Seeking {
   readonly isDisarmed: boolean;
   /** Another program may be in charge, so the probe must not do what a monitor of its agent repairs in passing. */
   readonly isReadOnly: boolean;
+  /** A released unit that is down stays free to start on this node. Otherwise the probe protects it again. */
+  readonly keepsUnit?: boolean;
   /** The addresses of the node's own links, which are never floating ones. */
   readonly links: readonly string[];
 }
@@ -50,6 +58,9 @@ type Probed = Pick<OperationResult, 'status' | 'exitCode' | 'reason' | 'outside'
 
 export function sightingOf(instance: InstanceId, result: Probed): Sighting {
   const { status, exitCode, reason, outside, reloadable } = result;
+  // M4: a unit that may start at any moment keeps its record.
+  if (exitCode === NOT_RUNNING && outside !== undefined)
+    return { instance, role: 'started', failedWith: exitCode, obstacle: reason };
   const isDown = exitCode === NOT_RUNNING || exitCode === NOT_INSTALLED;
   if (isDown || status === 'refused' || status === 'not-installed') {
     return { instance, role: 'stopped' };
@@ -70,7 +81,7 @@ export function isFoundPromoted(failure: Failure | undefined): boolean {
 /** Whether no monitor of an owner says how the instance is. */
 export function isUnwatched(status: InstanceStatus): boolean {
   const { assignment, blocked, role, outside, migratedTo, arrivingFrom } = status;
-  if (blocked !== undefined || (migratedTo ?? arrivingFrom) !== undefined) return false;
+  if ((blocked ?? migratedTo ?? arrivingFrom ?? outside?.isPending) !== undefined) return false;
   if (role !== 'stopped' && !isAlive(status)) return true;
   return assignment === undefined && (role === 'stopped' || outside !== undefined);
 }
@@ -115,7 +126,7 @@ export function hasMaintenance(config: ClusterConfig): boolean {
 const maintained = new WeakMap<ClusterConfig, ReadonlySet<ResourceId>>();
 
 /** The primitives with a maintenance of their own. Computed once for each configuration: there may be thousands. */
-function maintainedIn(config: ClusterConfig): ReadonlySet<ResourceId> {
+export function maintainedIn(config: ClusterConfig): ReadonlySet<ResourceId> {
   const found =
     maintained.get(config) ??
     new Set(
@@ -123,4 +134,16 @@ function maintainedIn(config: ClusterConfig): ReadonlySet<ResourceId> {
     );
   maintained.set(config, found);
   return found;
+}
+
+/** Whether the cluster must change nothing about an instance on a node. Without a node: on all nodes. */
+export function isLeftAlone(
+  config: ClusterConfig | undefined,
+  instance: InstanceId,
+  node?: NodeId,
+): boolean {
+  if (config === undefined) return false;
+  const { maintenance, managed } = settingsOf(config, primitiveOf(instance));
+  const isNodeLeftAlone = node !== undefined && config.nodes[node]?.maintenance === true;
+  return config.options.maintenance || isNodeLeftAlone || maintenance || !managed;
 }

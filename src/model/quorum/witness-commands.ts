@@ -64,7 +64,7 @@ const shapes = new Map<unknown, Check>([
   }),
   commandOf('program', { version: isLine, level: isNumber, diskTrouble: optional(isLine) }),
   commandOf('shared-witness', {}),
-  commandOf('leaving', { incarnation: isNumber, on: isFlag }),
+  commandOf('leaving', { incarnation: isNumber, on: isFlag, keepsReleased: optional(isFlag) }),
   commandOf('leave', { incarnation: isNumber }),
   commandOf('lost', {
     incarnation: isNumber,

@@ -11,7 +11,7 @@ export function ownersOf(
   { instances, orders, runs }: Pick<ClusterStatus, 'instances' | 'orders' | 'runs'>,
 ): readonly { readonly node: NodeId; readonly order: number }[] {
   if (runs !== undefined) {
-    const all = runs.filter((run) => run.instance === instance);
+    const all = runs.filter((run) => run.instance === instance && !run.isSuspected);
     return all
       .filter((run) => run.assignment !== undefined || (all.length === 1 && isOutside(run)))
       .map(({ node, assignment, began }) => ({ node, order: assignment ?? began }));

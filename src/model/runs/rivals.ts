@@ -5,6 +5,7 @@ import { canBeFenced } from '../fencing/fencing.ts';
 import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import type { HazardFacts } from '../lease/hazards.ts';
+import { RELEASE_LEVEL } from '../lease/released.ts';
 import { cloneShapeOf } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitiveById, promotedMaxOf } from '../resources/resources.ts';
@@ -37,7 +38,7 @@ export function rivalsOf(wanted: Wanted, facts: RunFacts): readonly RunRecord[] 
   const isPredecessor = (run: RunRecord): boolean => run.successors?.includes(resource) === true;
   if (action === 'promote') {
     const holders = others
-      .filter((run) => run.isPromoted || isExclusive(run.instance))
+      .filter((run) => run.isPromoted || isExclusive(run.instance) || hasUnknownRole(run, facts))
       .filter(counts);
     return holders.length < promotedMaxOf(facts.config, resource) ? [] : holders;
   }
@@ -45,6 +46,12 @@ export function rivalsOf(wanted: Wanted, facts: RunFacts): readonly RunRecord[] 
     .filter((run) => run.instance === instance || isPredecessor(run))
     .filter((run) => run.node === node || mayRunOnce(facts.config, instance))
     .filter(counts);
+}
+
+/** A person may have promoted a copy outside the lease while its node could not report that. */
+function hasUnknownRole(run: RunRecord, facts: RunFacts): boolean {
+  if (facts.level < RELEASE_LEVEL || !isOutside(run)) return false;
+  return run.isUnprobed === true || facts.member(run.node)?.presence !== 'joined';
 }
 
 /** Whether an instance may be active on only one node: true for all except interchangeable copies of clones. */

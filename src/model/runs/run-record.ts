@@ -32,6 +32,8 @@ export interface RunRecord {
   readonly isPromoted?: true | undefined;
   /** It has no status, as after a join of its node, and waits for a probe. */
   readonly isUnprobed?: true | undefined;
+  /** M6: no probe has found it, but a person may have started it in a maintenance. Since feature level 28. */
+  readonly isSuspected?: true | undefined;
   /** As in its status. */
   readonly isGivenUp?: true | undefined;
   /** An update has ended without it, although it was due for a restart. So it is not taken over. */
@@ -76,5 +78,5 @@ export function unreportedRuns({
 
 /** Its node has joined again, which does not end a run outside the lease, and no probe has shown yet whether it still runs. */
 export function mayHaveOutlived(run: RunRecord): boolean {
-  return run.isUnprobed === true && isOutside(run);
+  return run.isUnprobed === true && isOutside(run) && !run.isSuspected;
 }

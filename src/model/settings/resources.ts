@@ -19,7 +19,8 @@ export const resourceSettings = {
     type: 'flag',
     default: false,
     pacemaker: 'maintenance',
-    means: 'the same as `managed: false`, temporarily',
+    means:
+      'the cluster [keeps its hands off](../guides/maintenance.md), even if the node is cut off',
   },
   priority: {
     integer: [-1_000_000, 1_000_000],

@@ -22,6 +22,7 @@ export interface HandOverOptions {
   readonly abandon: (units: readonly string[]) => void;
 }
 
+const hasUnits = 'its agent has started systemd units, which only a start ties to the lease';
 const noGroups = 'this host has no control groups, so its processes cannot be moved';
 
 /** Moves the processes of a running instance into the gate, and out of it. They keep their ids. */
@@ -55,8 +56,10 @@ export class HandOver {
     return result('done', ocf.ok, 'it is under the lease');
   }
 
-  async release({ instance }: Operation): Promise<OperationResult> {
+  async release({ instance, isForMaintenance }: Operation): Promise<OperationResult> {
     const { gate, origins, runDirectory, abandon } = this.#options;
+    const bond = isForMaintenance && this.#whyBound(instance);
+    if (bond) return result('done', ocf.error, bond);
     const descendants = new Descendants(join(runDirectory, 'operations'));
     const isMeant = (trace: Trace): boolean => trace.instance === instance;
     const units = descendants.forget('units', isMeant);
@@ -80,6 +83,16 @@ export class HandOver {
     return ReleasedGroup.of(this.#options.gate, instance)?.processes() ?? [];
   }
 
+  /** Why an instance that is under the lease could not return there after a release, except by a restart. */
+  #whyBound(instance: InstanceId): string | undefined {
+    const { gate, origins } = this.#options;
+    if (origins.of(instance) !== 'own') return undefined;
+    if (gate.hasUnits(instance)) return hasUnits;
+    return gate.kind !== 'control-groups' && this.#inGate(instance).length > 0
+      ? noGroups
+      : undefined;
+  }
+
   /** Without probes that are under way. */
   #inGate(instance: InstanceId): readonly number[] {
     const { gate } = this.#options;
@@ -95,11 +108,8 @@ export class HandOver {
     const { gate, origins, metadata } = this.#options;
     const { instance, agent } = operation;
     const origin = origins.of(instance);
-    if (origin === 'units' || gate.hasUnits(instance)) {
-      return {
-        obstacle: 'its agent has started systemd units, which only a start ties to the lease',
-      };
-    }
+    if (this.#whyBound(instance) !== undefined) return [];
+    if (origin === 'units' || gate.hasUnits(instance)) return { obstacle: hasUnits };
     let roots: Roots = this.#known(instance);
     if (roots.length === 0 && origin === undefined) {
       const described = await metadata(agent);

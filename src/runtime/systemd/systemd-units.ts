@@ -129,6 +129,7 @@ export class SystemdUnits {
     const family = table.last(unitName(unit));
     if (family !== undefined) this.#changed(family, true);
     const tookMs = performance.now() - begun;
+    if (status === 'released') return { ...result('done', exitCode, reason, tookMs), outside: {} };
     if (status !== 'held') return result(status, exitCode, reason, tookMs);
     return { ...result('done', exitCode, reason, tookMs), isStoppedByHand: true };
   }

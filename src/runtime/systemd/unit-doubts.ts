@@ -14,7 +14,7 @@ import type { Family } from './unit-family.ts';
 export type Answer = readonly [
   exitCode: number,
   reason: string,
-  status?: OperationResult['status'] | 'held',
+  status?: OperationResult['status'] | 'held' | 'released',
 ];
 
 export function whyUnusable({ name, main }: Family, places: AgentPlaces): Answer | undefined {

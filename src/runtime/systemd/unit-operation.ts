@@ -84,13 +84,18 @@ export class UnitOperation {
       case 'stop':
         return await table.during(name, () => this.#stop());
       case 'monitor':
-        return await this.#monitor();
-      case 'adopt':
+        return await this.#withRelease(await this.#monitor());
+      case 'adopt': {
+        // Units that are adopted together share one reload only if none of them waits for systemd before it is tied.
+        const known = table.last(name);
+        if (known !== undefined) await protection.tie(known, gateOf(this.#operation), patience);
         // If the unit has ended meanwhile, the next monitor reports that.
         await this.#underLease(await table.read(name, patience, 0));
         return [ocf.ok, `${name} is under the lease`];
+      }
       case 'release':
-        await protection.free(name, patience);
+        if (this.#operation.isForMaintenance) await protection.releaseHere(name, patience);
+        else await protection.free(name, patience);
         return [ocf.ok, `${name} is released`];
       case 'validate-all':
         return await this.#validate();
@@ -230,6 +235,17 @@ export class UnitOperation {
     return complaint ? [ocf.degraded, complaint] : [ocf.ok, `${name} is active (${main.subState})`];
   }
 
+  /** M4: a released unit counts as stopped only once it cannot start by itself. */
+  async #withRelease(answer: Answer): Promise<Answer> {
+    const { ties, table, protection } = this.#parts;
+    const [exitCode, reason] = answer;
+    if (exitCode !== ocf.notRunning || !ties.isReleased(this.#name)) return answer;
+    if (this.#operation.seeks?.keepsUnit) return [exitCode, reason, 'released'];
+    const { patience } = this.#time;
+    const isTied = await protection.takeBack(await table.read(this.#name, patience), patience);
+    return isTied ? answer : [ocf.error, 'it is just starting', 'cancelled'];
+  }
+
   get #held(): Answer {
     return [ocf.degraded, `${this.#name} was stopped by hand`, 'held'];
   }
@@ -254,6 +270,7 @@ export class UnitOperation {
   #withoutSystemd(silence: string): Answer {
     const { table, footprints, ties } = this.#parts;
     const name = this.#name;
+    if (ties.isReleased(name)) return [ocf.error, silence, 'cancelled'];
     const family = table.last(name);
     const groups = family === undefined ? groupsByName(name) : footprints.of(family).groups;
     const isEmpty = !locatedGroups(groups).some(isPopulated);

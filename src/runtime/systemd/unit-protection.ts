@@ -46,6 +46,8 @@ export class UnitProtection {
   /** Units whose additions systemd forgets at its next reload. */
   readonly #untied = new Set<string>();
   #reloading: Promise<void> | undefined;
+  /** A reload can take seconds, and all changes of that time share the next one. */
+  #lastReload: Promise<void> = Promise.resolve();
 
   /** systemd has not read all additions yet. */
   #isStale = false;
@@ -155,6 +157,7 @@ export class UnitProtection {
   /** The additions of a unit that was stopped are as they should be, also where an administrator has removed them. */
   async stopped(family: Family, patience: Patience): Promise<void> {
     const { name } = family;
+    this.#options.ties.setReleased(name, false);
     const isChanged = this.#isConfigured(name)
       ? this.#tie(family, this.#known?.get(name))
       : await this.#release(name, patience);
@@ -165,8 +168,28 @@ export class UnitProtection {
   async free(unit: string, patience: Patience): Promise<void> {
     this.#known = undefined;
     this.#ruled.delete(unit);
+    this.#options.ties.setReleased(unit, false);
     if (this.#options.ties.endBootTies()) this.#isStale = true;
     if (this.#untieFamily(unit) || this.#isStale) await this.#reload(patience);
+  }
+
+  /** In maintenance the unit and its family are the administrator's on this node, until they are tied again. */
+  async releaseHere(unit: string, patience: Patience): Promise<void> {
+    this.#options.ties.setReleased(unit, true);
+    if (this.#untieFamily(unit) || this.#isStale) await this.#reload(patience);
+  }
+
+  /** Protects a released unit that is down. False: it was started before systemd had read that, and stays released. */
+  async takeBack(known: Family, patience: Patience): Promise<boolean> {
+    const { name } = known;
+    let isTied = false;
+    try {
+      await this.tie(known, this.#known?.get(name), patience);
+      isTied = isDown((await this.#options.table.read(name, patience, 0)).main);
+      return isTied;
+    } finally {
+      if (!isTied) await this.releaseHere(name, patience);
+    }
   }
 
   /** These units, which resource agents have started, run on for others: their starts depend on no gate any more. */
@@ -233,6 +256,7 @@ export class UnitProtection {
   #tieAhead(family: Family, gate: GateNumber | undefined): boolean {
     const { ties, isFollowed } = this.#options;
     const { name, members } = family;
+    if (ties.isReleased(name)) return false;
     const isNew = !ties.isTied(name, gate);
     const isChanged = this.#tie(family, gate);
     const runs = members.some(({ unit }) => !isDown(unit)) && !ties.hasEndedWithLease(name);
@@ -309,18 +333,21 @@ export class UnitProtection {
    * them is cancelled or has no time left.
    */
   #reload(patience: Patience): Promise<void> {
-    this.#reloading ??= pause(0).then(async () => {
-      this.#reloading = undefined;
-      this.#isStale = false;
-      try {
-        const untied = [...this.#untied];
-        await this.#options.reload(patienceOf(reloadMs));
-        for (const unit of untied) if (this.#untied.delete(unit)) this.#options.ties.tidy(unit);
-      } catch (error) {
-        this.#isStale = true;
-        throw error;
-      }
-    });
+    this.#reloading ??= this.#lastReload
+      .then(() => pause(0))
+      .then(async () => {
+        this.#reloading = undefined;
+        this.#isStale = false;
+        try {
+          const untied = [...this.#untied];
+          await this.#options.reload(patienceOf(reloadMs));
+          for (const unit of untied) if (this.#untied.delete(unit)) this.#options.ties.tidy(unit);
+        } catch (error) {
+          this.#isStale = true;
+          throw error;
+        }
+      });
+    this.#lastReload = this.#reloading.catch(() => {});
     return withPatience(this.#reloading, patience);
   }
 }

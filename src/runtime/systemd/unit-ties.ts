@@ -88,6 +88,7 @@ export class UnitTies {
   tie(unit: string, gate: GateNumber | undefined): boolean {
     if (this.isTied(unit, gate)) return false;
     this.revoke(unit);
+    this.setReleased(unit, false);
     this.#write(unit, this.#text(unit, gate), gate);
     return true;
   }
@@ -122,6 +123,16 @@ export class UnitTies {
     removeIfEmpty(this.#directory(unit));
     // Until its next reload systemd still reads the file.
     allowCommands(this.#ofRun(unit));
+  }
+
+  /** Whether maintenance has released the unit on this node, so that it starts without a permit. That outlasts the agent. */
+  isReleased(unit: string): boolean {
+    return existsSync(this.#ofRun(`${unit}.released`)) && !this.hasAddition(unit);
+  }
+
+  setReleased(unit: string, isReleased: boolean): void {
+    if (isReleased) writeFileSync(this.#ofRun(`${unit}.released`), '');
+    else rmSync(this.#ofRun(`${unit}.released`), { force: true });
   }
 
   /** Removes the files of a unit that was untied, after systemd has forgotten its addition. */

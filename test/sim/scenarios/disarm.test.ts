@@ -344,7 +344,7 @@ describe('the end of plain maintenance', () => {
     cluster.changes.clear();
     end();
     cluster.run(10_000);
-    expect(cluster.changes.byCluster).toEqual([]);
+    expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
   });
 });
 
@@ -359,17 +359,16 @@ describe.each(['web', 'vip'])('%s, left alone and started by hand beside its nod
     }));
     cluster.until(() => cluster.places().length === 1);
     const from = cluster.ownerOf(name);
-    cluster.configure(({ options }) => {
+    cluster.configure(() => {
       if (scope === 'node') return { nodes: { [from.id]: { ...defaultNode, maintenance: true } } };
-      if (scope === 'cluster') return { options: { ...options, maintenance: true } };
       return { resources: one.map((it) => ({ ...it, meta: { managed: false } })) };
     });
     cluster.run(2500);
     return { cluster, from, to: cluster.otherThan(from) };
   }
 
-  it.each(['cluster', 'unmanaged'])('does not continue after its pause: %s', (scope) => {
-    const { cluster, from, to } = leftAlone(scope, 120_000);
+  it('does not continue after its pause', () => {
+    const { cluster, from, to } = leftAlone('unmanaged', 120_000);
     const heal = cluster.faults.isolate(from.index);
     cluster.run(10_000);
     expect(cluster.ownersOf(name)).toEqual([]);
@@ -381,22 +380,19 @@ describe.each(['web', 'vip'])('%s, left alone and started by hand beside its nod
     expect(cluster.ownersOf(name)).toEqual([to.index]);
   });
 
-  it.each(['cluster', 'node', 'unmanaged'])(
-    'is not restored when the quorum returns: %s',
-    (scope) => {
-      const { cluster, to } = leftAlone(scope, 3000);
-      const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
-      cluster.run(15_000);
-      expect(cluster.ownersOf(name)).toEqual([]);
-      cluster.startByHand(to, [name]);
-      for (const heal of heals) heal();
-      cluster.run(10_000);
-      expect(cluster.ownersOf(name)).toEqual([to.index]);
-    },
-  );
+  it.each(['node', 'unmanaged'])('is not restored when the quorum returns: %s', (scope) => {
+    const { cluster, to } = leftAlone(scope, 3000);
+    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+    cluster.run(15_000);
+    expect(cluster.ownersOf(name)).toEqual([]);
+    cluster.startByHand(to, [name]);
+    for (const heal of heals) heal();
+    cluster.run(10_000);
+    expect(cluster.ownersOf(name)).toEqual([to.index]);
+  });
 
   it('is still observed there', () => {
-    const { cluster, from, to } = leftAlone('cluster', 3000);
+    const { cluster, from, to } = leftAlone('unmanaged', 3000);
     const heal = cluster.faults.isolate(from.index);
     cluster.run(15_000);
     cluster.startByHand(to, [name]);

@@ -1,71 +1,271 @@
+/** The rules of docs/dev/model/maintenance.md. What keeps its lease is in lease-kills.test.ts. */
+
 import { describe, expect, it } from 'vitest';
-import { resourceId } from '../../../src/model/ids.ts';
-import { Cluster, services } from '../support/cluster.ts';
+import { problemsOf } from '../../../src/api/problems.ts';
+import { claimProtocol } from '../../../src/model/lease/released.ts';
+import { configOf } from '../../cli/support/status-fixture.ts';
+import { goodAgents } from '../operation-script.ts';
+import { services, statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
 
-const cutMs = 4000;
+function maintain(cluster, maintenance, names?) {
+  const meant = (it) => (names.includes(it.id) ? { ...it, meta: { ...it.meta, maintenance } } : it);
+  const answer = cluster.configure(({ options, resources }) =>
+    names ? { resources: resources.map(meant) } : { options: { ...options, maintenance } },
+  );
+  expect(answer.kind).toBe('done');
+  cluster.run(3000);
+}
 
-describe('in maintenance', () => {
-  it('what a cut of its node stopped runs there again when the network is back', () => {
-    const cluster = new Cluster({ seed: 41 }).start();
-    cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));
-    const owner = cluster.ownerOf('web');
-    const other = cluster.ownerOf('db');
-    const heal = cluster.faults.isolate(owner.index);
-    cluster.run(cutMs);
-    expect(cluster.ownersOf('web')).toEqual([]);
-    heal();
-    cluster.untilActive(services, 10_000);
-    expect([cluster.ownerOf('web'), cluster.ownerOf('db')]).toEqual([owner, other]);
-  });
+function inMaintenance(shape = {}, names?) {
+  const cluster = new Disarmable(shape).start();
+  maintain(cluster, true, names);
+  cluster.changes.clear();
+  return cluster;
+}
 
-  it('what the loss of the only switch stopped runs again where it ran', () => {
-    const cluster = new Cluster({ seed: 42 }).start();
-    cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));
-    const owners = services.map((name) => cluster.ownerOf(name));
-    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
-    cluster.run(cutMs);
-    expect(services.flatMap((name) => cluster.ownersOf(name))).toEqual([]);
-    for (const heal of heals) heal();
-    cluster.untilActive(services, 15_000);
-    expect(services.map((name) => cluster.ownerOf(name))).toEqual(owners);
-  });
+function cutFor(cluster, ms, ...hosts) {
+  const heals = hosts.map(({ index }) => cluster.faults.isolate(index));
+  cluster.run(ms);
+  for (const heal of heals) heal();
+  cluster.run(5000);
+}
 
-  it('an unmanaged resource is started again, too', () => {
-    const cluster = new Cluster({ seed: 43 }).start();
-    cluster.configure((config) => ({
-      resources: config.resources.map((resource) =>
-        resource.id === resourceId('db')
-          ? { ...resource, meta: { ...resource.meta, managed: false } }
-          : resource,
-      ),
-    }));
-    const owner = cluster.ownerOf('db');
-    const heal = cluster.faults.isolate(owner.index);
-    cluster.run(cutMs);
-    heal();
-    cluster.untilActive(['db'], 10_000);
-    expect(cluster.ownerOf('db')).toBe(owner);
-  });
+/** Returns whether `systemctl start db` has started the unit. */
+function startUnit(cluster, host) {
+  const isFree = () => cluster.simulation.world.kernel(host.index).releasedUnits.has('db');
+  for (let ms = 0; ms < 5000 && !isFree(); ms += 250, cluster.run(250))
+    host.agent?.deliver(claimProtocol.answer('db'));
+  if (isFree()) cluster.startByHand(host, ['db']);
+  return isFree();
+}
 
-  it('what a crash of holdfast has stopped runs there again', () => {
-    const cluster = new Cluster({ seed: 45 }).start();
-    cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));
-    const owner = cluster.ownerOf('web');
-    owner.killHeart(8000);
-    cluster.run(7000);
+const confirm = (cluster, { id }) =>
+  expect(cluster.request({ kind: 'fence-confirm', node: id }).kind).toBe('done');
+const problems = (cluster) => problemsOf(statusOf(cluster, cluster.leader()));
+
+it.each([
+  ['the cluster', {}, undefined],
+  ['a cluster with fence devices', { protection: 'fencing' }, undefined],
+  ['a cluster with watchdogs', { protection: 'watchdog' }, undefined],
+  ['a pair with fence devices', { protection: 'pair', nodes: 2 }, undefined],
+  ['all resources', { options: { lossLimit: 0 } }, ['front', 'db']],
+])('cuts touch no service in the maintenance of %s, twice', (_, shape, names) => {
+  const cluster = inMaintenance(shape, names);
+  for (let round = 0; round < 2; round += 1) {
+    cutFor(cluster, 8000, cluster.ownerOf('web'));
+    cutFor(cluster, 3000, ...cluster.simulation.hosts);
+    maintain(cluster, false, names);
+    cluster.untilWhole(5000);
+    expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
+    maintain(cluster, true, names);
+  }
+});
+
+it('other resources fail over beside one in maintenance, and the lease covers it again afterwards', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.ownerOf('web');
+  cluster.request({ kind: 'move', resource: 'db', to: owner.id });
+  cluster.until(() => cluster.ownersOf('db')[0] === owner.index);
+  maintain(cluster, true, ['front']);
+  cutFor(cluster, 12_000, owner);
+  expect(services.map((it) => cluster.ownerOf(it) === owner)).toEqual([true, true, false]);
+  maintain(cluster, false, ['front']);
+  cutFor(cluster, 12_000, owner);
+  expect(cluster.ownerOf('vip')).not.toBe(owner);
+});
+
+it('what a person stops without a quorum stays down through a crash, and returns to its node at the end', () => {
+  const cluster = inMaintenance();
+  const before = cluster.places();
+  const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+  cluster.run(3000);
+  for (const host of cluster.simulation.hosts) cluster.stopByHand(host);
+  cluster.host(0).killHeart(1000);
+  for (const heal of heals) heal();
+  cluster.run(15_000);
+  expect(services.flatMap((it) => cluster.ownersOf(it))).toEqual([]);
+  maintain(cluster, false);
+  expect([cluster.places(), statusOf(cluster, cluster.leader()).facts.failures]).toEqual([
+    before,
+    [],
+  ]);
+});
+
+it('a node that misses the beginning gets back what its lease has killed', () => {
+  const cluster = new Disarmable().start();
+  const name = services.find((it) => cluster.ownerOf(it) !== cluster.leader());
+  const owner = cluster.ownerOf(name);
+  const heal = cluster.faults.isolate(owner.index);
+  maintain(cluster, true);
+  cluster.run(10_000);
+  expect(cluster.ownersOf(name)).toEqual([]);
+  heal();
+  cluster.until(() => cluster.outside().length === 3);
+  expect(cluster.ownerOf(name)).toBe(owner);
+});
+
+it('what cannot be released keeps its lease, and is not restarted', () => {
+  const cluster = new Disarmable().start();
+  const broken = (it) =>
+    it.instance === 'web' && it.action === 'release'
+      ? { exitCode: 1, reason: 'no cgroups' }
+      : undefined;
+  cluster.ownerOf('web').quality = { ...goodAgents, broken };
+  cluster.changes.clear();
+  maintain(cluster, true);
+  const { runs } = statusOf(cluster, cluster.leader()).facts;
+  expect(runs.filter((it) => it.custody === 'gate').map((it) => it.instance)).toEqual(['web']);
+  maintain(cluster, false);
+  expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
+});
+
+it('an adoption that times out restarts nothing', () => {
+  const cluster = inMaintenance();
+  const { agent } = cluster.ownerOf('db');
+  const operate = agent.runner.operate.bind(agent.runner);
+  let attempts = 0;
+  agent.runner.operate = (it) =>
+    operate(it.action === 'adopt' && attempts++ === 0 ? { ...it, timeoutMs: 0 } : it);
+  maintain(cluster, false);
+  expect([attempts, cluster.changes.inWorld, cluster.outside()]).toEqual([2, [], []]);
+});
+
+it.each([true, false])('a node leaves with keepReleased: %s', (keepReleased) => {
+  const cluster = inMaintenance();
+  const owner = cluster.ownerOf('web');
+  cluster.request({ kind: 'leave', keepReleased }, owner);
+  cluster.until(
+    () =>
+      statusOf(cluster, cluster.otherThan(owner)).facts.members[owner.index].presence === 'left',
+  );
+  const stops = [`web on ${owner.index}: stop`, `vip on ${owner.index}: address removed`];
+  expect(cluster.changes.inWorld.filter((it) => !it.endsWith('power-off'))).toEqual(
+    keepReleased ? [] : stops,
+  );
+});
+
+describe('a node that is missing at the end', () => {
+  it('holds up only what it ran, until it is confirmed off', () => {
+    const cluster = inMaintenance();
+    const [owner, other] = [cluster.ownerOf('web'), cluster.ownerOf('db')];
+    owner.powerOff();
+    cluster.run(8000);
+    maintain(cluster, false);
+    cluster.simulation.world.kill(other.index, 'db', true);
+    cluster.untilActive(['db'], 3000);
     expect(cluster.ownersOf('vip')).toEqual([]);
-    cluster.untilActive(services, 15_000);
-    expect(cluster.ownerOf('web')).toBe(owner);
+    expect(problems(cluster).map((it) => it.next)).toContain(
+      `once it is off: holdfast fence confirm ${owner.id}`,
+    );
+    confirm(cluster, owner);
+    cluster.untilActive(services, 5000);
   });
 
-  it('nothing is started after a power-off of its node', () => {
-    const cluster = new Cluster({ seed: 44 }).start();
-    cluster.configure((config) => ({ options: { ...config.options, maintenance: true } }));
+  it('is fenced only then', () => {
+    const cluster = inMaintenance({ protection: 'fencing' });
+    const owner = cluster.ownerOf('web');
+    cluster.faults.isolate(owner.index);
+    cluster.run(15_000);
+    expect(cluster.changes.byCluster).toEqual([]);
+    maintain(cluster, false);
+    cluster.until(() => cluster.ownersOf('web').some((it) => it !== owner.index), 30_000);
+  });
+
+  it('holds up nothing if all services run on other nodes', () => {
+    const cluster = inMaintenance();
+    const idle = cluster.otherThan(cluster.ownerOf('web'), cluster.ownerOf('db'));
+    idle.powerOff();
+    cluster.run(8000);
+    maintain(cluster, false);
+    expect(problems(cluster).map((it) => it.code)).not.toContain('node-unarmed');
+    expect(cluster.request({ kind: 'remove-node', node: idle.id }).kind).toBe('done');
+  });
+
+  it('holds up what runs nowhere else, because a person may have moved it there', () => {
+    const cluster = inMaintenance();
+    const from = cluster.ownerOf('web');
+    const to = cluster.otherThan(from);
+    const heal = cluster.faults.isolate(to.index);
+    cluster.run(8000);
+    cluster.stopByHand(from, ['web', 'vip']);
+    cluster.startByHand(to, ['vip', 'web']);
+    cluster.changes.clear();
+    maintain(cluster, false);
+    heal();
+    cluster.untilWhole(10_000);
+    expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
+  });
+});
+
+it('the file system below a released service is not mounted on a second node', () => {
+  const { resources, rules } = configOf(`cluster: demo
+resources:
+  disk: { agent: "ocf:heartbeat:Filesystem", with: { device: /dev/sdb, directory: /srv, fstype: ext4 } }
+  db: { agent: "systemd:db" }
+rules:
+  - together: { dependent: db, with: disk }
+  - order: { first: disk, then: db }`);
+  const cluster = inMaintenance({ resources, rules }, ['db']);
+  const owner = cluster.ownerOf('db');
+  cluster.faults.isolate(owner.index);
+  cluster.run(20_000);
+  expect(cluster.changes.byCluster).toEqual([]);
+});
+
+describe('a unit', () => {
+  it('starts on another node only after its stop, and then no longer on the first', () => {
+    const cluster = inMaintenance();
+    const from = cluster.ownerOf('db');
+    const to = cluster.otherThan(from);
+    expect(startUnit(cluster, to)).toBe(false);
+    cluster.stopByHand(from, ['db']);
+    expect([startUnit(cluster, to), startUnit(cluster, from)]).toEqual([true, false]);
+    cluster.changes.clear();
+    maintain(cluster, false);
+    expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
+  });
+
+  it('that is stopped on a node that is cut off can start only there, even after the end', () => {
+    const cluster = inMaintenance();
+    const from = cluster.ownerOf('db');
+    cluster.stopByHand(from, ['db']);
+    cluster.run(5000);
+    cluster.faults.isolate(from.index);
+    cluster.run(8000);
+    expect(startUnit(cluster, cluster.otherThan(from))).toBe(false);
+    maintain(cluster, false);
+    expect([startUnit(cluster, from), cluster.ownersOf('db')]).toEqual([true, [from.index]]);
+  });
+
+  it('stays down after a boot, until a person starts it', () => {
+    const cluster = inMaintenance();
     const owner = cluster.ownerOf('db');
     owner.powerOff();
-    cluster.run(cutMs);
     owner.powerOn();
-    cluster.run(10_000);
-    expect(cluster.ownersOf('db')).toEqual([]);
+    cluster.run(15_000);
+    expect([cluster.ownersOf('db'), startUnit(cluster, owner)]).toEqual([[], true]);
+  });
+});
+
+describe('a replica that a person has promoted', () => {
+  const { resources, nodes } = configOf(`cluster: demo
+nodes: { alpha: { attributes: { promotion-pg: 10 } }, bravo: { attributes: { promotion-pg: 10 } } }
+resources: { pg: { agent: "ocf:pacemaker:Stateful" } }
+clones: { pgs: { of: pg, promotable: true } }`);
+
+  it.each([false, true])('is the only primary after the end (its node is cut off: %s)', (isCut) => {
+    const cluster = inMaintenance({ resources, change: (config) => ({ ...config, nodes }) });
+    const { world } = cluster.simulation;
+    expect(world.kernel(0).things.get('pg:0').isPromoted).toBe(true);
+    const heal = isCut ? cluster.faults.isolate(1) : () => {};
+    cluster.run(8000);
+    world.setPromoted(0, 'pg:0', false);
+    world.setPromoted(1, 'pg:1', true);
+    cluster.changes.clear();
+    maintain(cluster, false);
+    heal();
+    cluster.untilWhole(10_000);
+    expect(cluster.changes.inWorld).toEqual([]);
   });
 });

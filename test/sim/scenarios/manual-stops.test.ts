@@ -220,13 +220,15 @@ ${rest}
 
 /** The simulator itself fails at two owners. */
 it.each([1, 2, 3, 4])(
-  'a start by hand in maintenance never makes a second owner (seed %i)',
+  'a start by hand of an unmanaged unit never makes a second owner (seed %i)',
   (seed) => {
     const prng = forkPrng(seed, 'hands');
     const cluster = new Disarmable({ seed }).start();
     const { world, hosts } = cluster.simulation;
-    const maintain = (maintenance) =>
-      cluster.configure(({ options }) => ({ options: { ...options, maintenance } }));
+    const maintain = (isOn) =>
+      cluster.configure(({ resources }) => ({
+        resources: resources.map((it) => ({ ...it, meta: { managed: !isOn } })),
+      }));
     let starts = 0;
     const startEverywhere = (forMs) => {
       for (let ms = 0; ms < forMs; ms += 50, cluster.run(50)) {

@@ -6,6 +6,7 @@ import type { LocalHappening } from '../../../model/event.ts';
 import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';
 import {
   type InstanceId,
+  instanceId,
   isExclusive,
   type NodeId,
   primitiveOf,
@@ -392,14 +393,18 @@ export class InterimWork implements NodePart {
     return wasMember && state.halt === undefined ? this.#host.membership.waitsSince : undefined;
   }
 
-  #hasWork({ state: { config, level, disarmed } }: NodeContext): boolean {
+  #hasWork({ state }: NodeContext): boolean {
+    const { config, level, disarmed } = state;
     if (config === undefined || disarmed !== undefined) return false;
-    return [...this.#settingsIn(config).values()].some((settings) => mayOverlap(settings, level));
+    return [...this.#settingsIn(config)].some(
+      ([id, settings]) => mayOverlap(settings, level) && !state.isReleased(instanceId(id)),
+    );
   }
 
   /** Whether this part may ever start an instance. */
-  mayOverlap(instance: InstanceId, { config, level }: ClusterState): boolean {
-    if (config === undefined) return false;
+  mayOverlap(instance: InstanceId, state: ClusterState): boolean {
+    const { config, level } = state;
+    if (config === undefined || state.isReleased(instance)) return false;
     const settings = this.#settingsIn(config).get(primitiveOf(instance));
     return settings !== undefined && mayRunAlone(instance, config, level, settings);
   }

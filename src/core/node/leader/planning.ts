@@ -1,9 +1,11 @@
 import type { ClusterConfig } from '../../../model/config.ts';
+import { pendingReleases } from '../../../model/lease/released.ts';
 import type { Plan, Snapshot } from '../../../model/plan.ts';
 import type { LastNode } from '../../../model/standing/harm.ts';
 import { Guard } from '../../scheduler/faults/guard.ts';
 import { consider } from '../../scheduler/live/consider.ts';
 import { planOf, schedule } from '../../scheduler/schedule.ts';
+import { assumeAdoption } from '../../store/armed-copy.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import { isSettled } from '../../transition/next-orders.ts';
 import type { NodeContext } from '../context.ts';
@@ -22,9 +24,10 @@ export function planNow(context: NodeContext): Planned | undefined {
   const plan = planOf(considered, input);
   const { awaitingAdoption, disarmed } = context.state;
   const isArming = awaitingAdoption.size > 0 || disarmed?.phase === 'ending';
+  const isReleasing = pendingReleases(input.status).length > 0;
   return {
     plan,
-    settled: isSettled(plan) && !isArming,
+    settled: isSettled(plan) && !isArming && !isReleasing,
     lastNodes: new Guard(considered).lastNodes(),
   };
 }
@@ -37,6 +40,7 @@ export function planWith({ state, wallMs }: NodeContext, config: ClusterConfig):
   const copy = ClusterState.fromImage(state.image());
   const change = { config, ifVersion: state.configVersion, source: undefined, by: '', what: '' };
   copy.apply({ kind: 'configure', ...change, atMs: wallMs }, state.index + 1);
+  if (state.facts().released) assumeAdoption(copy, wallMs);
   // It includes the restarts of single resources, which follow as soon as their nodes are prepared.
   const first = copy.facts().updates && copy.schedulerInput(wallMs);
   for (const command of (first && schedule({ ...first, isForecast: true }).updateCommands) ?? []) {

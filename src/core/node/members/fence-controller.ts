@@ -12,6 +12,7 @@ import {
 } from '../../../model/fencing/fencing.ts';
 import type { UnfencedMark } from '../../../model/fencing/unfencing.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { isHandsOff } from '../../../model/lease/released.ts';
 import { FenceLeader, type FenceLeaderEffect } from '../../fencing/fence-leader.ts';
 import { FenceRunner, type FenceRunnerEffect } from '../../fencing/fence-runner.ts';
 import { RACE_REQUEST } from '../../fencing/pair-race.ts';
@@ -147,6 +148,7 @@ export class FenceController implements NodePart {
       status: state.fencing,
       members: state.members(),
       failures: this.#failures(context),
+      sparesLost: isHandsOff(state),
       self,
       isHeard: (node: NodeId) => isHeard(context, node),
       wallMs,

@@ -6,11 +6,11 @@ import type { Command } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { isBeingFenced } from '../../../model/fencing/fencing.ts';
 import { TRIAL_LEVEL } from '../../../model/fencing/watchdog-trial.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
 import { EQUALS_LEVEL } from '../../../model/quorum/equal-pair.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
-import { isIntact, type MemberStatus } from '../../../model/status.ts';
+import { type InstanceStatus, isIntact, type MemberStatus } from '../../../model/status.ts';
 import type { HeartToAgent, MemberFact } from '../../membership/heart-protocol.ts';
 import { isLost } from '../alone/interim-state.ts';
 import { abstains, isWorker, type NodeContext } from '../context.ts';
@@ -216,14 +216,21 @@ export class OwnMembership {
   }
 
   /** The resources move away first; then the node stops what is left, and reports that it has left. */
-  leave(context: NodeContext): void {
+  leave(context: NodeContext, keepsReleased = false): void {
     if (this.#phase.kind !== 'member') return;
     const { incarnation } = this.#phase;
     const { self: node, wallMs: atMs } = context;
     this.#phase = { kind: 'leaving', incarnation };
     this.#proposals.add(
       `leaving ${incarnation}`,
-      { kind: 'leaving', node, incarnation, on: true, atMs },
+      {
+        kind: 'leaving',
+        node,
+        incarnation,
+        on: true,
+        ...(keepsReleased && { keepsReleased }),
+        atMs,
+      },
       (state) => state.leaving.includes(node) || state.member(node)?.presence !== 'joined',
       context.now,
     );
@@ -425,14 +432,19 @@ export class OwnMembership {
     const { instances, orders, disarmed } = context.state.facts();
     const isArmed = disarmed === undefined;
     const isOurs = (node: NodeId): boolean => node === context.self;
+    const { leavesRunning = [] } = context.state.member(context.self) ?? {};
+    const stays = ({ instance, outside }: InstanceStatus): boolean =>
+      !outside?.isPending && leavesRunning.includes(primitiveOf(instance));
     // A release waits for all probes. One that is not ordered must not keep the node from leaving.
     const isReleasing = disarmed?.holding.some(isOurs) && !context.state.lacksProbes(context.self);
     return (
       isReleasing ||
       featureNodes.some((feature) => feature.hasWork?.(context.state, context.self)) ||
       instances.some(
-        ({ node, assignment, outside, blocked }) =>
-          isOurs(node) && !blocked && (assignment !== undefined || (isArmed && !!outside)),
+        (it) =>
+          isOurs(it.node) &&
+          !it.blocked &&
+          (it.assignment !== undefined || (isArmed && !!it.outside && !stays(it))),
       ) ||
       orders.some(({ node, peer }) => isOurs(node) || (peer !== undefined && isOurs(peer)))
     );

@@ -5,6 +5,7 @@ import type { Prng } from '../../../base/prng.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import { type FenceRequest, type FenceTry, noFencing } from '../../../model/fencing/fencing.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { isHandsOff } from '../../../model/lease/released.ts';
 import type { Eviction } from '../../../model/nodes/eviction.ts';
 import { twoNodeLack } from '../../../model/quorum/two-node.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
@@ -221,7 +222,7 @@ export class PairController implements NodePart {
     if (isHeard(context, peer) && this.#claim === undefined) this.#eviction = this.#stuck?.eviction;
     const mayFence =
       facts.isWanted &&
-      state.disarmed?.phase !== 'on' &&
+      !isHandsOff(state) &&
       incarnation > 0 &&
       !facts.isClaiming &&
       this.#pair.state(now) === 'held' &&

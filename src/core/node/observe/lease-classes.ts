@@ -5,6 +5,7 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import { HAZARD_LEVEL, hazardsOf } from '../../../model/lease/hazards.ts';
 import type { LeaseClass } from '../../../model/lease/lease-class.ts';
 import { writtenLeaseLost } from '../../../model/lease/lease-lost.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { isBound } from '../../../model/resources/clone-shape.ts';
 import { resourceContains } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
@@ -18,7 +19,7 @@ export function leaseClasses(state: ClusterState, resource: ResourceId): readonl
   if (config === undefined || state.level < HAZARD_LEVEL) return [];
   const running = state
     .facts()
-    .instances.filter(({ assignment }) => assignment !== undefined)
+    .instances.filter((it) => runNumberOf(it) !== undefined)
     .filter(({ instance }) => resourceContains(config, resource, primitiveOf(instance)));
   return [...Map.groupBy(running, ({ instance }) => primitiveOf(instance))].flatMap(([id, all]) => {
     const main = all.find(({ role }) => role === 'promoted') ?? all[0];
@@ -32,13 +33,14 @@ export function leaseClasses(state: ClusterState, resource: ResourceId): readonl
 function classOf(
   state: ClusterState,
   config: ClusterConfig,
-  { instance }: InstanceStatus,
+  { instance, outside }: InstanceStatus,
   { primitive, shape, isKept, isOnlyDemoted, isOnlyPaused }: Work,
 ): readonly [LeaseClass['kind'], string] {
   const written = writtenLeaseLost(config, primitive.id);
   const setting = written && `on-lease-lost is ${written}`;
   const isAddress = kindOf(primitive.agent).setsAddresses === true;
   if (state.disarmed !== undefined) return ['keep', 'the cluster is disarmed'];
+  if (outside?.run !== undefined) return ['keep', 'it is in maintenance'];
   if (written === 'keep') return ['keep', 'on-lease-lost is keep'];
   if (isKept || !(isAddress || isBound(instance, shape)))
     return ['keep', 'it may run on several nodes'];

@@ -58,7 +58,13 @@ export function dutiesOf(
     const known = { isDegraded, isStoppedByHand, isFinished: status.finishedMs !== undefined };
     return [{ instance, work: found, role, assignment, ...known, failed: failed !== undefined }];
   });
-  const absent = state.level < FOUND_LEVEL || state.disarmed ? [] : absentFrom(own, work);
+  const absent =
+    state.level < FOUND_LEVEL || state.disarmed
+      ? []
+      : absentFrom(
+          own.filter((it) => !state.isReleased(it.instance)),
+          work,
+        );
   const notices = noticesFor(state, self, owned);
   return { incarnation, ...gate, operationsMax, orders, owned, absent, notices };
 }

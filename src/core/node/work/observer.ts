@@ -1,7 +1,8 @@
 import { Basis } from '../../../base/basis.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import type { MonitorConfig } from '../../../model/config.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import {
@@ -13,14 +14,18 @@ import {
   sightingOf,
 } from '../../../model/lease/outside.ts';
 import type { OperationResult } from '../../../model/operation.ts';
-import type { InstanceStatus } from '../../../model/status.ts';
-import { probeOperation } from '../../executor/operations.ts';
+import { monitorsOf } from '../../../model/resources/monitors.ts';
+import { type InstanceStatus, isAlive } from '../../../model/status.ts';
+import type { Work } from '../../executor/executor-io.ts';
+import { monitorOperation, probeOperation } from '../../executor/operations.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
+import type { PartAround } from '../feature-node.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import { workOf } from './instance-work.ts';
+import type { OwnReleases } from './own-releases.ts';
 
 /** Time between two probes of an instance; of an address; and for each address, if there are many. */
 const PROBE_MS = 2000;
@@ -43,7 +48,8 @@ interface Observed {
 interface Probe {
   readonly instance: InstanceId;
   readonly isInstant: boolean;
-  readonly round: number | undefined;
+  /** The result counts only while the instance is still observed under this entry. */
+  readonly observed: Observed;
   readonly begunAt: Instant;
   /** The gate was paused for some of its time. */
   wasPaused?: boolean;
@@ -55,6 +61,8 @@ interface Probe {
  */
 export class Observer implements NodePart {
   readonly #proposals: PendingProposals;
+  readonly #hasLease: PartAround['mayStart'];
+  readonly #releases: Pick<OwnReleases, 'isReleasing'>;
   readonly #basis = new Basis();
   readonly #probes = new Map<number, Probe>();
   #observed = new Map<InstanceId, Observed>();
@@ -63,7 +71,13 @@ export class Observer implements NodePart {
   /** The index of the phase `ending`, and the incarnation: each begins a new round. */
   #round: number | undefined;
 
-  constructor({ firstOperation }: NodeStart, proposals: PendingProposals) {
+  constructor(
+    { firstOperation }: NodeStart,
+    { proposals, mayStart }: Pick<PartAround, 'proposals' | 'mayStart'>,
+    releases: Pick<OwnReleases, 'isReleasing'>,
+  ) {
+    this.#hasLease = mayStart;
+    this.#releases = releases;
     this.#nextId = FIRST_ID + firstOperation;
     this.#proposals = proposals;
   }
@@ -84,6 +98,7 @@ export class Observer implements NodePart {
 
   /** Undefined: it waits for the end of a probe. */
   #dueAt(instance: InstanceId, { isInstant, dueAt, sighting }: Observed): Instant | undefined {
+    if (this.#releases.isReleasing(instance)) return undefined;
     let programs = 0;
     for (const probe of this.#probes.values()) {
       if (probe.instance === instance) return undefined;
@@ -108,8 +123,13 @@ export class Observer implements NodePart {
       this.#observed.set(instance, observed);
       const id = this.#nextId++;
       const { isInstant } = observed;
-      this.#probes.set(id, { instance, isInstant, round: this.#round, begunAt: now });
-      const operation = probeOperation(id, { instance, incarnation }, work);
+      this.#probes.set(id, { instance, isInstant, observed, begunAt: now });
+      const monitor = this.#hasLease(incarnation)
+        ? repairingMonitor(instance, work, context)
+        : undefined;
+      const operation = monitor
+        ? { ...monitorOperation(id, instance, work, incarnation, monitor), exclusive: false }
+        : probeOperation(id, { instance, incarnation }, work);
       context.emit({ kind: 'operate', operation });
     }
     for (const probe of this.#probes.values()) probe.wasPaused ||= context.isPaused;
@@ -128,6 +148,9 @@ export class Observer implements NodePart {
       const dueAt = round === undefined ? addMs(now, isInstant ? ADDRESS_MS : PROBE_MS) : now;
       wanted.set(instance, { isInstant, dueAt, sighting: undefined });
     }
+    // An old report must not overrule the order that follows.
+    for (const instance of this.#observed.keys())
+      if (!wanted.has(instance)) this.#proposals.drop(`seen ${instance}`);
     const staying = [...before].filter(([instance]) => wanted.has(instance));
     this.#observed = new Map([...staying, ...[...wanted].filter(([id]) => !before.has(id))]);
   }
@@ -136,7 +159,7 @@ export class Observer implements NodePart {
     const probe = this.#probes.get(id);
     this.#probes.delete(id);
     const observed = probe && this.#observed.get(probe.instance);
-    if (probe === undefined || observed === undefined || probe.round !== this.#round) return;
+    if (probe === undefined || observed !== probe.observed) return;
     const { now } = context;
     const addressMs = Math.max(ADDRESS_MS, EACH_ADDRESS_MS * this.#observed.size);
     observed.dueAt = addMs(now, probe.isInstant ? addressMs : PROBE_MS);
@@ -165,6 +188,23 @@ export class Observer implements NodePart {
     const command = { kind: 'seen', node, incarnation, sighting, atMs: wallMs } as const;
     this.#proposals.add(`seen ${instance}`, command, isKnown, now);
   }
+}
+
+/**
+ * A released service keeps its real monitor, because some agents repair there: commits of PostgreSQL would wait for a dead replica
+ * without it. What the cluster has never run may belong to another manager.
+ */
+function repairingMonitor(
+  instance: InstanceId,
+  { primitive, shape }: Work,
+  { state, self }: NodeContext,
+): MonitorConfig | undefined {
+  const status = state.instance(instance, self);
+  if (status?.outside?.run === undefined || !isAlive(status)) return undefined;
+  const wasOwn = state.runs.some(
+    (it) => primitiveOf(it.instance) === primitive.id && it.custody !== 'foreign',
+  );
+  return wasOwn ? monitorsOf(primitive, shape, status.role).find(({ depth }) => !depth) : undefined;
 }
 
 function observedOn(state: ClusterState, self: NodeContext['self']): readonly InstanceStatus[] {

@@ -11,8 +11,10 @@ import type { NodeContext } from '../context.ts';
 import type { PartAround } from '../feature-node.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
+import { Currency } from './currency.ts';
 import { workOf } from './instance-work.ts';
 import type { Observer } from './observer.ts';
+import type { OwnReleases } from './own-releases.ts';
 
 /** Ids of operations differ from those of other parts. */
 const FIRST_ID = 2 ** 43;
@@ -43,15 +45,18 @@ export class OwnArming implements NodePart {
   #heartError: string | undefined;
   /** The heart has answered a request to disarm: its addresses are permanent. */
   #hasHeartReleased = false;
-  /** A2: a former agent may have applied more of the log than this one has. */
-  #currency: 'unknown' | 'asked' | 'current' = 'unknown';
+  readonly #currency: Currency;
+  readonly #releases: Pick<OwnReleases, 'isReleasing'>;
   #release: Release | undefined;
 
   constructor(
     { firstOperation }: NodeStart,
     around: Pick<PartAround, 'proposals' | 'currentReads' | 'mayStart'>,
     observer: Pick<Observer, 'lastRound'>,
+    releases: Pick<OwnReleases, 'isReleasing'>,
   ) {
+    this.#currency = new Currency(around.currentReads);
+    this.#releases = releases;
     this.#nextId = FIRST_ID + firstOperation;
     this.#around = around;
     this.#observer = observer;
@@ -78,7 +83,9 @@ export class OwnArming implements NodePart {
     this.#underWay.delete(id);
     if (instance === undefined || !this.#own.delete(id)) return;
     const isDone = result.status === 'done' && result.exitCode === 0;
-    if (assignment !== undefined) {
+    // A slow host is no reason to restart a service, so the adoption is tried again.
+    if (assignment !== undefined && result.status === 'timed-out') context.changed();
+    else if (assignment !== undefined) {
       if (isDone) this.#unconfirmed.add(instance);
       this.#adopted(instance, assignment, isDone ? undefined : result.reason, context);
     } else if (!isDone) {
@@ -125,7 +132,7 @@ export class OwnArming implements NodePart {
 
   #disarm({ index, holding }: Disarmed, context: NodeContext): void {
     const { state, self: node, incarnation, wallMs: atMs, now } = context;
-    if (!this.#isCurrent(context) || !isAtRest(context) || this.#own.size > 0) return;
+    if (!this.#currency.isReached(context) || !isAtRest(context) || this.#own.size > 0) return;
     if (this.#isHeartDisarmed !== undefined && !this.#hasHeartReleased)
       this.#askHeart(true, context);
     if (this.#release?.index !== index) this.#release = { index, begun: new Set(), unreleased: [] };
@@ -148,17 +155,6 @@ export class OwnArming implements NodePart {
       (known) => !isAwaited(known, 'holding', index, { node, incarnation }),
       now,
     );
-  }
-
-  #isCurrent(context: NodeContext): boolean {
-    if (this.#currency === 'unknown' && context.raft.leader !== undefined) {
-      this.#currency = 'asked';
-      this.#around.currentReads.ask((isCurrent) => {
-        this.#currency = isCurrent ? 'current' : 'unknown';
-        if (isCurrent) context.changed();
-      }, context);
-    }
-    return this.#currency === 'current';
   }
 
   /** A3. */
@@ -207,7 +203,7 @@ export class OwnArming implements NodePart {
   }
 
   #isBusy(instance: InstanceId): boolean {
-    return [...this.#underWay.values()].includes(instance);
+    return [...this.#underWay.values()].includes(instance) || this.#releases.isReleasing(instance);
   }
 
   /** Adopts an instance under an assignment, or releases it. */

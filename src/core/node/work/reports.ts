@@ -3,6 +3,7 @@ import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { ENDED_WITH_LEASE } from '../../../model/lease/hiccup.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
 import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
 import { type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
@@ -212,7 +213,7 @@ export class Reports {
       { kind: 'fitness', node, incarnation, instance, assignment, unfit, atMs },
       (state) => {
         const status = state.instance(instance, node);
-        return status?.assignment !== assignment || isSameFitness(status.unfit, unfit);
+        return runNumberOf(status) !== assignment || isSameFitness(status?.unfit, unfit);
       },
       now,
     );

@@ -241,8 +241,7 @@ class WaitFinder {
         const own = draftsOf(copy);
         this.#wait(draft, ...own);
         const isComing = own.some(({ action }) => action === 'start' || action === 'probe');
-        if (isComing || isRestoration(draft) || localAt(copy.locals, node).state === 'started')
-          continue;
+        if (isComing || localAt(copy.locals, node).state === 'started') continue;
         this.#blocked.set(draft, notWarm(situation, units, copy));
       }
     }
@@ -359,14 +358,9 @@ class WaitFinder {
     const isLeaving = this.#input.situation.nodes.some(
       (item) => item.leaving && item.id === stop.node,
     );
-    if (untouchable === undefined || isLeaving || isRestoration(stop)) return;
+    if (untouchable === undefined || isLeaving) return;
     if (isActive(local) || local.state === 'blocked') this.#blocked.set(stop, untouchable);
   }
-}
-
-/** A restoration only brings back what has run, so no neighbour blocks it: in maintenance that would never end. */
-function isRestoration({ reason }: Draft): boolean {
-  return reason.rule === 'should-run' && reason.isRestored === true;
 }
 
 /** In the policy, all stops of a clone come before its starts. Here, copies do not wait for each other. */

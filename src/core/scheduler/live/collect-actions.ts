@@ -2,7 +2,7 @@ import { primitiveOf } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { pauseOf } from '../failures.ts';
-import type { NodeView } from '../nodes.ts';
+import { endsWith, type NodeView } from '../nodes.ts';
 import { isSecondCopy } from '../places.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
 import type { Instance } from '../units.ts';
@@ -12,7 +12,6 @@ import type { Draft } from './draft.ts';
 import { type ActionInput, DraftBook, isHere } from './draft-book.ts';
 import type { OwnStep } from './judge.ts';
 import { formerOwners, waitForLost } from './lost-owners.ts';
-import { nextRestored } from './restorable.ts';
 import type { Verdict } from './verdict.ts';
 
 /** The first pass of `plan-actions.ts`: which actions there are. */
@@ -36,7 +35,6 @@ class Collector {
     this.#addKnown();
     for (const list of steps.values()) for (const own of list) this.#addStep(own);
     for (const instance of situation.instances) this.#addStops(instance);
-    this.#addRestored();
   }
 
   /** Adds orders in progress, and probes of unknown states. */
@@ -118,7 +116,8 @@ class Collector {
       const arrives = local.arrivingFrom !== undefined;
       if (!isActive(local) && local.order?.action !== 'start' && !arrives) continue;
       // On a node that leaves, everything ends in any case: an ordinary stop is better than a kill.
-      if (isFrozen ? !node.leaving : node.handsOff !== undefined) continue;
+      if (isFrozen ? !endsWith(node, primitiveOf(instance.id)) : node.handsOff !== undefined)
+        continue;
       const isTarget = this.#book.find(instance, 'migrate-from', node) !== undefined;
       const stays = verdict.node === index && !isSecondCopy(instance, index);
       if (!isFrozen && stays && !arrives && !isTarget) continue;
@@ -131,23 +130,6 @@ class Collector {
         : stopReason(situation, verdict, instance, node, local);
       this.#book.add(instance, this.#book.pad.write('stop', instance.id, node, reason));
     }
-  }
-
-  /**
-   * Restores resources in maintenance that were stopped because their node lost its lease. Failed ones are stopped
-   * properly first, in reverse order; then all are started again as they were, one after the other.
-   */
-  #addRestored(): void {
-    const { situation } = this.#input;
-    const next = nextRestored(situation, this.#book);
-    if (next === undefined) return;
-    const { action, instance, node } = next;
-    const reason: Reason = {
-      rule: 'should-run',
-      isRestored: true,
-      resource: partOf(situation, instance).primitive.id,
-    };
-    this.#book.add(instance, this.#book.pad.write(action, instance.id, node, reason));
   }
 
   /**

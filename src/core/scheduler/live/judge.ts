@@ -1,6 +1,7 @@
 import type { Reason } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { firstsOf, type Link, type Links } from '../links.ts';
+import { endsWith } from '../nodes.ts';
 import { allPlaces, placesOf } from '../places.ts';
 import type { Step } from '../policy/decision.ts';
 import { nodeAt, type Situation } from '../situation.ts';
@@ -224,7 +225,7 @@ function holdOf(
     const nodes = allPlaces(instance).map((place) => nodeAt(situation, place));
     const [leaver] = nodes;
     // It ends with its node, so the resources that need it must stop before.
-    if (leaver !== undefined && nodes.every(({ leaving }) => leaving)) {
+    if (leaver !== undefined && nodes.every((node) => endsWith(node, part.primitive.id))) {
       const reason: Reason = { rule: 'node-leaving', node: leaver.id };
       return { node: undefined, reason, frozen: undefined };
     }

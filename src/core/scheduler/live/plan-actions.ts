@@ -3,8 +3,8 @@
  * there. The policy assumes that everything is probed, and its steps leave out orders in progress and lost nodes. They
  * are added here, in two passes:
  *
- * 1. `collect-actions.ts`: orders in progress, probes of unknown states, the steps of the policy, stops of instances
- *    that run where they should not, and restarts of what a lost lease has interrupted.
+ * 1. `collect-actions.ts`: orders in progress, probes of unknown states, the steps of the policy, and stops of instances
+ *    that run where they should not.
  * 2. `action-waits.ts`: what each action must wait for (`before`) and what prevents it (`blocked`). `sequence.ts` then
  *    sorts the actions, and blocks those that wait for a blocked one.
  *
@@ -19,8 +19,7 @@
  *  - While a node that is gone may still run an exclusive instance, its start is blocked (`lost-owners.ts`). The same
  *    is true for a promotion while that node may hold the promoted role.
  *  - No action is ready while the store would refuse it because of a run on record (`run-waits.ts`).
- *  - Resources and nodes in maintenance get no new actions except probes, with two exceptions: stops on a node that
- *    leaves the cluster, and the restoration of what a lost lease has interrupted.
+ *  - Resources and nodes in maintenance get no new actions except probes, and stops on a node that leaves the cluster.
  */
 
 import { findWaits, type Waits } from './action-waits.ts';

@@ -44,13 +44,13 @@ export function noteStatus(state: State, status: InstanceStatus, began?: number)
   const key = keyOf(status);
   if (role === 'stopped') return noteStopped(state, status);
   if (!keepsRuns(state)) return;
-  const known = state.runs.get(key);
+  const known = unlessSuspected(state.runs.get(key));
   if (known === undefined) supersede(state, primitiveOf(instance));
   const custody = outside ? outsideCustody(state, status) : known?.custody;
   if (custody !== 'foreign' && !state.runs.definitions.has(key)) {
     state.runs.define(key, definitionOn(state, instance, node));
   }
-  const last = state.runs.last(key);
+  const last = unlessSuspected(state.runs.last(key));
   state.runs.set({
     ...last,
     instance,
@@ -62,6 +62,10 @@ export function noteStatus(state: State, status: InstanceStatus, began?: number)
     isUnprobed: undefined,
     ...(last?.isGivenUp && { isGivenUp: status.isGivenUp }),
   });
+}
+
+function unlessSuspected(run: RunRecord | undefined): RunRecord | undefined {
+  return run?.isSuspected ? undefined : run;
 }
 
 /** A resource that no node runs may stay stopped for long, as on a site without its ticket. Its start must not wait then. */

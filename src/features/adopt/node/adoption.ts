@@ -10,7 +10,8 @@ export function adoptionOf(state: ClusterState, wallMs: number): Adoption {
   const running = state.facts().instances.filter(({ node }) => isJoined(node));
   const armed = armedCopy(state, wallMs);
   const found = running.flatMap(({ instance, node, role, outside }) => {
-    if (role === 'stopped' || outside === undefined) return [];
+    if (role === 'stopped' || outside === undefined || armed.isReleased(instance)) return [];
+    if (armed.instance(instance, node)?.role === 'stopped') return [];
     const obstacle = armed.instance(instance, node)?.outside?.obstacle;
     return [{ instance, node, role, ...(obstacle !== undefined && { obstacle }) }];
   });

@@ -247,6 +247,7 @@ export const farmSettings = {
     type: 'flag',
     default: false,
     omitted: true,
-    means: 'the same as `managed: false`, temporarily',
+    means:
+      'the cluster [keeps its hands off](../guides/maintenance.md), even if the node is cut off',
   },
 } as const;

@@ -2,6 +2,7 @@ import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { missingConnections } from '../../../model/network/connections.ts';
 import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
@@ -39,10 +40,12 @@ export function placementOf(check: HealthCheck, state: ClusterState): Placement 
       action !== 'probe' && [check.server, floating?.resource].includes(primitiveOf(instance)),
   );
   const running = (id: ResourceId): readonly Target['server'][] =>
-    workingCopies(id, facts).filter(
-      (status): status is Target['server'] =>
-        status.assignment !== undefined && !changing.some(({ node }) => node === status.node),
-    );
+    workingCopies(id, facts)
+      .map((status) => ({ ...status, assignment: runNumberOf(status) }))
+      .filter(
+        (status): status is Target['server'] =>
+          status.assignment !== undefined && !changing.some(({ node }) => node === status.node),
+      );
   const [address] = floating === undefined ? [] : running(floating.resource);
   // Several copies on one node share its ports, so one of them stands for all.
   const byNode = new Map(running(check.server).map((server) => [server.node, server]));

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
-import { isLeftAlone } from '../../../core/store/interrupted.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
+import { isLeftAlone } from '../../../model/lease/outside.ts';
 import { works } from '../../../model/status.ts';
 import {
   addressOf,

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
-import { isLeftAlone } from '../../../core/store/interrupted.ts';
 import { type InstanceId, instanceId, type NodeId } from '../../../model/ids.ts';
+import { isLeftAlone } from '../../../model/lease/outside.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import {
   assignedAddresses,

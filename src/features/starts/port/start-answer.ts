@@ -5,18 +5,22 @@ import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../.
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { onFailOf } from '../../../model/resources/on-fail.ts';
+import { partnerElsewhere } from '../../../model/resources/partners.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
+import { unreportedRuns } from '../../../model/runs/run-record.ts';
 import { works } from '../../../model/status.ts';
 
 /** What becomes of a start that gets no permit. Only the cluster's own start or an invitation gives one. */
 export interface StartAnswer {
-  /** skip: the start succeeds without effect. refuse: it fails. */
-  readonly verdict: 'skip' | 'refuse';
+  /** skip: the start succeeds without effect. refuse: it fails. allow: the unit needs no permit any more. */
+  readonly verdict: 'skip' | 'refuse' | 'allow';
   readonly text: string;
   /** The cluster is at work, and may give the permit in a moment. */
   readonly mayChange?: boolean;
   /** Its failures on this node keep the resource down. The start says that they are repaired. */
   readonly repaired?: ResourceId | undefined;
+  /** It is in maintenance, and this node can ask the cluster for it. */
+  readonly claimed?: InstanceId | undefined;
 }
 
 export function startAnswer(
@@ -37,6 +41,7 @@ export function startAnswer(
       text: `${start}: holdfast is just releasing it. Try again`,
       mayChange: true,
     };
+  if (facts.released?.includes(id)) return inMaintenance(status, config, id, unit);
   const isOwn = ({ instance }: { readonly instance: InstanceId }): boolean =>
     primitiveOf(instance) === id;
   const isDown = (node: string): boolean =>
@@ -69,4 +74,38 @@ export function startAnswer(
     mayChange: coming.some(({ node }) => node === self),
     repaired: coming.length === 0 && failures.length > 0 && isRetried ? id : undefined,
   };
+}
+
+/** A skip waits for a while, because a stop on another node shows only after its next probe. */
+function inMaintenance(
+  { self, facts }: StatusReport,
+  config: ClusterConfig,
+  id: ResourceId,
+  unit: string,
+): StartAnswer {
+  const { instances, runs = [] } = facts;
+  const own = instances.find((it) => it.node === self && primitiveOf(it.instance) === id);
+  if (own?.outside?.run !== undefined && !own.outside.isPending)
+    return { verdict: 'allow', text: `${unit} is in maintenance, and may run on ${self}` };
+  const skip = (why: string): StartAnswer => ({
+    verdict: 'skip',
+    text: `${unit} is not started here, because ${why}`,
+    mayChange: true,
+  });
+  const away = unreportedRuns(facts).find(({ instance }) => instance === own?.instance)?.node;
+  const recorded = instances.filter((it) =>
+    runs.some((run) => run.instance === it.instance && run.node === it.node),
+  );
+  const other = own && partnerElsewhere(config, recorded, own);
+  const claimed = other === undefined && own?.role === 'stopped' ? own.instance : undefined;
+  if (away !== undefined)
+    return {
+      ...skip(
+        `${away} is away and may still run it. Once it is off: holdfast fence confirm ${away}`,
+      ),
+      claimed,
+    };
+  if (other !== undefined)
+    return skip(`${other.instance} runs on ${other.node}. Stop it there first`);
+  return { ...skip(`it may be running elsewhere. See: holdfast why ${id}`), claimed };
 }

@@ -2,6 +2,7 @@ import { existsSync, type FSWatcher, mkdirSync, readdirSync, watch } from 'node:
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PortAround } from '../../../daemon/port.ts';
+import { claimProtocol } from '../../../model/lease/released.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { replaceFile } from '../../../runtime/replace-file.ts';
 import { type StartAnswer, startAnswer } from './start-answer.ts';
@@ -73,6 +74,7 @@ export class StartQuestions {
       const { config } = state();
       if (response.kind !== 'status' || config === undefined) continue;
       const answer = startAnswer(response.status, config, unit);
+      if (answer.claimed !== undefined) this.#around.feed(claimProtocol.answer(answer.claimed));
       if (answer.repaired !== undefined && !isCleared) {
         isCleared = true;
         await ask({

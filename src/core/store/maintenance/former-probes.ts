@@ -1,13 +1,20 @@
-import type { ClusterConfig } from '../../model/config.ts';
-import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { kindOf } from '../../model/kinds/kinds.ts';
-import { hasMaintenance, isInMaintenance, MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
-import { primitiveById } from '../../model/resources/resources.ts';
-import { type InstanceStatus, works } from '../../model/status.ts';
-import { keyOf } from './instance-key.ts';
-import { isReplica, REPLACED_LEVEL } from './interrupted.ts';
-import { hasOrder, isWorking } from './outside.ts';
-import type { State } from './state.ts';
+/* Only entries below `RELEASE_LEVEL` reach this code. It must give the same state as the releases of those levels. */
+
+import type { ClusterConfig } from '../../../model/config.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import {
+  hasMaintenance,
+  isInMaintenance,
+  MAINTENANCE_LEVEL,
+} from '../../../model/lease/outside.ts';
+import { RELEASE_LEVEL } from '../../../model/lease/released.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
+import { type InstanceStatus, works } from '../../../model/status.ts';
+import { keyOf } from '../instance-key.ts';
+import { hasOrder, isWorking } from '../outside.ts';
+import type { State } from '../state.ts';
+import { isReplica, REPLACED_LEVEL } from './former-restoration.ts';
 
 const LAST_PROBES_LEVEL = 25;
 
@@ -37,6 +44,7 @@ export function probeAfterMaintenance(state: State, before: ClusterConfig | unde
  * @param only the instance that was interrupted, if the node has stayed a member
  */
 export function probeBeforeRestoring(state: State, node: NodeId, only?: InstanceId): void {
+  if (state.level >= RELEASE_LEVEL) return;
   if (state.level < (only === undefined ? MAINTENANCE_LEVEL : REPLACED_LEVEL)) return;
   const own = state.interrupted.filter(
     (it) => it.node === node && (only ?? it.instance) === it.instance && !isReplica(state, it),

@@ -1,13 +1,14 @@
-import { sortedBy } from '../../base/order.ts';
-import type { ClusterConfig } from '../../model/config.ts';
-import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { isFoundPromoted } from '../../model/lease/outside.ts';
-import { settingsOf } from '../../model/resources/resource-settings.ts';
-import { promotedMaxOf } from '../../model/resources/resources.ts';
-import { influencesOf, reachedFrom, stopOrderOf } from '../../model/runs/neighbours.ts';
-import { type InstanceStatus, type Interrupted, type Order, works } from '../../model/status.ts';
-import { keyOf } from './instance-key.ts';
-import type { State } from './state.ts';
+/* Only entries below `RELEASE_LEVEL` reach this code. It must give the same state as the releases of those levels. */
+
+import { sortedBy } from '../../../base/order.ts';
+import { isExclusive, primitiveOf } from '../../../model/ids.ts';
+import { isFoundPromoted, isLeftAlone } from '../../../model/lease/outside.ts';
+import { RELEASE_LEVEL } from '../../../model/lease/released.ts';
+import { promotedMaxOf } from '../../../model/resources/resources.ts';
+import { influencesOf, reachedFrom, stopOrderOf } from '../../../model/runs/neighbours.ts';
+import { type InstanceStatus, type Interrupted, type Order, works } from '../../../model/status.ts';
+import { keyOf } from '../instance-key.ts';
+import type { State } from '../state.ts';
 
 /** From this feature level on, each restoration begins with probes, and ends when another node has replaced its instance. */
 export const REPLACED_LEVEL = 27;
@@ -40,17 +41,10 @@ export function isReplica({ config }: State, { instance, isPromoted }: Interrupt
   return !isPromoted && !isExclusive(instance) && promotedMaxOf(config, primitiveOf(instance)) > 0;
 }
 
-/** The same for everything that ran on a node whose heart has stopped it. */
-export function noteAllInterrupted(state: State, node: NodeId): void {
-  for (const status of state.instances.values()) {
-    if (status.node === node && status.failed === undefined) noteInterrupted(state, status);
-  }
-}
-
 /** An order was answered: the instance runs again as before, or one attempt was made. */
 export function noteRestored(state: State, { instance, action }: Order, hasFailed: boolean): void {
   const item = state.interrupted.find((other) => other.instance === instance);
-  if (item === undefined || action === 'probe') return;
+  if (item === undefined || action === 'probe' || state.level >= RELEASE_LEVEL) return;
   const isOver = action === 'promote' || (action === 'start' && !item.isPromoted);
   if (!isOver && !hasFailed) return;
   state.interrupted = state.interrupted.filter((other) => other !== item);
@@ -68,19 +62,6 @@ export function pruneInterrupted(state: State): void {
   state.interrupted = state.interrupted.filter(({ instance, node }) =>
     isLeftAlone(state.config, instance, node),
   );
-}
-
-/** A promotion is ordered: a former primary on a node that is away is never restored, whatever becomes of the new one. */
-export function noteSuccessor(state: State, { action, instance }: Order): void {
-  const id = primitiveOf(instance);
-  if (action !== 'promote' || state.level < REPLACED_LEVEL || promotedMaxOf(state.config, id) > 1)
-    return;
-  const isAway = (it: Interrupted | InstanceStatus): boolean =>
-    primitiveOf(it.instance) === id && state.members.get(it.node)?.presence !== 'joined';
-  state.interrupted = state.interrupted.filter((it) => !it.isPromoted || !isAway(it));
-  const former = [...state.instances.values()].filter((it) => it.role === 'promoted' && isAway(it));
-  for (const status of former)
-    state.instances.set(keyOf(status), { ...status, hasSuccessor: true });
 }
 
 /** The data of an interrupted instance may be outdated once another node has served, so it must not return when that one stops. */
@@ -118,16 +99,4 @@ function isReplaced({ config, instances, members }: State, item: Interrupted): b
     .filter((it) => primitiveOf(it.instance) === id);
   const promoted = copies.filter((it) => it.role === 'promoted' || isFoundPromoted(it.failed));
   return promoted.length >= promotedMaxOf(config, id);
-}
-
-/** Whether the cluster must change nothing about an instance on a node. */
-export function isLeftAlone(
-  config: ClusterConfig | undefined,
-  instance: InstanceId,
-  node: NodeId,
-): boolean {
-  if (config === undefined) return false;
-  const { maintenance, managed } = settingsOf(config, primitiveOf(instance));
-  const isNodeLeftAlone = config.nodes[node]?.maintenance === true;
-  return config.options.maintenance || isNodeLeftAlone || maintenance || !managed;
 }

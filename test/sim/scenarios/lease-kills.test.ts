@@ -41,12 +41,13 @@ function serving(cluster: Disarmable): readonly number[] {
       .some((it) => it.isPromoted);
   return cluster
     .ownersOf('vip')
-    .filter((it) => world.running(it).some((id) => id.startsWith('web')) || isPrimary(it));
+    .filter((it) => world.running(it).some((id) => /^(web|box)/.test(id)) || isPrimary(it));
 }
 
 function leftAlone(layout: string, scope: string, pauseMaxMs = 3000): Disarmable {
   const { resources, rules } = configOf(`cluster: demo\n${layout}`);
-  const cluster = new Disarmable({ resources: [], seed: 3 }).start();
+  const level = scope === 'cluster before its upgrade ends' ? 27 : undefined;
+  const cluster = new Disarmable({ resources: [], seed: 3, level }).start();
   const node = { ...defaultNode, attributes: { 'promotion-pg': '10' } };
   const all = Object.fromEntries(cluster.simulation.hosts.map(({ id }) => [id, node]));
   cluster.configure(({ options }) => ({
@@ -60,7 +61,7 @@ function leftAlone(layout: string, scope: string, pauseMaxMs = 3000): Disarmable
   const { id } = cluster.ownerOf('vip');
   cluster.configure(({ options }) => {
     if (scope === 'node') return { nodes: { ...all, [id]: { ...node, maintenance: true } } };
-    if (scope === 'cluster') return { options: { ...options, maintenance: true } };
+    if (scope.startsWith('cluster')) return { options: { ...options, maintenance: true } };
     return { resources: resources.map((it) => ({ ...it, meta: { ...it.meta, managed: false } })) };
   });
   cluster.run(2500);
@@ -68,28 +69,31 @@ function leftAlone(layout: string, scope: string, pauseMaxMs = 3000): Disarmable
 }
 
 describe.each(Object.entries(layouts))('a %s', (_, layout) => {
-  describe.each(['cluster', 'node', 'unmanaged'])('left alone (%s)', (scope) => {
-    it.each(Object.entries(faults))('serves again after %s, twice', (_, fault) => {
-      const cluster = leftAlone(layout, scope);
-      const count = cluster.places().length;
-      for (const round of [1, 2]) {
-        const heals = fault(cluster, cluster.ownerOf('vip'));
-        cluster.run(15_000);
-        for (const heal of heals) heal();
-        cluster.run(5000);
-        const { facts, actions } = statusOf(cluster, cluster.leader());
-        expect(serving(cluster), `round ${round}`).toHaveLength(1);
-        expect([facts.interrupted ?? [], actions]).toEqual([[], []]);
-        if (layout === layouts.primary && scope !== 'node')
-          expect(cluster.places()).toHaveLength(count);
-      }
-    });
-  });
+  describe.each(['cluster before its upgrade ends', 'node', 'unmanaged'])(
+    'left alone (%s)',
+    (scope) => {
+      it.each(Object.entries(faults))('serves again after %s, twice', (_, fault) => {
+        const cluster = leftAlone(layout, scope);
+        const count = cluster.places().length;
+        for (const round of [1, 2]) {
+          const heals = fault(cluster, cluster.ownerOf('vip'));
+          cluster.run(15_000);
+          for (const heal of heals) heal();
+          cluster.run(5000);
+          const { facts, actions } = statusOf(cluster, cluster.leader());
+          expect(serving(cluster), `round ${round}`).toHaveLength(1);
+          expect([facts.interrupted ?? [], actions]).toEqual([[], []]);
+          if (layout === layouts.primary && scope !== 'node')
+            expect(cluster.places()).toHaveLength(count);
+        }
+      });
+    },
+  );
 });
 
 describe.each(Object.entries(faults))('after %s, a member is not restored', (_, fault) => {
   function afterFault(meanwhile: (cluster: Disarmable, owner: Host) => void): Disarmable {
-    const cluster = leftAlone(layouts.group, 'cluster');
+    const cluster = leftAlone(layouts.group, 'unmanaged');
     const owner = cluster.ownerOf('vip');
     const heals = fault(cluster, owner);
     cluster.run(12_000);
@@ -117,7 +121,7 @@ describe.each(Object.entries(faults))('after %s, a member is not restored', (_, 
 
 it('restores a server below an address that has only paused', () => {
   const layout = layouts.group.replace('nginx"', 'nginx", on-lease-lost: stop');
-  const cluster = leftAlone(layout, 'cluster', 120_000);
+  const cluster = leftAlone(layout, 'unmanaged', 120_000);
   const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
   cluster.run(5000);
   for (const heal of heals) heal();
@@ -137,7 +141,7 @@ it('keeps the address with the primary if its node in maintenance returns right 
 });
 
 it('promotes a primary whose node is cut off again between its start and its promotion', () => {
-  const cluster = leftAlone(layouts.primary, 'cluster');
+  const cluster = leftAlone(layouts.primary, 'unmanaged');
   const owner = cluster.ownerOf('vip');
   const other = cluster.otherThan(owner);
   const isPromoting = () =>
@@ -170,7 +174,7 @@ it('does not promote a former primary that has missed the writes of its successo
 
 describe('the status of a warm standby in maintenance', () => {
   it('does not advise to stop the server that has outlived a crash', () => {
-    const cluster = leftAlone(layouts['warm standby'], 'cluster');
+    const cluster = leftAlone(layouts['warm standby'], 'unmanaged');
     const owner = cluster.ownerOf('vip');
     owner.killHeart(5000);
     cluster.run(10_000);
@@ -198,3 +202,24 @@ describe('the status of a warm standby in maintenance', () => {
     });
   });
 });
+
+it.each(['[box, vip]', '[vip, box]'])(
+  'recovers a container in maintenance, and leaves its address alone: %s',
+  (members) => {
+    const box = 'box: { agent: container, with: { image: "example.org/box:1" } }';
+    const cluster = leftAlone(
+      `resources: { ${address}, ${box} }\ngroups: { front: { members: ${members} } }`,
+      'cluster',
+    );
+    const owner = cluster.ownerOf('vip');
+    for (const fault of Object.values(faults)) {
+      cluster.changes.clear();
+      const heals = fault(cluster, owner);
+      cluster.run(15_000);
+      for (const heal of heals) heal();
+      cluster.run(8000);
+      expect(cluster.changes.inWorld.at(-1)).toBe(`box on ${owner.index}: start`);
+      expect(cluster.changes.inWorld.join()).not.toContain('vip');
+    }
+  },
+);
