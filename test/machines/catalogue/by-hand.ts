@@ -93,7 +93,7 @@ export function checkNeverStarted(host: Host, cluster: CatalogueCluster): Promis
   return checkAll(host, cluster, 'InactiveExitTimestampMonotonic', /^0$/);
 }
 
-async function checkAll(
+export async function checkAll(
   host: Host,
   cluster: CatalogueCluster,
   property: string,
@@ -107,7 +107,7 @@ async function checkAll(
 }
 
 /** Stores a new value in each server that keeps data, and returns it. */
-async function writeData(cluster: CatalogueCluster): Promise<string> {
+export async function writeData(cluster: CatalogueCluster): Promise<string> {
   const value = `note${Date.now()}`;
   for (const row of cluster.rows) if (row.data) await asClient(cluster, row, row.data.write, value);
   return value;
@@ -122,7 +122,7 @@ function asClient(
   return pc.execOrThrow(['sh', '-c', line], { env: { IP: addressOf(row), VALUE: value } });
 }
 
-async function checkUndisturbed(trial: Trial, value: string): Promise<void> {
+export async function checkUndisturbed(trial: Trial, value: string): Promise<void> {
   const { cluster, owner } = trial;
   await trial.served('afterwards', owner);
   for (const row of cluster.rows) {
@@ -141,7 +141,7 @@ async function heldIn(cluster: CatalogueCluster): Promise<ReadonlySet<string>> {
   );
 }
 
-function unitsOf(
+export function unitsOf(
   cluster: CatalogueCluster,
   rows: readonly Row[] = cluster.rows,
 ): readonly string[] {

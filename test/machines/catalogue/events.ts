@@ -4,6 +4,7 @@ import { boot, checkNeverStarted, reinstall, stopByHand } from './by-hand.ts';
 import { connection } from './clients.ts';
 import { HostView } from './host-view.ts';
 import type { RowEvidence } from './judge.ts';
+import { maintenance } from './maintenance.ts';
 import { inRelease, type Row } from './row.ts';
 import type { Trial } from './trial.ts';
 
@@ -66,6 +67,7 @@ export const events: readonly CatalogueEvent[] = [
         trial.note(row, { processes: { before, after: pids(row) } });
     },
   },
+  maintenance,
   {
     name: 'cut',
     title: 'the owner is cut off, is taken over, and returns',

@@ -77,8 +77,8 @@ export class Trial {
   }
 
   /** Each client must get an answer, from `node` if one is given. A row that has failed to answer is not waited for again. */
-  async served(when: string, node?: Host): Promise<void> {
-    const rows = this.cluster.rows.filter((row) => !this.#outages.some((it) => it.row === row));
+  async served(when: string, node?: Host, asked = this.cluster.rows): Promise<void> {
+    const rows = asked.filter((row) => !this.#outages.some((it) => it.row === row));
     const errors = await unserved(this.cluster, rows, node);
     if (errors.size === 0) return;
     const problems = await this.cluster.problems();
