@@ -27,6 +27,7 @@ const rules: Partial<Record<FindingClass, readonly string[]>> = {
   'not at rest': ['unrest', 'leftover'],
   'needless stop': [
     'needless-outage',
+    'hands-off',
     'listed-at-stop',
     'update-limit',
     'service-ended',

@@ -150,7 +150,7 @@ export class TruthChecker extends Observer {
     const simulation = this.#simulation();
     const { id: node } = simulation.host(host);
     if (isTaskRun(instance)) return this.#reality.resource(node, instance, active, atMs);
-    if (simulation.world.kernel(host).item(instance)?.byHand)
+    if ((simulation.world.kernel(host).item(instance)?.byHand ?? 'moved') !== 'moved')
       this.#ambiguous.add(familyOf(instance));
     const isUnnoticed = why === 'died unnoticed';
     this.#disturbed(isUnnoticed ? atMs + MONITOR_MS : atMs);

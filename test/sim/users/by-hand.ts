@@ -1,8 +1,16 @@
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import type { PrimitiveConfig } from '../../../src/model/config.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
-import { allPrimitives, primitiveById } from '../../../src/model/resources/resources.ts';
-import { allRunning } from '../checkers/change-checker.ts';
+import { unitOf } from '../../../src/model/kinds/kinds.ts';
+import { claimProtocol } from '../../../src/model/lease/released.ts';
+import {
+  allPrimitives,
+  primitiveById,
+  promotedMaxOf,
+} from '../../../src/model/resources/resources.ts';
+import { isConfigured } from '../../../src/model/runs/configured-instance.ts';
+import { allRunning, type Running } from '../checkers/change-checker.ts';
 import { familyOf, serviceOf } from '../definitions.ts';
 import type { Host } from '../host.ts';
 import type { Simulation } from '../simulation.ts';
@@ -29,37 +37,99 @@ export function startAndAdd(client: Client): void {
   });
 }
 
-/** A person moves a service to another host, while all nodes show that the cluster leaves it alone. */
-export function moveByHand(client: Client): void {
+/** In maintenance a person stops, starts, moves or promotes a service, even on a node that is cut off. */
+export function workByHand(client: Client): void {
   const { simulation, prng } = client;
-  const { world, hosts } = simulation;
+  const { world } = simulation;
   const to = client.anyHost();
   const config = to.agent?.state?.config;
-  const allShow = (holds: (state: ClusterState) => boolean | undefined): boolean =>
-    hosts.every(({ agent, frozen }) => {
-      const state = frozen ? undefined : agent?.state;
-      return state?.orderCount === 0 && state.member(to.id)?.presence === 'joined' && holds(state);
-    });
-  const isDisarmed = allShow(
-    ({ disarmed }) => disarmed?.phase === 'on' && disarmed.holding.length === 0,
+  if (config === undefined || to.frozen || config.nodes[to.id]?.role === 'witness') return;
+  const definition = prng
+    .shuffle(allPrimitives(config))
+    .find((it) => mayWorkOn(simulation, it, to));
+  if (definition === undefined) return;
+  const { id } = definition;
+  const places = placesOf(simulation, definition);
+  const instance = instanceId(id);
+  if (promotedMaxOf(config, id) > 0) return promote(simulation, places, to);
+  const work = prng.pick(['stop', 'start', 'move', 'move']);
+  simulation.tell(`user on ${to.id}: ${work} ${id} by hand`);
+  for (const it of work === 'start' ? [] : places) world.endByHand(it.host.index, it.instance);
+  if (work === 'stop' || !isConfigured(config, instance)) return;
+  if (definition.agent.kind === 'systemd' && !to.agent?.state?.disarmed)
+    startUnit(simulation, definition, to);
+  else if (work === 'move' || places.length === 0)
+    world.startByHand(to.index, instance, definition, 'moved');
+}
+
+/** The command that began the maintenance has returned, nobody has ended it, and the service is as the configuration has it. */
+function mayWorkOn(simulation: Simulation, definition: PrimitiveConfig, to: Host): boolean {
+  const { id, agent, parameters } = definition;
+  const { world, hosts } = simulation;
+  if (!['ocf', 'systemd', 'address'].includes(agent.kind)) return false;
+  if (parameters.key !== undefined || familyOf(id) === TICKETED) return false;
+  const isFree = ({ host, instance, marks }: Running): boolean =>
+    !host.frozen &&
+    primitiveOf(instance) === id &&
+    marks.service === serviceOf(definition) &&
+    world.kernel(host.index).isOutside(instance);
+  const shows = (state: ClusterState | undefined): boolean => {
+    if (state === undefined || state.configVersion !== to.agent?.state?.configVersion) return false;
+    const { orders, instances, interrupted = [], disarmed } = state.facts();
+    const held = instances.filter((it) => it.assignment ?? it.outside?.isPending);
+    if ([...orders, ...held, ...interrupted].some((it) => familyOf(it.instance) === familyOf(id)))
+      return false;
+    const { presence, isUnseen, proof = 'lease' } = state.member(to.id) ?? {};
+    if (disarmed)
+      return disarmed.phase === 'on' && disarmed.holding.length === 0 && presence === 'joined';
+    return (
+      state.isReleased(instanceId(id)) &&
+      (presence === 'joined' || (!!isUnseen && proof === 'lease'))
+    );
+  };
+  return (
+    placesOf(simulation, definition).every(isFree) &&
+    hosts.every((it) => !it.agent || shows(it.agent.state))
   );
-  if (config === undefined || config.nodes[to.id]?.role === 'witness') return;
-  if (!isDisarmed && !allShow((state) => state.config?.options.maintenance)) return;
-  // An armed cluster restores its addresses, and its units start only where it runs them.
-  const kinds = isDisarmed ? ['ocf', 'systemd', 'address'] : ['ocf'];
-  for (const definition of prng.shuffle(allPrimitives(config))) {
-    const { id, agent, parameters } = definition;
-    const instance = instanceId(id);
-    const places = world.activeOn(instance);
-    const [from] = places;
-    if (from === undefined || places.includes(to.index) || familyOf(id) === TICKETED) continue;
-    if (!kinds.includes(agent.kind) || parameters.key !== undefined) continue;
-    if (world.kernel(from).item(instance)?.service !== serviceOf(definition)) continue;
-    simulation.tell(`user: move ${id} to ${to.id} by hand`);
-    world.endByHand(from, instance);
-    world.startByHand(to.index, instance, definition, isDisarmed ? 'moved' : 'unprotected');
-    return;
-  }
+}
+
+/** Unlike `allRunning`, this includes what is paused or on a frozen host. */
+function placesOf({ world, hosts }: Simulation, definition: PrimitiveConfig): readonly Running[] {
+  return hosts.flatMap((host) => {
+    const { things, addresses } = world.kernel(host.index);
+    return [...things.values(), ...addresses.values()]
+      .filter(
+        (it) =>
+          familyOf(it.instance) === familyOf(definition.id) || it.service === serviceOf(definition),
+      )
+      .map((marks) => ({ host, instance: marks.instance, marks }));
+  });
+}
+
+function promote(simulation: Simulation, copies: readonly Running[], to: Host): void {
+  const next = copies.find(({ host }) => host === to);
+  if (next === undefined) return;
+  simulation.tell(`user on ${to.id}: promote ${next.instance} by hand`);
+  for (const { host, instance } of copies)
+    simulation.world.setPromoted(host.index, instance, false);
+  simulation.world.setPromoted(to.index, next.instance, true);
+}
+
+/** `systemctl start` does not look for other copies. It asks the agent for five seconds. */
+function startUnit(
+  simulation: Simulation,
+  definition: PrimitiveConfig,
+  host: Host,
+  tries = 20,
+): void {
+  const { world } = simulation;
+  const instance = instanceId(definition.id);
+  const kernel = world.kernel(host.index);
+  if (placesOf(simulation, definition).some((it) => it.host === host) || tries === 0) return;
+  if (kernel.releasedUnits.has(unitOf(definition.agent) ?? ''))
+    return world.startByHand(host.index, instance, definition, 'moved');
+  host.agent?.deliver(claimProtocol.answer(instance));
+  world.onHost(host.index, 250, () => startUnit(simulation, definition, host, tries - 1));
 }
 
 /** The limits of docs/guides/maintenance.md: the node is away before it has found the service, or its resource is gone. */

@@ -293,7 +293,10 @@ export const edits: Partial<Record<Feature, readonly Edit[]>> = {
 };
 
 /** Ends all that may keep a resource from running, except `stopped` of a whole one. */
-export const endModes = ({ draft }: Pick<Editing, 'draft'>): string | undefined => {
+export const endModes = (
+  { draft }: Pick<Editing, 'draft'>,
+  keepsMaintenance = false,
+): string | undefined => {
   const nodes = Object.values<Body>(draft.section('nodes'));
   const things = draft.names().map((name) => draft.body(name));
   const bodies: Body[] = [draft.section('options'), ...nodes, ...things];
@@ -301,7 +304,12 @@ export const endModes = ({ draft }: Pick<Editing, 'draft'>): string | undefined 
   const text = (): string => JSON.stringify([bodies, draft.rules]);
   const before = text();
   for (const body of bodies) {
-    for (const key of ['maintenance', 'managed', 'standby', 'soft-standby', 'stop-all'])
+    for (const key of [
+      ...(keepsMaintenance ? [] : ['maintenance', 'managed']),
+      'standby',
+      'soft-standby',
+      'stop-all',
+    ])
       delete body[key];
     if (flawOf(versionOf(body.with ?? {})) !== undefined) setVersion(body, 'repaired');
   }

@@ -1,6 +1,7 @@
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { type Difference, differences, excuseSecrets } from '../checkers/change-checker.ts';
+import { MaintenanceChecker } from '../checkers/maintenance-checker.ts';
 import { reportsOf, unsettled } from '../checkers/recovery-checker.ts';
 import { lossKinds } from '../fault-kinds.ts';
 import { type FaultPlan, Storm } from '../fault-plan.ts';
@@ -37,11 +38,14 @@ export class UserStorm extends Observer {
   readonly second: SecondSite | undefined;
   readonly #all: readonly Users[];
   readonly #features: readonly Feature[];
+  readonly #maintenance: MaintenanceChecker;
   #seen = 0;
 
   constructor(simulation: Simulation, config: ClusterConfig, features: readonly Feature[]) {
     super();
     this.#features = features;
+    this.#maintenance = new MaintenanceChecker(simulation);
+    simulation.observe(this.#maintenance);
     this.users = new Users(simulation, config, features);
     this.second = features.includes('tickets')
       ? new SecondSite(this.users, config, features)
@@ -126,10 +130,35 @@ export class UserStorm extends Observer {
   /** The hosts must come to run the last configuration, and then one from which many things are removed. */
   finish(): boolean {
     for (const { simulation } of this.#all) simulation.powerOnAll();
+    if (this.#maintenance.isOn && !arriveInMaintenance(this.users, this.#maintenance)) return false;
     if (!this.#all.every(arrive)) return false;
     for (const { client } of this.#all) client.edit(removeMany);
     return this.users.simulation.runFor(LOOK_MS) && this.#all.every(arrive);
   }
+}
+
+/** Judges the recovery from the faults while the maintenance still lasts. Returns whether the run can continue. */
+function arriveInMaintenance(users: Users, checker: MaintenanceChecker): boolean {
+  const { simulation } = users;
+  let found: readonly Difference[] = [];
+  for (let ms = 0; ms < ARRIVAL_MS; ms += REPAIR_MS) {
+    repair(
+      users,
+      ms > 0,
+      found.filter(({ rule }) => rule !== 'stray'),
+      true,
+    );
+    if (!simulation.runFor(REPAIR_MS)) return false;
+    const state = newestState(simulation);
+    found = state === undefined ? [] : differences(simulation, state);
+    if (checker.unexplained(found).length === 0) return true;
+  }
+  simulation.found(
+    'liveness',
+    'recovery',
+    `in maintenance: ${checker.unexplained(found).join('; ')}`,
+  );
+  return true;
 }
 
 /** Waits until the hosts run the configuration, and reports what differs. Returns whether the cluster has settled. */
@@ -176,14 +205,19 @@ function unfinished(simulation: Simulation): string | undefined {
 }
 
 /** A clean-up could hide a lost change, so the users run one only if `status` shows a reason. */
-function repair(users: Users, mayClean: boolean, found: readonly Difference[]): void {
+function repair(
+  users: Users,
+  mayClean: boolean,
+  found: readonly Difference[],
+  keepsMaintenance = false,
+): void {
   const { simulation, client } = users;
   const state = newestState(simulation);
   for (const host of simulation.members) {
     if (state?.removedCount && state.member(host.id) === undefined) simulation.retire(host);
     else host.powerOn();
   }
-  users.endModes();
+  users.endModes(keepsMaintenance);
   users.supplySecrets();
   if (state === undefined || !mayClean) return;
   const { instances, failures, updates = [] } = state.facts();

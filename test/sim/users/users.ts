@@ -17,7 +17,7 @@ import { between, exponential } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
 import { WRONG_SECRET } from '../updates/versions.ts';
-import { moveByHand, startAndAdd } from './by-hand.ts';
+import { startAndAdd, workByHand } from './by-hand.ts';
 import { Client } from './client.ts';
 import { drawArguments, type Names, userCommands } from './commands.ts';
 import { type Edit, edits, endModes } from './edits.ts';
@@ -68,7 +68,7 @@ export class Users {
   }
 
   /** Ends each mode in which the cluster need not run its configuration. */
-  endModes(): void {
+  endModes(keepsMaintenance = false): void {
     const { client } = this;
     const state = newestState(this.simulation);
     if (state === undefined) return;
@@ -76,13 +76,16 @@ export class Users {
     if (state.halt !== undefined) client.send('halt', { on: false });
     if (state.sections.of(patch).newest?.pending.length) client.send('patch.cancel', {});
     for (const host of this.simulation.hosts) host.badFiles.clear();
-    client.edit(endModes);
+    client.edit((editing) => endModes(editing, keepsMaintenance));
     if (this.#features.includes('by-hand')) followAdvice(this.simulation, 'stopped-by-hand');
     // `loss-limit` keeps copies from a node for an hour, but it must not keep a whole service down.
     const lacking = differences(this.simulation, state).filter(
       ({ rule }) => rule === 'not-running',
     );
-    if (lacking.length > 0 && lacking.every(({ isPartial }) => isPartial))
+    if (
+      lacking.length > 0 &&
+      lacking[keepsMaintenance ? 'some' : 'every'](({ isPartial }) => isPartial)
+    )
       followAdvice(this.simulation, 'node-unsteady');
   }
 
@@ -109,13 +112,14 @@ export class Users {
     const { client } = this;
     if (feature === 'mistakes') return this.mistakes.actions;
     if (feature === 'by-hand')
-      return [() => startAndAdd(client), () => moveByHand(client), () => stopUnitByHand(client)];
+      return [() => startAndAdd(client), () => workByHand(client), () => stopUnitByHand(client)];
     const commands = Object.entries(userCommands).flatMap(([name, { of, share = 1 }]) =>
       of.includes(feature) ? Array(share).fill(() => this.#command(name)) : [],
     );
     const changes = (edits[feature] ?? []).map((edit) => () => this.#edit(feature, edit));
     const hang = (): void => client.anyHost().ports.of(HealthHost).hang();
-    return [...commands, ...changes, ...(feature === 'health' ? [hang] : [])];
+    const byHand = feature === 'maintenance' ? Array(4).fill(() => workByHand(client)) : [];
+    return [...commands, ...changes, ...byHand, ...(feature === 'health' ? [hang] : [])];
   }
 
   /** Most changes of a ticket are made on both sites, one after the other. */
