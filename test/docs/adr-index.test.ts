@@ -16,7 +16,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Processes, units and containers': [19, 40, 41, 71, 94, 112, 118, 119, 120],
   'Databases and DRBD': [63, 93, 95],
   'Configuration and rolling updates': [15, 28, 60, 121, 122, 123, 137, 141],
-  'Maintenance and upgrades': [21, 30, 87, 88, 100, 103, 125, 148],
+  'Maintenance and upgrades': [21, 30, 87, 88, 100, 103, 125, 148, 159],
   'Screens, history and alerts': [14, 26, 29, 34, 67, 68, 89, 107],
   Security: [9, 10, 20, 27, 65, 69, 70, 99, 102, 145],
   'Coordination, services and tasks': [57, 58, 59, 62, 64, 80, 81, 124],
