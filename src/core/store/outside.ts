@@ -82,10 +82,10 @@ export function awaitingAdoption(state: State): ReadonlySet<ResourceId> {
   const { config, outside, disarmed } = state;
   if (config === undefined || outside === undefined || disarmed !== undefined) return new Set();
   const found = outsideOf(state).filter(
-    ({ instance, node, failed, assignment, lookAgain }) =>
-      (failed === undefined || (lookAgain && state.level >= RELEASE_LEVEL)) &&
-      isWorking(state, node) &&
-      (assignment !== undefined || !isLeftAlone(config, instance, node)),
+    (it) =>
+      (it.failed === undefined || awaitsProbe(state, it)) &&
+      isWorking(state, it.node) &&
+      (it.assignment !== undefined || !isLeftAlone(config, it.instance, it.node)),
   );
   const ids = found.map(({ instance }) => primitiveOf(instance));
   return reachedFrom(ids, influencesOf(config).dependents);
@@ -274,13 +274,18 @@ function needsLeaseBack({ level, runs, released }: State, status: InstanceStatus
 
 /** The primitives with a status that is to be probed again, as at the end of a maintenance. */
 function probedAgain(state: State): readonly ResourceId[] {
-  if (state.level < RELEASE_LEVEL) return [];
-  return [...state.instances.values()]
-    .filter(
-      ({ instance, node, lookAgain }) =>
-        lookAgain && isWorking(state, node) && isConfigured(state.config, instance),
-    )
-    .map(({ instance }) => primitiveOf(instance));
+  return [...state.instances.values()].flatMap((it) =>
+    awaitsProbe(state, it) ? primitiveOf(it.instance) : [],
+  );
+}
+
+/** A probe beside a run under a previous name follows the stop of that run, so nothing may wait for it first. */
+function awaitsProbe(state: State, { instance, node, lookAgain }: InstanceStatus): boolean {
+  if (!lookAgain || state.level < RELEASE_LEVEL || !isWorking(state, node)) return false;
+  const runs = state.runs.concerning(primitiveOf(instance));
+  return (
+    isConfigured(state.config, instance) && !runs.some((run) => run.node === node && run.former)
+  );
 }
 
 /** A person has moved it in maintenance: its end on the former node was no failure. */

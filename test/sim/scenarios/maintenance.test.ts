@@ -120,6 +120,17 @@ it('what cannot be released keeps its lease, and is not restarted', () => {
   expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
 });
 
+it('a service that became a clone in maintenance gets its copies at the end', () => {
+  const single = 'cluster: demo\nresources: { db: { agent: process, with: { command: db } } }';
+  const cluster = inMaintenance({ resources: configOf(single).resources });
+  cluster.configure(() => ({
+    resources: configOf(`${single}\nclones: { dbs: { of: db } }`).resources,
+  }));
+  cluster.run(3000);
+  maintain(cluster, false);
+  expect(cluster.places()).toEqual(['db:0 alpha', 'db:1 bravo', 'db:2 charlie']);
+});
+
 it('an adoption that times out restarts nothing', () => {
   const cluster = inMaintenance();
   const { agent } = cluster.ownerOf('db');
