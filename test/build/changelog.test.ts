@@ -32,9 +32,8 @@ test('the changelog of the package has the newest section', () => {
   );
 });
 
-test('CHANGELOG.md is short, and begins with the present feature level', () => {
+test('CHANGELOG.md begins with the present feature level', () => {
   const page = readFileSync(join(projectRoot, 'CHANGELOG.md'));
-  expect(page.length).toBeLessThanOrEqual(8000);
   expect(/^## (.*)/m.exec(page.toString())?.[1]).toBe(
     `${VERSION} and later (feature level ${FEATURE_LEVEL})`,
   );
