@@ -5,10 +5,22 @@ import type { Simulation } from './simulation.ts';
 
 /** Runs the commands that `status` on the leader advises for the problems with this code. */
 export function followAdvice(simulation: Simulation, code: ProblemCode): void {
+  follow(simulation, (it) => it.code === code);
+}
+
+/** Clears the failures of each resource for which `status` advises that. */
+export function cleanUpAsAdvised(simulation: Simulation): void {
+  follow(simulation, ({ next = '' }) => /^holdfast resource cleanup \w/.test(next));
+}
+
+function follow(
+  simulation: Simulation,
+  isMeant: (problem: ReturnType<typeof problemsOf>[number]) => boolean,
+): void {
   for (const { agent, index } of simulation.members) {
     const answer = agent?.peek({ kind: 'status' });
     if (answer?.kind !== 'status' || answer.status.raft.role !== 'leader') continue;
-    const problems = problemsOf(answer.status).filter((it) => it.code === code);
+    const problems = problemsOf(answer.status).filter(isMeant);
     for (const command of new Set(problems.map(({ next = '' }) => next))) {
       simulation.tell(`operator: ${command}`);
       run(simulation, index, command);
@@ -24,8 +36,9 @@ function run(simulation: Simulation, host: number, command: string): void {
       if (controlGroup === `unit:${unit}`) simulation.world.systemctl(owner, 'start', instance);
     return;
   }
-  const [, isNode, name] = /^holdfast resource cleanup (--node )?(\S+)$/.exec(command) ?? [];
-  if (name === undefined) throw new Error(`the operator does not know "${command}"`);
-  const [resource, node] = isNode ? [undefined, nodeId(name)] : [resourceId(name), undefined];
+  const [all, name, on] =
+    /^holdfast resource cleanup(?: (\w\S*))?(?: --node[ =](\S+))?$/.exec(command) ?? [];
+  if (all === undefined) throw new Error(`the operator does not know "${command}"`);
+  const [resource, node] = [name ? resourceId(name) : undefined, on ? nodeId(on) : undefined];
   simulation.request(host, { kind: 'cleanup', resource, node, by: 'operator' }, () => {});
 }

@@ -7,6 +7,7 @@ import { lossKinds } from '../fault-kinds.ts';
 import { type FaultPlan, Storm } from '../fault-plan.ts';
 import { grayKinds } from '../gray-kinds.ts';
 import { Observer } from '../observer.ts';
+import { cleanUpAsAdvised } from '../operator.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
@@ -204,7 +205,7 @@ function unfinished(simulation: Simulation): string | undefined {
   return state?.config && endModes({ draft: new Draft(state.config) });
 }
 
-/** A clean-up could hide a lost change, so the users run one only if `status` shows a reason. */
+/** A clean-up could hide a lost change, so the users run one only if `status` advises it. */
 function repair(
   users: Users,
   mayClean: boolean,
@@ -222,7 +223,7 @@ function repair(
   if (state === undefined || !mayClean) return;
   const { instances, failures, updates = [] } = state.facts();
   const isBanned = failures.length > 0 && found.some(({ rule }) => rule === 'not-running');
-  if (isBanned || instances.some((it) => it.failed ?? it.blocked)) client.send('cleanup', {});
+  if (isBanned || instances.some((it) => it.failed ?? it.blocked)) cleanUpAsAdvised(simulation);
   for (const { resource, halt } of updates) if (halt) client.send('cleanup', { resource });
   // The cluster need not stop a service that a person has started, and that it has never taken over.
   for (const { rule, running } of found) {
