@@ -1,6 +1,7 @@
 import { existsSync, type FSWatcher, mkdirSync, readdirSync, watch } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { ApiResponse } from '../../../api/requests.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { claimProtocol } from '../../../model/lease/released.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -17,6 +18,7 @@ export class StartQuestions {
   readonly #directory: string;
   readonly #open = new Set<string>();
   #watcher: FSWatcher | undefined;
+  #status: Promise<ApiResponse> | undefined;
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -61,6 +63,16 @@ export class StartQuestions {
     this.#open.delete(unit);
   }
 
+  /** A status costs a plan, and one command can start dozens of units that all wait. */
+  #sharedStatus(): Promise<ApiResponse> {
+    this.#status ??= this.#around.ask({ kind: 'status' }).finally(() => {
+      setTimeout(() => {
+        this.#status = undefined;
+      }, AGAIN_MS).unref();
+    });
+    return this.#status;
+  }
+
   /** Undefined: the question is gone. */
   async #decide(unit: string): Promise<StartAnswer | undefined> {
     const { ask, state, self: node } = this.#around;
@@ -70,7 +82,7 @@ export class StartQuestions {
       this.#isAsked(unit);
       await pause(AGAIN_MS, undefined, { ref: false })
     ) {
-      const response = await ask({ kind: 'status' });
+      const response = await this.#sharedStatus();
       const { config } = state();
       if (response.kind !== 'status' || config === undefined) continue;
       const answer = startAnswer(response.status, config, unit);
