@@ -32,6 +32,7 @@ import {
   type InstanceStatus,
   isAlive,
   type MemberStatus,
+  NOT_RUNNING,
   promotionAttribute,
 } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
@@ -124,7 +125,8 @@ export function setSighting(
   const isFormer = keepsRuns(state) && hasFormerDefinition(state, { instance, node });
   // Only what the cluster has started is known to run with an older definition.
   if (before?.outside === undefined || keepsRuns(state)) state.runs.dropUnused(key);
-  const isSameRole = before?.role === role && isAlive(before);
+  const outcome = exitCode === NOT_RUNNING ? 'stopped' : role;
+  const isSameRole = before?.role === outcome && isAlive(before);
   const status = stoppedStatus(instance, node, isSameRole ? before.sinceMs : atMs);
   const failed: Failure | undefined =
     exitCode === undefined
@@ -137,7 +139,7 @@ export function setSighting(
   if (isFormer && role === 'stopped') state.instances.delete(key);
   if (isSameRole) return;
   const probe = { order, action: 'probe', instance, node, durationMs: 0 } as const;
-  record(state, atMs, { kind: 'done', ...probe, outcome: role });
+  record(state, atMs, { kind: 'done', ...probe, outcome });
 }
 
 /** What a sighting does not change. A service that a person has stopped returns to the same node, where its files were changed. */

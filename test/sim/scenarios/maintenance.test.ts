@@ -242,6 +242,11 @@ describe('a unit', () => {
     const from = cluster.ownerOf('db');
     cluster.stopByHand(from, ['db']);
     cluster.run(5000);
+    const { state } = from.agent;
+    expect(state.eventsAfter(state.lastEvent - 1, 1)[0].what).toMatchObject({
+      instance: 'db',
+      outcome: 'stopped',
+    });
     cluster.faults.isolate(from.index);
     cluster.run(8000);
     expect(startUnit(cluster, cluster.otherThan(from))).toBe(false);

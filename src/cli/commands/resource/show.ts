@@ -3,6 +3,7 @@ import type { ArgInput } from '@oclif/core/interfaces';
 import { agentName } from '../../../model/agents/agent-spec.ts';
 import { type NodeId, primitiveOf, type ResourceId, resourceId } from '../../../model/ids.ts';
 import { type LeaseClass, leaseClassText } from '../../../model/lease/lease-class.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { safeText, wrap } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
@@ -40,7 +41,7 @@ export default class ResourceShow extends ClusterCommand {
     const found = resourceById(status, resource);
     const joined = status.facts.members.filter(({ presence }) => presence === 'joined');
     const owned = status.facts.instances.filter(
-      (it) => it.assignment !== undefined && joined.some(({ node }) => node === it.node),
+      (it) => runNumberOf(it) !== undefined && joined.some(({ node }) => node === it.node),
     );
     const members = (found === undefined ? [] : primitivesOf(found)).map(
       ({ id, agent }): PrimitiveView => ({

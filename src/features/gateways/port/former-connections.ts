@@ -2,6 +2,7 @@ import { endText } from '../../../base/program-end.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { floatingAddresses, keyOf } from '../../../model/config-file/checks/check-addresses.ts';
 import { type InstanceId, primitiveOf, resourceId } from '../../../model/ids.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
@@ -45,7 +46,7 @@ export class FormerConnections {
     const { instances, orders } = state.facts();
     const isKept = ({ instance }: { readonly instance: InstanceId }): boolean =>
       kept.some(({ id }) => id === primitiveOf(instance));
-    const held = instances.filter((it) => isKept(it) && it.assignment !== undefined);
+    const held = instances.filter((it) => isKept(it) && runNumberOf(it) !== undefined);
     if (held.some(({ node }) => node === this.#around.self)) return this.takesOver();
     const isAway = isInSync && held.some(works) && !orders.some(isKept);
     if (this.#awayLooks === undefined || !isAway) return;
