@@ -75,7 +75,7 @@ import {
 } from './members.ts';
 import { notified } from './notified.ts';
 import { objectionAtEntry } from './objections.ts';
-import { adopted, awaitingAdoption, followOutside, seen } from './outside.ts';
+import { adopted, awaitingAdoption, followOutside } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
 import { mayRestartLocally } from './restarts/may-restart.ts';
 import { failureWithRestart } from './restarts/restart-entry.ts';
@@ -85,6 +85,7 @@ import { keepsRuns, runsOf } from './runs/run-notes.ts';
 import { entryOf } from './section-entry.ts';
 import type { SectionStates } from './section-states.ts';
 import { sharedWitness } from './shared-witness.ts';
+import { seen } from './sightings.ts';
 import { markSilent, withoutGivenUp } from './silent.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, type State } from './state.ts';

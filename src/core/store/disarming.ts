@@ -11,8 +11,9 @@ import type { Disarmed } from '../../model/lease/disarmed.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
 import { endFencing, fenceLost } from './fencing.ts';
-import { disownAll, noteArmed, noteSighting, runsOutside } from './outside.ts';
+import { disownAll, noteArmed, runsOutside } from './outside.ts';
 import { keepsRuns } from './runs/run-notes.ts';
+import { noteSighting } from './sightings.ts';
 import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;

@@ -38,7 +38,6 @@ import {
   succeeded,
 } from './order-result.ts';
 import { isOutdated } from './outdated-failures.ts';
-import { setSighting } from './outside.ts';
 import {
   hasFormerDefinition,
   keepsRuns,
@@ -49,6 +48,7 @@ import {
 } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
 import { endLocks } from './shutdown-locks.ts';
+import { setSighting } from './sightings.ts';
 import { isGivenUpElsewhere } from './silent.ts';
 import type { State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
