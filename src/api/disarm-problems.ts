@@ -83,6 +83,18 @@ export function outsideProblems(status: StatusReport): readonly StatusProblem[] 
   });
 }
 
+/** Otherwise the screen would only call these resources unknown, and a person might start them elsewhere. */
+export function leftRunningProblems({ facts }: StatusReport): readonly StatusProblem[] {
+  const runs = unreportedRuns(facts).filter((it) =>
+    facts.released?.includes(primitiveOf(it.instance)),
+  );
+  return [...Map.groupBy(runs, ({ node }) => node)].map(([node, own]) => {
+    const names = listText(own.map(({ instance }) => instance));
+    const text = `${node} is away, and may still run ${names} in maintenance: do not start a second copy`;
+    return problem('warning', 'node-unarmed', node, text);
+  });
+}
+
 function unarmedProblem(status: StatusReport, node: NodeId, text: string): StatusProblem {
   // A confirmation needs a quorum.
   const next =

@@ -15,7 +15,12 @@ import { spanText } from '../model/text/duration.ts';
 import { authorityProblems } from './authority-problems.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
-import { disarmProblems, endOfMaintenance, outsideProblems } from './disarm-problems.ts';
+import {
+  disarmProblems,
+  endOfMaintenance,
+  leftRunningProblems,
+  outsideProblems,
+} from './disarm-problems.ts';
 import { featureStatuses } from './feature-status.ts';
 import { fencingProblems } from './fencing-problems.ts';
 import { removalProblem } from './gone-partner.ts';
@@ -93,7 +98,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...haltProblems(status),
     ...(status.facts.disarmed
       ? disarmProblems(status, status.facts.disarmed)
-      : outsideProblems(status)),
+      : [...outsideProblems(status), ...leftRunningProblems(status)]),
     ...ownProblems(status),
     ...survivalProblems(status),
     ...promotionProblems(status),

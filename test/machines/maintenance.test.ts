@@ -124,6 +124,46 @@ describe.each(debianReleases)('maintenance on %s', (release) => {
     expect(await states()).toEqual(['inactive', 'active']);
   });
 
+  test('a stop by hand from before outlasts a stop of holdfast and the end, and needs no quorum for its start', async () => {
+    await sh(beta, 'systemctl stop redis-server');
+    await shows(/ db stopped by hand /);
+    await sh(beta, 'holdfast maintenance on; systemctl stop holdfast');
+    await shows(/beta is away, and may still run db/);
+    await sh(beta, 'systemctl start holdfast');
+    await shows(/ beta maintenance .* db stopped by hand /);
+    await sh(alpha, 'holdfast maintenance off');
+    await says(alpha, 'holdfast resource refresh db --wait');
+    expect(await states()).toEqual(['inactive', 'inactive']);
+    await sh(alpha, 'holdfast maintenance on');
+    await cut();
+    await sh(beta, 'systemctl start redis-server');
+    await cluster.lab.heal();
+    await endWithoutRestart();
+  });
+
+  test('an init script whose stop leaves a second copy running is reported', async () => {
+    for (const host of [alpha, beta]) {
+      await host.writeFile(
+        '/etc/init.d/deaf',
+        '#!/bin/sh\n[ "$1" != status ] || [ -e /run/deaf ] || exit 3\n',
+      );
+      await sh(host, 'chmod +x /etc/init.d/deaf; touch /run/deaf');
+    }
+    await sh(alpha, 'holdfast resource create deaf lsb:deaf');
+    await shows(/deaf is blocked: .*still runs/);
+    await onBoth('rm /run/deaf');
+    await sh(alpha, 'holdfast resource delete deaf --yes; holdfast resource cleanup --wait');
+  });
+
+  test('an enabled warm standby keeps its process after a power cut', async () => {
+    await sh(beta, 'systemctl enable nginx');
+    await beta.powerOff();
+    await beta.powerOn();
+    await shows(/ beta \(here\) online .* web running [^:]*beta/, beta);
+    await sh(alpha, 'holdfast wait; holdfast resource move db beta --wait');
+    expect(await sh(alpha, 'holdfast events')).not.toContain('stop web:1');
+  });
+
   test('a unit moves by hand, a standby boots without starting it, and the lease covers it after the end', async () => {
     await sh(alpha, 'holdfast maintenance on');
     await sh(beta, 'systemctl stop redis-server');

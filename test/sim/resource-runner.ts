@@ -499,7 +499,14 @@ export class ResourceRunner {
     const { agent } = running.operation;
     const mayStart =
       exitCode === 7 && agent.kind === 'systemd' && kernel.releasedUnits.has(agent.unit);
-    const found = action === 'monitor' && ((works && isOutside) || mayStart) ? { outside: {} } : {};
+    const found =
+      action === 'monitor' && ((works && isOutside) || mayStart)
+        ? {
+            outside: kernel.things.get(name)?.isStoppedByHand
+              ? { isStoppedByHand: true as const }
+              : {},
+          }
+        : {};
     const durationMs = Math.round(this.#now() - running.startedMs);
     this.#outlets.done(id, {
       status,

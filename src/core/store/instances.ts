@@ -3,7 +3,7 @@ import { defaultSettings, type PrimitiveConfig } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/fencing/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
 import { ENDED_WITH_LEASE, PAUSE_LEVEL } from '../../model/lease/hiccup.ts';
-import { MAINTENANCE_LEVEL, sightingOf } from '../../model/lease/outside.ts';
+import { isInMaintenance, MAINTENANCE_LEVEL, sightingOf } from '../../model/lease/outside.ts';
 import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
@@ -14,7 +14,13 @@ import { primitiveById } from '../../model/resources/resources.ts';
 import { isConfigured } from '../../model/runs/configured-instance.ts';
 import { mayRunOnce } from '../../model/runs/rivals.ts';
 import { isOutside } from '../../model/runs/run-record.ts';
-import type { Failure, InstanceStatus, Order, OrderAction } from '../../model/status.ts';
+import {
+  type Failure,
+  type InstanceStatus,
+  isAlive,
+  type Order,
+  type OrderAction,
+} from '../../model/status.ts';
 import { noteDuration } from './costs.ts';
 import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
@@ -284,6 +290,10 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   if (command.byLease !== true) noteUpdateFailure(state, found, status.assignment);
   // The cluster's own kill does not count against the service.
   if (reason === ENDED_WITH_LEASE && state.level >= PAUSE_LEVEL) return applied;
+  // In maintenance the end of a service is most likely a person's work.
+  const isMaintained = state.config !== undefined && isInMaintenance(state.config, instance, node);
+  if (isMaintained && state.level >= RELEASE_LEVEL && !isAlive({ ...status, failed: found }))
+    return applied;
   addFailure(state, found, state.runs.definitions.get(instanceKey(instance, node)));
   return applied;
 }

@@ -17,6 +17,7 @@ import { onFailOf } from '../../model/resources/on-fail.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources/resources.ts';
 import { delaysFailbacks } from '../../model/resources/return-after.ts';
+import { isOutside } from '../../model/runs/run-record.ts';
 import type { Failure, InstanceStatus, MemberStatus, Order } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { afterJoin, tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
@@ -317,9 +318,10 @@ export function leave(state: State, command: Of<'leave'>): Outcome {
 }
 
 function unarmedMark(state: State, node: NodeId): { readonly isUnarmed?: true } {
-  const { leavesRunning, isUnseen } = state.members.get(node) ?? {};
-  const keepsAll = isHandsOff(state) && (leavesRunning ?? isUnseen) !== undefined;
-  return isUnarmed(state, node) || keepsAll ? { isUnarmed: true } : {};
+  const isReleased =
+    state.released !== undefined &&
+    state.runs.list.some((run) => run.node === node && isOutside(run));
+  return isUnarmed(state, node) || isReleased ? { isUnarmed: true } : {};
 }
 
 function unseen({ released }: State, member: MemberStatus): MemberStatus {

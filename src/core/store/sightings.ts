@@ -17,7 +17,7 @@ import type { State } from './state.ts';
 export function setSighting(
   state: State,
   node: NodeId,
-  { instance, role, failedWith: exitCode, obstacle, reloadable }: Sighting,
+  { instance, role, failedWith: exitCode, obstacle, reloadable, isStoppedByHand }: Sighting,
   { order, atMs }: { readonly order: number; readonly atMs: number },
 ): void {
   const key = instanceKey(instance, node);
@@ -32,12 +32,30 @@ export function setSighting(
     exitCode === undefined
       ? undefined
       : { instance, node, action: 'monitor', exitCode, reason: obstacle ?? '', atMs };
-  const outside = { ...(obstacle !== undefined && { obstacle }) };
-  const running = { ...status, role, failed, outside, ...(reloadable && { reloadable }) };
+  const outside = {
+    ...(obstacle !== undefined && { obstacle }),
+    ...(isStoppedByHand && { isStoppedByHand }),
+  };
+  const hold = {
+    reason: 'it was stopped by hand',
+    sinceMs: atMs,
+    ...before?.degraded,
+    isStoppedByHand,
+  };
+  const running = {
+    ...status,
+    role,
+    failed,
+    outside,
+    ...(isStoppedByHand && { degraded: hold }),
+    ...(reloadable && { reloadable }),
+  };
   putStatus(state, withMarksOf(state, before, role === 'stopped' ? status : running, order));
   // The present definition has not been probed.
   if (isFormer && role === 'stopped') state.instances.delete(key);
-  if (isSameRole) return;
+  if (isSameRole && before.outside?.isStoppedByHand && !isStoppedByHand)
+    record(state, atMs, { kind: 'started-by-hand', instance, node });
+  if (isSameRole || isStoppedByHand) return;
   const probe = { order, action: 'probe', instance, node, durationMs: 0 } as const;
   record(state, atMs, { kind: 'done', ...probe, outcome });
 }

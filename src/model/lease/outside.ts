@@ -22,12 +22,14 @@ export interface Outside {
   readonly obstacle?: string | undefined;
   /** It has run since the cluster was disarmed. */
   readonly isFromDisarmed?: true | undefined;
-  /** Set while maintenance releases it: the number of its run. This and the next two fields exist since feature level 28. */
+  /** Set while maintenance releases it: the number of its run. This and the following fields exist since feature level 28. */
   readonly run?: number | undefined;
   /** Its node has not confirmed the release yet, so the end of the lease may still stop it. */
   readonly isPending?: true | undefined;
   /** It is a unit that is down, and a person wants to start it on another node. */
   readonly isWanted?: true | undefined;
+  /** It is a unit whose stop by hand from before the maintenance still holds. */
+  readonly isStoppedByHand?: true | undefined;
 }
 
 /** How an operation treats what the cluster has not started. */
@@ -43,7 +45,7 @@ export interface Seeking {
 }
 
 /** The result of a probe of an instance that its node does not own. */
-export interface Sighting extends Pick<Outside, 'obstacle'> {
+export interface Sighting extends Pick<Outside, 'obstacle' | 'isStoppedByHand'> {
   readonly instance: InstanceId;
   readonly role: InstanceRole;
   /** It neither runs nor is stopped: the exit code of the probe. The obstacle is its reason. */
@@ -91,7 +93,8 @@ export function isNews(status: InstanceStatus | undefined, sighting: Sighting): 
   if (status === undefined || !isUnwatched(status)) return false;
   const { role, failedWith, obstacle } = sighting;
   if (status.assignment !== undefined) return role !== 'stopped' && failedWith === undefined;
-  if (status.role !== role) return true;
+  if (status.role !== role || status.outside?.isStoppedByHand !== sighting.isStoppedByHand)
+    return true;
   // The words of a failure may differ each time.
   if (failedWith !== undefined) return status.failed?.exitCode !== failedWith;
   return !isAlive(status) && role !== 'stopped' ? true : status.outside?.obstacle !== obstacle;

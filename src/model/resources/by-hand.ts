@@ -61,9 +61,14 @@ export function heldDependent(
   });
 }
 
-export function heldStopText({ instance, node }: Pick<HeldStop, 'instance' | 'node'>): string {
-  const move = isExclusive(instance)
-    ? `, or move it with "holdfast resource move ${instance}"`
-    : '';
+export function heldStopText({
+  instance,
+  node,
+  outside,
+}: Pick<InstanceStatus, 'instance' | 'node' | 'outside'>): string {
+  const move =
+    isExclusive(instance) && outside === undefined
+      ? `, or move it with "holdfast resource move ${instance}"`
+      : '';
   return `${instance} was stopped by hand on ${node}. It stays down until you start it there with systemctl${move}`;
 }

@@ -29,6 +29,8 @@ export interface KindRunner<Agent extends AgentSpec = AgentSpec> {
   kill?(operation: Operation, agent: Agent): Promise<OperationResult>;
   /** Without it, a parameter such as `pidfile` names the main process. */
   mainProcess?(instance: InstanceId): number | undefined | Promise<number | undefined>;
+  /** Its stop is a script of others, whose exit code may be wrong. */
+  readonly mayMisreportStop?: true;
   /** For an agent that describes itself. */
   metadata?(agent: Agent): Promise<AgentMetadata | OperationResult>;
   /** The variables that an operation had, for `resource debug`. */
@@ -80,10 +82,12 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
         result('not-installed', ocf.notInstalled, 'fence devices run where `fencing:` names them'),
     },
     lsb: {
+      mayMisreportStop: true,
       perform: (operation, signal, { script }) => scripts.perform(operation, script, signal),
       startFailed,
     },
     ocf: {
+      mayMisreportStop: true,
       perform(operation, signal, agent) {
         const perform = (next: Operation): Promise<OperationResult> =>
           ocfAgents.perform(next, agent, signal);

@@ -347,17 +347,20 @@ export class Resources {
     const works = status === 'done' && working.includes(exitCode);
     if (works && action === 'monitor' && this.#isOutside(operation)) {
       const outside = runner.handsOver ? {} : await (await this.#handOver()).examine(operation);
-      return { ...answer, outside };
+      const { isStoppedByHand } = answer;
+      return { ...answer, outside: { ...outside, ...(isStoppedByHand && { isStoppedByHand }) } };
     }
     if (answer.outside !== undefined) return answer;
     if (action === 'monitor' && exitCode === ocf.notRunning) this.#noteOrigin(operation, undefined);
-    if (works && action === 'monitor' && !operation.seeks) this.#noteOrigin(operation, 'own');
+    // Before its node has joined, a probe may find what the boot has started.
+    if (works && action === 'monitor' && !operation.seeks && operation.incarnation !== 0)
+      this.#noteOrigin(operation, 'own');
     if (works && action === 'release') this.#noteOrigin(operation, undefined);
     if (action === 'start' && !works) return runner.startFailed?.(instance, answer) ?? answer;
     if (action === 'stop' && works) {
       this.#noteOrigin(operation, undefined);
       this.#systemd.abandon(this.#gate.releaseUnits(instance));
-      return await this.#endLeftovers(operation, answer);
+      return await this.#confirmed(operation, await this.#endLeftovers(operation, answer), signal);
     }
     const watches = action === 'start' || (action === 'monitor' && !this.#life.isWatched(instance));
     if (works && watches) await this.#watch(operation);
@@ -366,6 +369,29 @@ export class Resources {
     return works && this.#isOutOfReach(operation)
       ? { ...answer, exitCode: ocf.error, reason: outOfReach }
       : answer;
+  }
+
+  /** What something else has started is in none of our cgroups, so only a probe shows whether its agent has really stopped it. */
+  async #confirmed(
+    stop: Operation,
+    answer: OperationResult,
+    signal: AbortSignal,
+  ): Promise<OperationResult> {
+    const { agent, seeks } = stop;
+    const runner = this.#runnerOf(agent);
+    if (seeks === undefined || !runner.mayMisreportStop) return answer;
+    const meta = { ...stop.meta, name: 'monitor', interval: '0' };
+    const found = await runner.perform(
+      { ...stop, action: 'monitor', meta, exclusive: false },
+      signal,
+      agent,
+    );
+    if (found.status !== 'done' || !working.includes(found.exitCode)) return answer;
+    return {
+      ...answer,
+      exitCode: ocf.error,
+      reason: 'its agent reports a successful stop, but it still runs',
+    };
   }
 
   /** An address shows by its lifetime who has set it. */

@@ -47,7 +47,7 @@ export class ManualStops {
     const isUp = isWorking(main) && started.some(isWorking);
     const isBack = isWorking(main) || main.activeSinceMs > hold.sinceMs;
     if (
-      !this.#isOwned(name) ||
+      !(this.#isOwned(name) || this.#ties.isReleased(name)) ||
       (isBack && started.some((it) => hasSurvivedStart(it) || wasKilled(it)))
     ) {
       this.#ties.holds.end(name);

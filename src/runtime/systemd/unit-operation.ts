@@ -71,12 +71,12 @@ export class UnitOperation {
   }
 
   async #perform(): Promise<Answer> {
-    const { table, runs, protection, leaseEnds } = this.#parts;
+    const { table, runs, protection, leaseEnds, ties, footprints } = this.#parts;
     const { action } = this.#operation;
     const { patience } = this.#time;
     const name = this.#name;
     if (action === 'kill') return await this.#kill();
-    if (action === 'stop' || action === 'release') runs.forget(name);
+    if (action === 'stop' || action === 'release' || action === 'adopt') runs.forget(name);
     await withPatience(leaseEnds.completed(name), patience);
     switch (action) {
       case 'start':
@@ -90,7 +90,8 @@ export class UnitOperation {
         const known = table.last(name);
         if (known !== undefined) await protection.tie(known, gateOf(this.#operation), patience);
         // If the unit has ended meanwhile, the next monitor reports that.
-        await this.#underLease(await table.read(name, patience, 0));
+        const family = await this.#underLease(await table.read(name, patience, 0));
+        if (ties.holds.of(name)) runs.follow(footprints.of(family), this.#operation.instance);
         return [ocf.ok, `${name} is under the lease`];
       }
       case 'release':

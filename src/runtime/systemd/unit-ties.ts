@@ -219,9 +219,9 @@ export class UnitTies {
     return this.#size(unit) === permitSizes.started;
   }
 
-  /** Ends the permit for the cluster's own start. An invitation remains. */
+  /** Ends the permit for the cluster's own start. An invitation remains, and so does the hold of a released unit. */
   revoke(unit: string): void {
-    this.holds.end(unit);
+    if (!this.isReleased(unit)) this.holds.end(unit);
     if (!this.#invited.includes(unit)) return rmSync(this.#permit(unit), { force: true });
     this.permit(unit);
     truncateSync(this.#permit(unit), permitSizes.invited);

@@ -254,6 +254,33 @@ describe('a unit', () => {
     expect([startUnit(cluster, from), cluster.ownersOf('db')]).toEqual([true, [from.index]]);
   });
 
+  it('keeps its stop by hand from before through a cut, and after the end', () => {
+    const cluster = new Disarmable().start();
+    const owner = cluster.ownerOf('db');
+    cluster.simulation.world.systemctl(owner.index, 'stop', 'db');
+    cluster.run(1000);
+    maintain(cluster, true);
+    cluster.changes.clear();
+    cutFor(cluster, 8000, owner);
+    expect(problems(cluster).map((it) => it.code)).toContain('stopped-by-hand');
+    maintain(cluster, false);
+    expect(problems(cluster).map((it) => it.code)).toContain('stopped-by-hand');
+    expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
+  });
+
+  it('counts no failure if it ends on a node in maintenance', () => {
+    const cluster = new Disarmable().start();
+    const owner = cluster.ownerOf('db');
+    const { nodes } = configOf(`cluster: demo\nnodes: { ${owner.id}: { maintenance: true } }`);
+    cluster.configure(() => ({ nodes }));
+    cluster.run(1000);
+    cluster.stopByHand(owner, ['db']);
+    cluster.run(3000);
+    expect(statusOf(cluster, owner).facts.failures).toEqual([]);
+    cluster.configure(() => ({ nodes: {} }));
+    cluster.untilActive(['db'], 3000);
+  });
+
   it('stays down after a boot, until a person starts it', () => {
     const cluster = inMaintenance();
     const owner = cluster.ownerOf('db');

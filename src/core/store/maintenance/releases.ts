@@ -46,28 +46,34 @@ function releasedIn({ config, level, disarmed, sections }: State): readonly Reso
     .flatMap(({ id }) => (config.options.maintenance || own.has(id) ? id : []));
 }
 
-/** A stop by hand from before the maintenance keeps its hold, and is released after its start. */
 function isDue({ members, runs }: State, status: InstanceStatus): boolean {
-  const { node, outside, blocked, migratedTo, arrivingFrom, keepsLease, degraded } = status;
+  const { node, outside, blocked, migratedTo, arrivingFrom, keepsLease } = status;
   if ((outside?.run ?? blocked ?? migratedTo ?? arrivingFrom ?? keepsLease) !== undefined)
     return false;
-  if (degraded?.isStoppedByHand || status.isGivenUp) return false;
+  if (status.isGivenUp) return false;
   const definition = runs.definitions.get(keyOf(status));
   return members.get(node)?.presence === 'joined' && !(definition && staysInGate(definition));
 }
 
 /** M1: the record outlives the lease from this entry on, even if the node never applies it. */
-function release(state: State, { degraded: _, ...status }: InstanceStatus): void {
+function release(state: State, { degraded, ...status }: InstanceStatus): void {
   const { assignment, outside, failed } = status;
   const record = state.runs.get(keyOf(status));
   const run = record?.assignment ?? record?.began;
   const isPending = assignment !== undefined || outside === undefined;
+  const { isStoppedByHand } = degraded ?? {};
   const marks = {
+    ...(isStoppedByHand && { isStoppedByHand }),
     run,
     ...(isPending && { isPending }),
     ...(failed && { obstacle: failed.reason }),
   };
-  putStatus(state, { ...status, assignment: undefined, outside: { ...outside, ...marks } });
+  putStatus(state, {
+    ...status,
+    ...(isStoppedByHand && { degraded }),
+    assignment: undefined,
+    outside: { ...outside, ...marks },
+  });
 }
 
 /** M3: what cannot be released returns under the lease by an adoption. */

@@ -3,7 +3,9 @@ import type { StatusReport } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
+import { isLeftAlone } from '../../../model/lease/outside.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { isHeld } from '../../../model/resources/by-hand.ts';
 import { onFailOf } from '../../../model/resources/on-fail.ts';
 import { partnerElsewhere } from '../../../model/resources/partners.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
@@ -55,10 +57,11 @@ export function startAnswer(
       !isDown(it.node),
   );
   if (owners.length > 0) {
+    const canMove = !owners.some((it) => isLeftAlone(config, it.instance, it.node));
     const place = `${owners.some(works) ? 'runs' : 'belongs'} on ${listText(owners.map(({ node }) => node))}`;
     return {
       verdict: 'skip',
-      text: `${start} here, because it ${place}. To move it: holdfast resource move ${id} ${self}`,
+      text: `${start} here, because it ${place}${canMove ? `. To move it: holdfast resource move ${id} ${self}` : ''}`,
     };
   }
   const coming = [...facts.orders, ...actions.filter((it) => it.blockedBy === undefined)].filter(
@@ -106,6 +109,19 @@ function inMaintenance(
       claimed,
     };
   if (other !== undefined)
-    return skip(`${other.instance} runs on ${other.node}. Stop it there first`);
+    return skip(
+      isHeld(other)
+        ? `${other.instance} was stopped by hand on ${other.node} before the maintenance, and belongs there`
+        : `${other.instance} runs on ${other.node}. Stop it there first`,
+    );
+  const isUnderWay = instances.some(
+    (it) => it.instance === own?.instance && (it.outside?.isWanted ?? it.outside?.isPending),
+  );
+  if (isUnderWay)
+    return {
+      ...skip('holdfast is still passing it to this node. Try again'),
+      verdict: 'refuse',
+      claimed,
+    };
   return { ...skip(`it may be running elsewhere. See: holdfast why ${id}`), claimed };
 }
