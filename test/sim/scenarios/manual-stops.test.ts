@@ -7,6 +7,7 @@ import { gateNameOf } from '../../../src/model/lease/gate-number.ts';
 import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { downtimesOf, knownEvents } from '../../../src/timeline/timeline.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
+import { grayFaults } from '../gray-faults.ts';
 import { forkPrng } from '../random-streams.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
@@ -34,6 +35,14 @@ describe('an exclusive unit that is stopped by hand', () => {
     cluster.changes.clear();
     return { cluster, owner, other: cluster.otherThan(owner) };
   }
+
+  it('is no longer shown as stopped if its node cannot report the start', () => {
+    const { cluster, owner, other } = stopped();
+    grayFaults['port blocked'](cluster.simulation, owner);
+    systemctl(cluster, owner, 'start', 'db');
+    cluster.run(7000);
+    expect([other, owner].map((it) => stateOn(cluster, it, 'db'))).toEqual(['unknown', 'running']);
+  });
 
   it('stays down through a hiccup, a probe and a new agent, and the history has the downtime', () => {
     const { cluster, owner, other } = stopped();

@@ -48,7 +48,7 @@ export class WaitingReports {
     );
     for (const { command, forMs } of this.#proposals.waiting(now)) {
       const at = addMs(now, -forMs);
-      if (command.kind === 'section' || command.kind === 'seen') since = earliest(since, at);
+      if (['section', 'seen', 'degraded'].includes(command.kind)) since = earliest(since, at);
       if (command.kind === 'result' || command.kind === 'failure') {
         resultsSince = earliest(resultsSince, at);
       }

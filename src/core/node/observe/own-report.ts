@@ -18,7 +18,7 @@ import type { OwnWork } from '../work/own-work.ts';
 import { LATE_MS } from './waiting-starts.ts';
 
 /** The commands that say what runs on this node. */
-const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', 'seen'];
+const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', 'seen', 'degraded'];
 
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
@@ -120,15 +120,23 @@ function withPause(
 function seen(
   instance: InstanceId,
   item: InstanceStatus | undefined,
-  { role, since, isSwept, failure }: OwnRun,
+  { role, since, isSwept, failure, isStoppedByHand }: OwnRun,
   { self: node, now, wallMs }: NodeContext,
 ): InstanceStatus {
   const wallOf = (at: Instant): number => Math.round(wallMs - msBetween(at, now));
   const sinceMs = since === undefined ? 0 : wallOf(since);
   const logged = item?.blocked ?? item?.failed;
   const isRepaired = isSwept || (failure === undefined && sinceMs > (logged?.atMs ?? 0));
-  if (item !== undefined && (logged === undefined ? item.role === role && !failure : !isRepaired))
-    return item;
+  if (item !== undefined && (logged === undefined ? item.role === role && !failure : !isRepaired)) {
+    if (
+      logged !== undefined ||
+      role === 'stopped' ||
+      item.degraded?.isStoppedByHand === isStoppedByHand
+    )
+      return item;
+    const hold = { reason: 'it was stopped by hand', sinceMs: wallMs, isStoppedByHand };
+    return { ...item, degraded: isStoppedByHand && hold };
+  }
   const found = failure && { ...failure, instance, node };
   return {
     instance,

@@ -21,6 +21,7 @@ export interface OwnRun {
   readonly confirmedAt?: Instant | undefined;
   /** The heart has stopped or demoted it, and it has not worked since. */
   readonly isSwept?: true | undefined;
+  readonly isStoppedByHand?: true | undefined;
   readonly failure?: Pick<Failure, 'action' | 'exitCode' | 'reason' | 'atMs'> | undefined;
 }
 
@@ -169,7 +170,14 @@ export class OwnRuns implements NodePart {
     const run = this.#runs.get(instance);
     if (run?.role === role && run.isSwept) return;
     const since = run?.role === role ? run.since : undefined;
-    this.#runs.set(instance, { role, since, confirmedAt: now, failure: run?.failure });
+    const { isStoppedByHand } = result;
+    this.#runs.set(instance, {
+      role,
+      since,
+      confirmedAt: now,
+      failure: run?.failure,
+      isStoppedByHand,
+    });
   }
 
   /** An operation that began before may still succeed, although nothing remains of it. */

@@ -158,6 +158,15 @@ export class Reports {
   ): void {
     const { self: node, wallMs: atMs, now } = context;
     const { instance, assignment } = report;
+    // A report that waits keeps its age, by which other nodes know that the log lacks something.
+    const isWaiting = [...this.#proposals.waiting(now)].some(
+      ({ command: it }) =>
+        it.kind === 'degraded' &&
+        it.assignment === assignment &&
+        it.reason === report.reason &&
+        it.incarnation === incarnation,
+    );
+    if (isWaiting) return;
     this.#proposals.drop(`degraded ${instance}`); // Only the newest report counts.
     this.#proposals.add(
       `degraded ${instance}`,
