@@ -181,8 +181,10 @@ export function followOutside(state: State): void {
 }
 
 /** M3: the cluster has started it, and leaves it alone in a way that keeps the lease. */
-function needsLeaseBack({ level, runs, released }: State, status: InstanceStatus): boolean {
+function needsLeaseBack({ config, level, runs, released }: State, status: InstanceStatus): boolean {
   if (level < RELEASE_LEVEL || runs.get(keyOf(status))?.custody !== 'released') return false;
+  // A run whose resource was renamed or removed only waits for its stop.
+  if (!isConfigured(config, status.instance)) return false;
   return status.keepsLease !== undefined || !released?.includes(primitiveOf(status.instance));
 }
 

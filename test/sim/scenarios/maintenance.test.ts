@@ -131,6 +131,19 @@ it('a service that became a clone in maintenance gets its copies at the end', ()
   expect(cluster.places()).toEqual(['db:0 alpha', 'db:1 bravo', 'db:2 charlie']);
 });
 
+it('a service that is renamed in maintenance stays released', () => {
+  const named = (name) =>
+    configOf(`cluster: demo\nresources: { ${name}: { agent: process, with: { command: db } } }`)
+      .resources;
+  const cluster = inMaintenance({ resources: named('db') });
+  cluster.configure(() => ({ resources: named('store') }));
+  cluster.run(3000);
+  cutFor(cluster, 8000, cluster.ownerOf('db'));
+  expect(cluster.changes.inWorld).toEqual([]);
+  maintain(cluster, false);
+  expect([cluster.ownersOf('db'), cluster.ownersOf('store').length]).toEqual([[], 1]);
+});
+
 it('an adoption that times out restarts nothing', () => {
   const cluster = inMaintenance();
   const { agent } = cluster.ownerOf('db');
