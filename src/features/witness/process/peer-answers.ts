@@ -62,7 +62,11 @@ export class PeerAnswers {
   /** `holdfast node remove --leave` needs no more than that it leaves the cluster. */
   async #answerHost(question: HostQuestion): Promise<ApiResponse> {
     if (question.kind !== 'power' || question.action !== 'leave') return this.#refused();
-    const left = await this.#options.ask({ kind: 'leave', keepReleased: false, by: question.by });
+    const left = await this.#options.ask({
+      kind: 'leave',
+      keepReleased: undefined,
+      by: question.by,
+    });
     if (left.kind === 'error') return left;
     return { kind: 'host', node: this.#options.self, answer: { kind: 'power' }, clock: undefined };
   }
