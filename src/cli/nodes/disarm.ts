@@ -49,8 +49,10 @@ export async function endMaintenance(
   end: (options: ChangeOptions) => Promise<ChangeResult>,
   options: ChangeOptions,
 ): Promise<ChangeResult> {
-  const { disarmed, instances, members } = (await client.status()).facts;
-  const hasOutside = instances.some(({ outside }) => outside !== undefined);
+  const { disarmed, released, instances, members } = (await client.status()).facts;
+  // The ordinary forecast adopts released runs, and also follows the restarts that come after that.
+  const hasOutside =
+    released === undefined && instances.some(({ outside }) => outside !== undefined);
   if (options.dryRun && (disarmed !== undefined || hasOutside)) return previewArming(client);
   if (disarmed === undefined) return end(options);
   const armed = await client.ask('arm', {});
