@@ -90,7 +90,8 @@ export class Workload {
     const draw = prng.fraction();
     if (draw < 0.4) return { kind: 'move', resource, to: prng.pick(names), by };
     if (draw < 0.5) return { kind: 'move', resource, to: undefined, by };
-    if (draw < 0.75) return { kind: 'restart', together: undefined, resource, by };
+    if (draw < 0.75)
+      return { kind: 'restart', together: undefined, stoppedOn: undefined, resource, by };
     if (draw < 0.95) return { kind: 'cleanup', resource, node: undefined, by };
     return { kind: 'transfer-leadership', to: undefined, by };
   }
@@ -98,7 +99,7 @@ export class Workload {
   #leave(host: number, by: string): void {
     const simulation = this.#simulation;
     simulation.note(`${simulation.names[host]} is asked to leave`);
-    simulation.request(host, { kind: 'leave', by }, () => {});
+    simulation.request(host, { kind: 'leave', keepReleased: undefined, by }, () => {});
     simulation.queue.after(15_000, () => simulation.host(host).powerOn());
   }
 

@@ -247,9 +247,11 @@ describe('a node that returns after its loss', () => {
     expect(history()).toContain('the cluster kills the paused');
   });
 
-  it('continues everything in maintenance', () => {
+  it('continues everything that is unmanaged', () => {
     const { cluster, owner, survivors, cut, history } = start();
-    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cluster.configure(({ resources }) => ({
+      resources: resources.map((it) => ({ ...it, meta: { ...it.meta, managed: false } })),
+    }));
     cut([owner], 5000);
     expect(history()).toContain('and resumes db, vip and web');
     expect(survivors()).toEqual(['web', 'db']);
