@@ -137,7 +137,8 @@ export class HostKernel {
       gate === 'outside'
         ? ({ gate: undefined, isOutside: true } as const)
         : { gate, isOutside: undefined };
-    this.things.set(instance, { ...thing, ...place, escaped: false });
+    // It stays the same process, so a hang or a pending signal moves with it.
+    Object.assign(thing, place, { escaped: false });
   }
 
   runs(instance: InstanceId): boolean {

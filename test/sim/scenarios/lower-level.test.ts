@@ -89,13 +89,15 @@ it('a node that is off keeps the level up', () => {
 
 it('services that have outlasted a pause keep the level up until their node has rebooted', () => {
   const site = new Site();
-  const maintain = (maintenance: boolean) =>
-    site.configure(({ options }) => ({ options: { ...options, maintenance } }));
+  const manage = (managed: boolean) =>
+    site.configure(({ resources }) => ({
+      resources: resources.map((it) => ({ ...it, meta: { ...it.meta, managed } })),
+    }));
   const owner = site.ownerOf('vip');
-  maintain(true);
+  manage(false);
   site.hiccup(owner, 3000);
   site.run(3000);
-  maintain(false);
+  manage(true);
   site.untilWhole(10_000);
   expect(site.lower(17)).toMatchObject({ hint: `holdfast node reboot ${owner.id}` });
   expect(site.lower(18)).toMatchObject({ kind: 'done' });
