@@ -44,10 +44,10 @@ export function markResumable(state: State, { node, keeps, evicted }: MemberStat
   for (const status of instances.on(node)) {
     const [key, id] = [keyOf(status), primitiveOf(status.instance)];
     const run = runs.get(key);
-    const isPlain = run?.custody === 'gate' && !run.former && !run.successors && !busy.has(key);
+    const isInGate = run?.custody === (status.outside ? 'released' : 'gate');
+    const isPlain = isInGate && !run.former && !run.successors && !busy.has(key);
     const isMoving = (status.migratedTo ?? status.arrivingFrom ?? status.isGivenUp) !== undefined;
-    const isOwned = isIntact(status) && status.assignment !== undefined && !status.outside;
-    if (!isPlain || isMoving || !isOwned || !isExclusive(status.instance)) continue;
+    if (!isPlain || isMoving || !mayBePaused(status) || !isExclusive(status.instance)) continue;
     if (excluded.has(id) || runs.concerning(id).length > 1) continue;
     if (!isOnlyPaused(config, id, level, hazardsOf(state, status.instance))) continue;
     instances.set(key, { ...status, isResumable: true });
@@ -80,8 +80,14 @@ export function resumedOn(
   if (proof !== 'lease' || state.disarmed !== undefined) return [];
   return state.instances
     .on(node)
-    .filter((status) => status.isResumable && isIntact(status) && state.runs.last(keyOf(status)))
+    .filter((status) => status.isResumable && mayBePaused(status) && state.runs.last(keyOf(status)))
     .map(({ isResumable: _, ...status }) => status);
+}
+
+/** A node that was cut off as a maintenance began has paused what it could no longer release. */
+function mayBePaused(status: InstanceStatus): boolean {
+  const { outside, assignment } = status;
+  return isIntact(status) && (outside ? outside.isPending === true : assignment !== undefined);
 }
 
 function unmark({ instances }: State, marked: readonly InstanceStatus[]): void {

@@ -247,6 +247,16 @@ describe('a node that returns after its loss', () => {
     expect(history()).toContain('the cluster kills the paused');
   });
 
+  it('continues everything if a maintenance began with the cut', () => {
+    const { cluster, owner, survivors, cut, history } = start();
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cut([owner], 5000);
+    expect(history()).toContain('and resumes db, vip and web');
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: false } }));
+    expect(history()).not.toMatch(/failed|died/);
+    expect(survivors()).toEqual(['web', 'db']);
+  });
+
   it('continues everything that is unmanaged', () => {
     const { cluster, owner, survivors, cut, history } = start();
     cluster.configure(({ resources }) => ({

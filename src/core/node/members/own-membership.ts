@@ -8,6 +8,7 @@ import { isBeingFenced } from '../../../model/fencing/fencing.ts';
 import { TRIAL_LEVEL } from '../../../model/fencing/watchdog-trial.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { MAINTENANCE_LEVEL } from '../../../model/lease/outside.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
 import { EQUALS_LEVEL } from '../../../model/quorum/equal-pair.ts';
 import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import { type InstanceStatus, isIntact, type MemberStatus } from '../../../model/status.ts';
@@ -556,7 +557,7 @@ function resumesOf(
 ): Pick<MemberFact, 'resumes' | 'keptGate'> {
   if (keptGate !== undefined) return { keptGate };
   if (gate === undefined) return {};
-  const owned = state.instancesOn(node).filter((status) => status.assignment && isIntact(status));
+  const owned = state.instancesOn(node).filter((status) => runNumberOf(status) && isIntact(status));
   return { resumes: { gate, instances: owned.map(({ instance }) => instance) } };
 }
 
