@@ -19,6 +19,7 @@ export { featureNode as needs } from './needs/node.ts';
 export { featureNode as patch } from './patch/node.ts';
 export { featureNode as pauses } from './pauses/node.ts';
 export { featureNode as pings } from './pings/node.ts';
+export { featureNode as postgresql } from './postgresql/node.ts';
 export { featureNode as providers } from './providers/node.ts';
 export { featureNode as rebalance } from './rebalance/node.ts';
 export { featureNode as secrets } from './secrets/node.ts';

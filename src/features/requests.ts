@@ -4,6 +4,7 @@ export { requests as adopt } from './adopt/requests.ts';
 export { requests as alerts } from './alerts/requests.ts';
 export { requests as drbd } from './drbd/requests.ts';
 export { requests as files } from './files/requests.ts';
+export { requests as postgresql } from './postgresql/requests.ts';
 export { requests as providers } from './providers/requests.ts';
 export { requests as secrets } from './secrets/requests.ts';
 export { requests as services } from './services/requests.ts';

@@ -92,6 +92,8 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'not-promotable': 'agent',
   'stopped-by-hand': 'intent',
   unfit: 'agent',
+  'data-unchosen': 'agent',
+  'no-fit-replica': 'agent',
   'data-outdated': 'agent',
 
   'copy-replaced': 'none',

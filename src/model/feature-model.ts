@@ -36,6 +36,10 @@ export interface FeatureModel extends Ranked {
   isCommandLine?(keys: readonly string[], text: string): boolean;
   /** The copies that must not be promoted on their nodes. */
   unpromotable?(snapshot: Snapshot): readonly Unpromotable[];
+  /** The nodes on which its resources must not run at present. */
+  bans?(snapshot: Snapshot): readonly Unpromotable[];
+  /** Attributes of a node that only the scheduler sees, such as promotion scores. */
+  attributes?(snapshot: Snapshot, node: NodeId): Readonly<Record<string, string>>;
   /** Whether an attribute only describes the present, so that it is not restored from a backup. */
   isPassingAttribute?(name: string): boolean;
   /** Its cloned primitives that prepare a node for this one. `return-after` counts from their start there. */

@@ -99,6 +99,8 @@ const steps: Steps = {
   'active-twice': none,
   unusable: cleanupNamed,
   'not-promotable': none,
+  'data-unchosen': () => look('status'),
+  'no-fit-replica': () => look('status'),
   'data-outdated': () => look('status'),
   'stopped-by-hand': ({ instance }) => look(`why ${primitiveOf(instance)}`),
   unfit: (_, resource) => look(`why ${resource} --all-nodes`),

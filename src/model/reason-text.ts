@@ -108,6 +108,8 @@ const texts: Texts = {
       ? `the agent has set no promotion score for ${primitiveOf(instance)} on ${node}`
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
   'data-elsewhere': tieText,
+  'data-unchosen': ({ resource }) => `it is not decided yet which node has the data of ${resource}`,
+  'no-fit-replica': ({ resource, node }) => `${node} has no fit replica of ${resource}`,
   'data-outdated': ({ resource, node, current }) =>
     `${resource} has written on ${current.length > 0 ? listText(current) : 'another node'} without ${node}, which may have old data`,
   'stopped-by-hand': ({ instance, node }) => `${instance} was stopped by hand on ${node}`,

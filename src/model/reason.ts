@@ -19,6 +19,9 @@ interface FailedOperation {
 /** Why something was decided. One renderer (`reason-text.ts`) makes the sentence. */
 export type Reason =
   | { readonly rule: 'new-member'; readonly node: NodeId }
+  /** For replicated databases. Since feature level 28. */
+  | { readonly rule: 'data-unchosen'; readonly resource: ResourceId }
+  | { readonly rule: 'no-fit-replica'; readonly resource: ResourceId; readonly node: NodeId }
   /** `isRestored`: only in the events of releases up to feature level 27, for a start after the end of a lease. */
   | { readonly rule: 'should-run'; readonly resource: ResourceId; readonly isRestored?: true }
   | { readonly rule: 'intended-stop'; readonly resource: ResourceId }

@@ -45,7 +45,7 @@ import { arm, armed, disarm, followDisarmed, leavesAllRunning, released } from '
 import { disruption } from './disruption.ts';
 import { keepEarlier } from './earlier-events.ts';
 import { localEvents, record } from './event-log.ts';
-import { applyOfFeature } from './feature-store.ts';
+import { applyOfFeature, factsOfFeatures, followFeatures } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
 import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
@@ -408,6 +408,7 @@ export class ClusterState {
       this.#facts = { ...this.#facts, index: state.index };
     }
     this.#facts ??= {
+      ...factsOfFeatures(state),
       index: state.index,
       members: state.members.list,
       instances: sortedEntries(state.instances).map(([, status]) => status),
@@ -515,6 +516,7 @@ export class ClusterState {
     followReleases(state);
     followOutside(state);
     if (state.level < RELEASE_LEVEL) forgetReplaced(state);
+    followFeatures(state);
     return outcome;
   }
 

@@ -2,6 +2,7 @@ import { unreachable } from '../../base/assert.ts';
 import * as registry from '../../features/stores.ts';
 import type { FeatureCommand } from '../../model/command.ts';
 import type { Outcome } from '../../model/outcome.ts';
+import type { ClusterStatus } from '../../model/status.ts';
 import type { State } from './state.ts';
 
 /**
@@ -11,6 +12,10 @@ import type { State } from './state.ts';
 export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
   readonly kind: Own['kind'];
   apply(state: State, command: Own): Outcome;
+  /** Runs after each entry of the core. It must change nothing in a cluster that does not use the feature. */
+  follow?(state: State): void;
+  /** Its fields of the facts, for the scheduler and the screens. */
+  facts?(state: State): Partial<ClusterStatus>;
 }
 
 const stores: readonly FeatureStore[] = Object.values(registry);
@@ -19,4 +24,12 @@ const stores: readonly FeatureStore[] = Object.values(registry);
 export function applyOfFeature(state: State, command: FeatureCommand): Outcome {
   const store = stores.find(({ kind }) => kind === command.kind);
   return store === undefined ? unreachable(command as never) : store.apply(state, command);
+}
+
+export function followFeatures(state: State): void {
+  for (const store of stores) store.follow?.(state);
+}
+
+export function factsOfFeatures(state: State): Partial<ClusterStatus> {
+  return Object.assign({}, ...stores.map((store) => store.facts?.(state)));
 }

@@ -5,6 +5,7 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/work/reports.ts';
 import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { runNumberOf } from '../../model/lease/released.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { fitResources } from '../../model/resources/fitness.ts';
@@ -74,7 +75,8 @@ class FitWork implements NodePart {
     this.#searchedIncarnation = incarnation;
     for (const { instance, node, assignment, unfit } of state.facts().instances) {
       if (node !== self || unfit === undefined || assignment === undefined) continue;
-      if (resources.has(primitiveOf(instance))) continue;
+      const agent = state.definition(instance, self)?.agent;
+      if (resources.has(primitiveOf(instance)) || (agent && kindOf(agent).judgesFitness)) continue;
       this.#reports.fitness({ instance, assignment, unfit: undefined }, incarnation, context);
     }
   }

@@ -1,18 +1,15 @@
 import { agentName } from '../../model/agents/agent-spec.ts';
-import type { FeatureModel } from '../../model/feature-model.ts';
+import type { FeatureModel, Unpromotable } from '../../model/feature-model.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import type { Snapshot } from '../../model/plan.ts';
 import { isRecordAttribute } from './model/commits.ts';
+import { barredCopies, promotionScores, readerBans } from './model/placement.ts';
 import { guardedDatabases } from './model/promotion-guard.ts';
 
 export const featureModel: FeatureModel = {
-  unpromotable: ({ config, status }) =>
-    guardedDatabases(config, status).flatMap(({ resource, barred, complete: current }) =>
-      barred.map((node) => ({
-        resource,
-        node,
-        reason: { rule: 'data-outdated', resource, node, current },
-      })),
-    ),
+  unpromotable: (snapshot) => [...barredCopies(snapshot), ...barredByGuard(snapshot)],
+  bans: readerBans,
+  attributes: promotionScores,
   // Which replica had caught up at the time of a backup says nothing about today.
   isPassingAttribute: isRecordAttribute,
   reportsLag({ agent, parameters }) {
@@ -20,3 +17,14 @@ export const featureModel: FeatureModel = {
     return parameters.pgdata !== undefined || /pgsql|postgres/.test(names);
   },
 };
+
+/** For `ocf:heartbeat:pgsql`. */
+function barredByGuard({ config, status }: Snapshot): readonly Unpromotable[] {
+  return guardedDatabases(config, status).flatMap(({ resource, barred, complete: current }) =>
+    barred.map((node) => ({
+      resource,
+      node,
+      reason: { rule: 'data-outdated', resource, node, current },
+    })),
+  );
+}

@@ -7,11 +7,18 @@ import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { SYNCHRONOUS } from './model/data-status.ts';
+import type { DatabaseReport } from './model/database-report.ts';
 import { type GuardedDatabase, guardedDatabases, nodesWith } from './model/promotion-guard.ts';
 
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {
     readonly postgresql: PostgresqlProblemCode;
+  }
+}
+
+declare module '../../api/requests.ts' {
+  interface StatusReport {
+    readonly databases?: readonly DatabaseReport[];
   }
 }
 

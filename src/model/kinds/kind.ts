@@ -65,6 +65,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly isInstant?: true;
   /** It can be promoted and demoted. */
   readonly hasRoles?: true;
+  /** Its feature decides which copies are fit, in place of the setting `fit`. */
+  readonly judgesFitness?: true;
   /** Its start may set attributes of the node. */
   readonly setsAttributesAtStart?: true;
   /** Whether a monitor runs without starting a program. */

@@ -1,6 +1,6 @@
 import { featureModels } from '../../../model/feature-model.ts';
 import { devicesToUnfence } from '../../../model/fencing/unfencing.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, nodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
@@ -13,7 +13,13 @@ import { canBeOrdered } from '../links.ts';
 import { type GrantedMove, judgeMoves, type MoveVerdict } from '../moves.ts';
 import { placesOf } from '../places.ts';
 import type { Decision, PolicyPlacement } from '../policy/decision.ts';
-import type { BanInput, ConstraintInput, PolicyInput, ResourceInput } from '../policy/input.ts';
+import type {
+  BanInput,
+  ConstraintInput,
+  NodeStateInput,
+  PolicyInput,
+  ResourceInput,
+} from '../policy/input.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
@@ -134,6 +140,7 @@ function inputFor(
   const countsCapacity = config.options.placement !== 'default';
   return {
     ...status,
+    states: status.states.map((it) => withFeatureAttributes(it, snapshot)),
     isAllKnown: true,
     placing: { settled, isApartFromAll: true },
     options: { ...config.options, fencing: 'off', probes: false },
@@ -144,6 +151,7 @@ function inputFor(
     bans: [
       ...copyBans(situation),
       ...dataBans(situation),
+      ...featureModels.flatMap((feature) => feature.bans?.(snapshot) ?? []),
       ...unfencingBans(situation),
       ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),
@@ -151,6 +159,11 @@ function inputFor(
       ...wishes,
     ],
   };
+}
+
+function withFeatureAttributes(state: NodeStateInput, snapshot: Snapshot): NodeStateInput {
+  const more = featureModels.map((feature) => feature.attributes?.(snapshot, nodeId(state.name)));
+  return { ...state, attributes: Object.assign({}, state.attributes, ...more) };
 }
 
 /** Copies of clones that a failure has stopped until a cleanup, each with all other parts of its copy. */

@@ -1,0 +1,27 @@
+import type { EventTexts } from '../../model/event.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
+
+declare module '../../model/event.ts' {
+  interface Happenings {
+    readonly postgresql: DatabaseHappening;
+  }
+}
+
+type DatabaseHappening = { readonly resource: ResourceId; readonly node: NodeId } & (
+  | { readonly kind: 'replicas-changed'; readonly replicas: readonly NodeId[] }
+  | { readonly kind: 'loss-accepted' }
+  | { readonly kind: 'copy-repaired'; readonly way: 'rewinding' | 'copying' }
+);
+
+export const eventTexts: EventTexts<DatabaseHappening> = {
+  'replicas-changed': ({ resource, node, replicas }) =>
+    replicas.length === 0
+      ? `${resource} continues on ${node} without a replica`
+      : `commits of ${resource} on ${node} wait for ${replicas.join(' or ')}`,
+  'loss-accepted': ({ resource, node }) =>
+    `${resource} continues with the data of ${node}, as an administrator has decided`,
+  'copy-repaired': ({ resource, node, way }) =>
+    way === 'copying'
+      ? `${node} begins a full copy of ${resource}`
+      : `${node} saves the WAL of ${resource} that the primary lacks, and rewinds`,
+};

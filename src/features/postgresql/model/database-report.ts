@@ -1,0 +1,83 @@
+import type { ClusterConfig } from '../../../model/config.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
+import { type DatabaseConfig, databaseOf } from './database.ts';
+import {
+  type Around,
+  hostsOf,
+  type Impasse,
+  isJoined,
+  prospectOf,
+  servingNode,
+} from './replicas/candidates.ts';
+import { goalOf } from './replicas/goal.ts';
+import type { CopyState, ReplicaSet } from './replicas/replica-set.ts';
+
+/** A database in the status report. */
+export interface DatabaseReport extends Pick<DatabaseConfig, 'name' | 'withoutReplica'> {
+  readonly primary?: NodeId | undefined;
+  /** Why it has no primary, if that is because of its data. */
+  readonly impasse?: Impasse | undefined;
+  readonly copies: readonly CopyRow[];
+}
+
+export interface CopyRow {
+  readonly node: NodeId;
+  readonly role: 'primary' | 'replica';
+  readonly state: CopyState | 'unknown';
+  /** It is one of the replicas that commits wait for, and can replace the primary. */
+  readonly isSynchronous: boolean;
+  readonly lagBytes?: number | undefined;
+  readonly percent?: number | undefined;
+  /** It has yet to apply `settings`. */
+  readonly isOutdated: boolean;
+  readonly pendingRestart: readonly string[];
+  /** The settings and files in which it differs from the primary. */
+  readonly differences: readonly string[];
+  readonly trouble?: string | undefined;
+}
+
+export function databaseReports(
+  config: ClusterConfig,
+  status: ClusterStatus,
+): readonly DatabaseReport[] {
+  const around = { config, status };
+  return (status.replicaSets ?? []).flatMap((set) => {
+    const database = databaseOf(config, set.resource);
+    if (database === undefined) return [];
+    const [primary, prospect] = [servingNode(set, around), prospectOf(set, around)];
+    return {
+      name: database.name,
+      withoutReplica: database.withoutReplica,
+      primary,
+      impasse: primary !== undefined || prospect.kind === 'open' ? undefined : prospect,
+      copies: hostsOf(around).map((node) => rowOf(database, set, node, around)),
+    };
+  });
+}
+
+function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: Around): CopyRow {
+  const primary = servingNode(set, around);
+  const own = isJoined(node, around) ? set.copies[node] : undefined;
+  const { lags, server: usual } = set.copies[primary ?? ''] ?? {};
+  const server = own?.counts && own.state !== 'stopped' ? own.server : undefined;
+  const differences = server &&
+    usual && [
+      ...Object.keys(usual.traits).filter((name) => server.traits[name] !== usual.traits[name]),
+      ...Object.entries(usual.limits).flatMap(([name, least]) =>
+        (server.limits[name] ?? 0) < least ? name : [],
+      ),
+    ];
+  return {
+    node,
+    role: node === primary ? 'primary' : 'replica',
+    state: own?.state ?? 'unknown',
+    isSynchronous: node !== primary && set.members.includes(node) && set.wanted.includes(node),
+    lagBytes: lags?.[node],
+    percent: own?.percent,
+    isOutdated: server !== undefined && own?.goal !== goalOf(database, set, node).id,
+    pendingRestart: server?.pendingRestart ?? [],
+    differences: differences ?? [],
+    trouble: own?.trouble,
+  };
+}

@@ -1,0 +1,77 @@
+/* What the replica sets mean for the scheduler. */
+
+import type { Unpromotable } from '../../../model/feature-model.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import type { Snapshot } from '../../../model/plan.ts';
+import { promotionAttribute } from '../../../model/status.ts';
+import { databaseName, databaseOf, partId } from './database.ts';
+import { betterThan, copyOn, hostsOf, prospectOf } from './replicas/candidates.ts';
+import type { ReplicaSet } from './replicas/replica-set.ts';
+
+export function barredCopies(snapshot: Snapshot): readonly Unpromotable[] {
+  return (snapshot.status.replicaSets ?? []).flatMap((set) => {
+    const { kind, nodes } = prospectOf(set, snapshot);
+    const [resource, current] = [databaseName(set.resource), nodes];
+    return hostsOf(snapshot)
+      .filter((node) => !(kind === 'open' && nodes.includes(node)) && !hasRole(set, node, snapshot))
+      .map((node) => ({
+        resource: set.resource,
+        node,
+        reason: set.origin
+          ? { rule: 'data-outdated', resource, node, current }
+          : { rule: 'data-unchosen', resource },
+      }));
+  });
+}
+
+/** A bar would demote it. */
+function hasRole(set: ReplicaSet, node: NodeId, snapshot: Snapshot): boolean {
+  const isGranted = snapshot.status.orders.some(
+    (it) => it.id === set.primary?.order && it.node === node,
+  );
+  return isGranted || copyOn(set, node, snapshot)?.role === 'promoted';
+}
+
+/** The scores are small, so that each rule of a user outweighs them. */
+export function promotionScores(
+  snapshot: Snapshot,
+  node: NodeId,
+): Readonly<Record<string, string>> {
+  const scoreOf = (set: ReplicaSet): number => {
+    const tip = set.election?.seals[node];
+    const running = set.members.filter((it) => copyOn(set, it, snapshot));
+    if (hasRole(set, node, snapshot)) return 4;
+    if (tip === undefined) return running.includes(node) ? 2 : 1;
+    return betterThan(set, tip, running).length === 0 ? 3 : 2;
+  };
+  const sets = snapshot.status.replicaSets ?? [];
+  return Object.fromEntries(
+    sets.map((set) => [promotionAttribute(set.resource), String(scoreOf(set))]),
+  );
+}
+
+/** The address for readers belongs on a fit replica, or else on the primary. */
+export function readerBans(snapshot: Snapshot): readonly Unpromotable[] {
+  const { config, status, leaving } = snapshot;
+  return (status.replicaSets ?? []).flatMap((set) => {
+    const database = databaseOf(config, set.resource);
+    if (database?.readers === undefined) return [];
+    const fit = hostsOf(snapshot)
+      .filter(
+        (node) =>
+          set.copies[node]?.counts && !config.nodes[node]?.standby && !leaving.includes(node),
+      )
+      .flatMap((node) => copyOn(set, node, snapshot) ?? [])
+      .filter(({ unfit }) => unfit === undefined);
+    const replicas = fit.filter(({ role }) => role !== 'promoted');
+    const best = (replicas.length > 0 ? replicas : fit).map(({ node }) => node);
+    const resource = partId(database, 'readers');
+    return hostsOf(snapshot)
+      .filter((node) => !best.includes(node))
+      .map((node) => ({
+        resource,
+        node,
+        reason: { rule: 'no-fit-replica', resource: database.name, node },
+      }));
+  });
+}

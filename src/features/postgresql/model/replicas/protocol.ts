@@ -1,0 +1,118 @@
+/* Between the keeper of a copy, which decides, and its host. One call is open at a time, and each answer has a new look. */
+
+import type { NodeId, ResourceId } from '../../../../model/ids.ts';
+import { PortProtocol } from '../../../../model/port-protocol.ts';
+import type { Lineage } from './lineage.ts';
+import type { DataState, ServerFacts } from './replica-set.ts';
+
+/** What a node has durably noted about its data. Invariant: the data is a prefix of what this lineage has written. */
+export interface Label {
+  /** The `id` of the set. */
+  readonly set: string;
+  readonly lineage: Lineage;
+}
+
+/** A server from which records come. It sends them only while it offers this key, so a late replica gets none of another term. */
+export interface Source {
+  readonly node: NodeId;
+  readonly key: number;
+}
+
+export interface Offer {
+  readonly key: number;
+  /** The server keeps its records for these nodes. */
+  readonly nodes: readonly NodeId[];
+}
+
+export interface Goal {
+  readonly id: number;
+  readonly settings: Readonly<Record<string, string>>;
+  /** Those of the primary; undefined for the primary itself. */
+  readonly limits?: ServerFacts['limits'] | undefined;
+}
+
+/** Steps can be repeated. One that takes long continues after its answer, and looks show `work` until it has ended. */
+export type Step =
+  | { readonly kind: 'look' }
+  /** Takes no more records, also after a restart. It ends each offer but this one. */
+  | { readonly kind: 'seal'; readonly offer?: Offer | undefined }
+  /**
+   * Ends all offers, and takes records from the source. A copy of that set gets the label first, and any other once it is proven.
+   * Only a proven copy acknowledges commits.
+   */
+  | { readonly kind: 'follow'; readonly source: Source; readonly label: Label }
+  /** Makes the data the origin of a set. */
+  | { readonly kind: 'found'; readonly label: Label }
+  /** Writes the label, the offer and the condition for commits, and then promotes a server that is still a replica. */
+  | {
+      readonly kind: 'lead';
+      readonly label: Label;
+      readonly offer: Offer;
+      /** Commits wait for any one of these, so forever if it is empty. Undefined: they do not wait. */
+      readonly waitsFor: readonly NodeId[] | undefined;
+      readonly version: number;
+    }
+  /** Both leave a replica of the source that is not proven yet. `keeps`: the present data is moved aside. */
+  | {
+      readonly kind: 'rewind';
+      readonly source: Source;
+      readonly label: Label;
+      readonly fork: number;
+    }
+  | {
+      readonly kind: 'copy';
+      readonly source: Source;
+      readonly label: Label;
+      readonly keeps: boolean;
+    }
+  /** Applies settings, with a restart if they need one. */
+  | { readonly kind: 'configure'; readonly goal: Goal };
+
+export interface Follower {
+  readonly node: NodeId;
+  /** It has all records up to here on its disk. */
+  readonly position: number;
+  readonly lag: number;
+}
+
+export interface Look {
+  readonly data: DataState;
+  readonly identity?: string | undefined;
+  readonly isOrigin?: boolean | undefined;
+  readonly label?: Label | undefined;
+  /** D8: since its data was last replaced, it has reached a position that its source had afterwards. */
+  readonly isProven?: boolean | undefined;
+  /** A person has promoted it at this position. The label holds only up to there. */
+  readonly strayedAt?: number | undefined;
+  readonly server: 'stopped' | 'starting' | 'replica' | 'primary';
+  /** The end of the records on its disk. It is exact for a sealed replica, and for a stopped primary it covers all commits. */
+  readonly position?: number | undefined;
+  readonly isSealed?: boolean | undefined;
+  readonly source?: Source | undefined;
+  readonly isStreaming?: boolean | undefined;
+  /** Its source no longer has the records that it needs. */
+  readonly isLost?: boolean | undefined;
+  /** Of a primary: each commit after this position has waited as the `lead` of this version says. */
+  readonly inForce?: { readonly version: number; readonly position: number } | undefined;
+  /** The proven replicas that are connected. */
+  readonly followers?: readonly Follower[] | undefined;
+  readonly work?: 'rewinding' | 'copying' | 'configuring' | undefined;
+  readonly percent?: number | undefined;
+  /** The `id` of the last goal that it has reached, and of one that it has rejected. */
+  readonly goal?: number | undefined;
+  readonly rejectedGoal?: number | undefined;
+  readonly facts?: ServerFacts | undefined;
+  readonly trouble?: string | undefined;
+}
+
+export interface StepCall {
+  readonly resource: ResourceId;
+  readonly step: Step;
+}
+
+export interface StepAnswer {
+  readonly resource: ResourceId;
+  readonly look: Look;
+}
+
+export const copyProtocol: PortProtocol<StepCall, StepAnswer> = new PortProtocol('postgresql');

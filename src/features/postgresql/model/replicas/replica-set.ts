@@ -1,0 +1,121 @@
+/* What the cluster's log holds about one replicated database (docs/dev/model/replicas.md). Nothing here is specific to PostgreSQL. */
+
+import type { NodeId, ResourceId } from '../../../../model/ids.ts';
+import type { Lineage, Tip } from './lineage.ts';
+
+/**
+ * Invariant: with one member, that member has each confirmed commit. With more, each confirmed commit has been on the disks of
+ * two members.
+ */
+export interface ReplicaSet {
+  /** The primitive whose copies are the servers. */
+  readonly resource: ResourceId;
+  /** Undefined until the first primary is chosen. `id` is in the labels of the copies, and `identity` in their data. */
+  readonly origin?: { readonly id: string; readonly identity: string } | undefined;
+  readonly lineage: Lineage;
+  /** The holder of the last term, and the order that promoted it. */
+  readonly primary?: { readonly node: NodeId; readonly order: number } | undefined;
+  readonly members: readonly NodeId[];
+  /** The primary, and the replicas of which commits are to wait for any one. */
+  readonly wanted: readonly NodeId[];
+  /** The index of the entry that last changed the fields above, or began an election. */
+  readonly version: number;
+  /** From an order to promote until the next term. */
+  readonly election?: Election | undefined;
+  /** A person has chosen the data of this node, whatever others have. */
+  readonly forced?: NodeId | undefined;
+  /** A person has allowed the data of these nodes to be replaced. */
+  readonly replaced?: readonly NodeId[] | undefined;
+  /** The last report of each node, which stays while the node is away. */
+  readonly copies: Readonly<Record<string, CopyReport>>;
+}
+
+export interface Election {
+  readonly sinceMs: number;
+  /** These copies accept no more records from earlier primaries. */
+  readonly seals: Readonly<Record<string, Tip>>;
+}
+
+/** `empty`: as its package has created it. `unknown`: it cannot be examined. */
+export type DataState = 'none' | 'empty' | 'some' | 'unknown';
+
+export type CopyState =
+  | 'stopped'
+  | 'starting'
+  | 'primary'
+  | 'streaming'
+  | 'waiting'
+  | 'rewinding'
+  | 'copying'
+  /** Its data does not fit that of the primary, and only a person may give it up. */
+  | 'blocked';
+
+export interface CopyReport {
+  readonly data: DataState;
+  readonly identity?: string | undefined;
+  /** It is, or last was, a primary. */
+  readonly isOrigin?: boolean | undefined;
+  /** It has all that it has ever acknowledged, so it can take part in an election. */
+  readonly counts: boolean;
+  /** It can do so without being started. */
+  readonly sealsStopped?: boolean | undefined;
+  readonly state: CopyState;
+  readonly percent?: number | undefined;
+  /** What keeps it from its next step. */
+  readonly trouble?: string | undefined;
+  /** Identifies the settings that it runs with. */
+  readonly goal?: number | undefined;
+  /** Of a primary: the bytes that each connected replica has yet to apply. */
+  readonly lags?: Readonly<Record<string, number>> | undefined;
+  readonly server?: ServerFacts | undefined;
+}
+
+export interface ServerFacts {
+  readonly port: number;
+  /** Settings that must be at least as high on a replica as on its primary. */
+  readonly limits: Readonly<Record<string, number>>;
+  /** What must be equal on all copies, or clients notice a promotion. */
+  readonly traits: Readonly<Record<string, string>>;
+  readonly pendingRestart: readonly string[];
+}
+
+/** What a node asks of the log. A change with a `version` is void once the set has another one. */
+export type SetChange =
+  | { readonly kind: 'report'; readonly report: CopyReport }
+  | { readonly kind: 'seal'; readonly version: number; readonly tip: Tip }
+  /** For the next term. Without a lineage, the data of this node begins the set anew. */
+  | {
+      readonly kind: 'claim';
+      readonly version: number;
+      readonly lineage?: Lineage | undefined;
+      readonly position: number;
+    }
+  | { readonly kind: 'regroup'; readonly version: number; readonly wanted: readonly NodeId[] }
+  | { readonly kind: 'settle'; readonly version: number }
+  /** The decisions of a person. */
+  | { readonly kind: 'force' | 'replace' };
+
+export interface SetCommand {
+  readonly kind: 'replica-set';
+  readonly resource: ResourceId;
+  readonly node: NodeId;
+  readonly incarnation: number;
+  readonly change: SetChange;
+}
+
+declare module '../../../../model/command.ts' {
+  interface LogCommands {
+    /** Since feature level 28. */
+    readonly postgresql: SetCommand;
+  }
+}
+
+declare module '../../../../model/status.ts' {
+  interface ClusterStatus {
+    readonly replicaSets?: readonly ReplicaSet[] | undefined;
+  }
+}
+
+export function emptySet(resource: ResourceId, version: number): ReplicaSet {
+  return { resource, lineage: [], members: [], wanted: [], version, copies: {} };
+}

@@ -1,0 +1,137 @@
+import { sortedTexts } from '../../../base/order.ts';
+import { isSameData } from '../../../base/same-data.ts';
+import { record } from '../../../core/store/event-log.ts';
+import type { State } from '../../../core/store/state.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
+import { databaseName, databaseOf } from '../model/database.ts';
+import { type Around, copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
+import { tipOf } from '../model/replicas/lineage.ts';
+import type {
+  CopyReport,
+  ReplicaSet,
+  SetChange,
+  SetCommand,
+} from '../model/replicas/replica-set.ts';
+import { granted, regrouped, settled, wins } from '../model/replicas/rule.ts';
+
+export function changeSet(state: State, command: SetCommand): Outcome {
+  const { resource, node, incarnation, change } = command;
+  const set = state.replicaSets?.find((it) => it.resource === resource);
+  const member = state.members.get(node);
+  if (set === undefined) return refused('not-found', `${resource} is no replicated database`);
+  if (member?.presence !== 'joined' || member.incarnation !== incarnation)
+    return refused('stale', `${node} is no working member now`);
+  if ('version' in change && change.version !== set.version) return unchanged;
+  const next = changed(state, set, node, change);
+  if (typeof next === 'string') return refused('unsafe', next);
+  if (isSameData(next, set)) return unchanged;
+  state.replicaSets = state.replicaSets?.map((it) => (it === set ? next : it));
+  const isRegrouped = change.kind !== 'claim' && isSameData(next.members, next.wanted);
+  if (isRegrouped && !isSameData(next.members, set.members)) {
+    const replicas = next.members.filter((it) => it !== node);
+    const what = { resource: databaseName(resource), node, replicas };
+    record(state, state.lastMs, { kind: 'replicas-changed', ...what });
+  }
+  return applied;
+}
+
+/** A text is the reason for a refusal. */
+function changed(
+  state: State,
+  set: ReplicaSet,
+  node: NodeId,
+  change: SetChange,
+): ReplicaSet | string {
+  const { election, resource } = set;
+  const leads = election === undefined && set.primary?.node === node;
+  const [name, serving] = [databaseName(resource), servingNode(set, aroundOf(state))];
+  switch (change.kind) {
+    case 'report':
+      return reported(state, set, node, change.report);
+    case 'seal':
+      return election
+        ? { ...set, election: { ...election, seals: { ...election.seals, [node]: change.tip } } }
+        : set;
+    case 'claim':
+      return claimed(state, set, node, change);
+    case 'regroup': {
+      const waits = databaseOf(state.config, resource)?.withoutReplica === 'wait';
+      const isAllowed = change.wanted.includes(node) && (change.wanted.length > 1 || !waits);
+      return leads && isAllowed ? regrouped(set, change.wanted, state.index) : set;
+    }
+    case 'settle':
+      return leads ? settled(set, state.index) : set;
+    case 'force':
+      if (serving !== undefined) return `${name} needs no force: its primary is ${serving}`;
+      if (!set.copies[node]?.identity) return `${node} has no data of ${name}`;
+      return copyOn(set, node, aroundOf(state))
+        ? { ...set, forced: node }
+        : `${name} does not run on ${node}`;
+    case 'replace':
+      if (serving === undefined) return `${name} has no primary that ${node} could copy`;
+      if (serving === node) return `${node} is the primary of ${name}`;
+      return { ...set, replaced: sortedTexts(new Set([...(set.replaced ?? []), node])) };
+  }
+}
+
+function reported(state: State, set: ReplicaSet, node: NodeId, report: CopyReport): ReplicaSet {
+  const way = report.state;
+  if ((way === 'copying' || way === 'rewinding') && set.copies[node]?.state !== way)
+    record(state, state.lastMs, {
+      kind: 'copy-repaired',
+      resource: databaseName(set.resource),
+      node,
+      way,
+    });
+  const replaced = set.replaced?.filter((it) => it !== node || report.data !== 'none');
+  return {
+    ...set,
+    copies: { ...set.copies, [node]: report },
+    replaced: replaced?.length ? replaced : undefined,
+  };
+}
+
+/** D1: only a node with an order to promote gets a term, or one whose promotion by hand the cluster has adopted. */
+function claimed(
+  state: State,
+  set: ReplicaSet,
+  node: NodeId,
+  { lineage, position }: Extract<SetChange, { readonly kind: 'claim' }>,
+): ReplicaSet {
+  const around = aroundOf(state);
+  const own = copyOn(set, node, around);
+  const order = around.status.orders.find(
+    (it) => it.action === 'promote' && it.node === node && it.instance === own?.instance,
+  );
+  const isByHand = own?.role === 'promoted' && own.assignment !== undefined;
+  if (!isByHand && (order === undefined || set.election === undefined)) return set;
+  const primary = { node, order: order?.id ?? 0 };
+  const { index, lastMs } = state;
+  if (lineage === undefined) {
+    const { identity } = set.copies[node] ?? {};
+    const { kind, nodes } = prospectOf(set, around);
+    const mayFound =
+      set.origin === undefined ? kind === 'open' && nodes.includes(node) : set.forced === node;
+    if (identity === undefined || !mayFound) return set;
+    const first = granted(set, { primary, lineage: [], position: 0, isForced: true }, index);
+    return { ...first, origin: { id: `${lastMs}-${index}`, identity } };
+  }
+  const isForced = isByHand || set.forced === node;
+  if (!isForced && !(set.members.includes(node) && wins(set, node, tipOf(lineage, position))))
+    return set;
+  if (isForced)
+    record(state, lastMs, { kind: 'loss-accepted', resource: databaseName(set.resource), node });
+  return granted(set, { primary, lineage, position, isForced }, index);
+}
+
+export function aroundOf({ config, members, instances, orders }: State): Around {
+  return {
+    config: config ?? { nodes: {} },
+    status: {
+      members: members.list,
+      instances: [...instances.values()],
+      orders: [...orders.values()],
+    },
+  };
+}
