@@ -19,11 +19,11 @@ import { isReleasedAndDown } from '../model/lease/released.ts';
 import { nextStep } from '../model/next-step.ts';
 import type { Assignment } from '../model/plan.ts';
 import type { Reason, ReasonOf } from '../model/reason.ts';
-import { reasonText } from '../model/reason-text.ts';
+import { listText, reasonText } from '../model/reason-text.ts';
 import { heldStops } from '../model/resources/by-hand.ts';
 import { unfitCopies } from '../model/resources/fitness.ts';
 import { chainTo, settingsOf } from '../model/resources/resource-settings.ts';
-import { primitiveById, primitivesOf } from '../model/resources/resources.ts';
+import { primitiveById, primitivesOf, promotedMaxOf } from '../model/resources/resources.ts';
 import { unboundServers } from '../model/resources/warm-standby.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import {
@@ -32,6 +32,7 @@ import {
   type MemberStatus,
   openStarts,
   runningCodes,
+  works,
 } from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
 import { banProblems } from './ban-problems.ts';
@@ -69,6 +70,7 @@ export function resourceProblems(status: StatusReport): readonly StatusProblem[]
   return [
     ...unboundProblems(status),
     ...instanceProblems(status),
+    ...surplusPrimaries(status),
     ...planned.filter(isCurrent),
     ...banProblems(status),
     ...sharedUnitProblems(status),
@@ -148,6 +150,21 @@ function releasedAndDown({ instance, node }: InstanceStatus, status: StatusRepor
   const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
   const isServed = workingCopies(id, status.facts).length > 0;
   return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);
+}
+
+/** In maintenance a person can promote a second copy, and the cluster demotes neither. */
+function surplusPrimaries(status: StatusReport): readonly StatusProblem[] {
+  const promoted = status.facts.instances.filter(
+    (it) => it.role === 'promoted' && it.outside && works(it),
+  );
+  const known = promoted.filter(({ node }) => sightsOf(status).get(node) === 'known');
+  return [...Map.groupBy(known, ({ instance }) => primitiveOf(instance))].flatMap(
+    ([id, copies]) => {
+      if (copies.length <= promotedMaxOf(status, id)) return [];
+      const text = `${id} is promoted on ${listText(copies.map(({ node }) => node))} at the same time: demote or stop the wrong copy`;
+      return problem('critical', 'resource-started-outside', id, text);
+    },
+  );
 }
 
 /** Whether an instance that the cluster does not own is known to run on another node too. */

@@ -74,7 +74,10 @@ export function resourceContains(
 }
 
 /** How many copies of a primitive may be promoted at the same time; 0 if it is not promotable. */
-export function promotedMaxOf(config: ClusterConfig | undefined, primitive: ResourceId): number {
+export function promotedMaxOf(
+  config: Pick<ClusterConfig, 'resources'> | undefined,
+  primitive: ResourceId,
+): number {
   const clone = config?.resources.find(
     (resource) =>
       resource.kind === 'clone' && primitivesOf(resource).some((item) => item.id === primitive),
