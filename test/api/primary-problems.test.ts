@@ -17,7 +17,7 @@ import { calm } from '../cli/support/status-fixture.ts';
 import { exampleFile } from '../e2e/services/example.ts';
 import { configOf, freshState, untilRest, wallMs } from '../forecast/sample.ts';
 
-const example = exampleFile('postgresql', 'cluster.yaml').replace(/^ {4}fit: .*\n/m, '');
+const example = exampleFile('postgresql-ocf', 'cluster.yaml').replace(/^ {4}fit: .*\n/m, '');
 const alpha = nodeId('alpha');
 /** When `untilRest` does its work. */
 const startedMs = wallMs - 3_500_000;

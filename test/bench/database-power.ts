@@ -2,7 +2,7 @@ import { DatabaseMachines } from '../machines/database-machines.ts';
 import { measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
 
-/** `--runs N` power-offs of the primary of examples/postgresql on booted machines. Throws if a confirmed commit is lost. */
+/** `--runs N` power-offs of the primary of examples/postgresql-ocf on booted machines. Throws if a confirmed commit is lost. */
 export async function databasePower(options: BenchOptions): Promise<void> {
   const database = await DatabaseMachines.up(`pg${process.pid % 1_000_000}`);
   const down: number[] = [];

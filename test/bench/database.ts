@@ -15,7 +15,7 @@ const faults: readonly { readonly name: string; readonly act: (host: Host) => Pr
 ];
 
 /**
- * Failovers of the PostgreSQL of examples/postgresql, `--runs N` in all: from the fault to the first commit at the new
+ * Failovers of the PostgreSQL of examples/postgresql-ocf, `--runs N` in all: from the fault to the first commit at the new
  * primary. Throws if a commit that was reported as done is lost, or two primaries took commits simultaneously.
  */
 export async function database(options: BenchOptions): Promise<void> {

@@ -17,7 +17,7 @@ interface Status {
   readonly problems: readonly StatusProblem[];
 }
 
-/** examples/postgresql on booted machines, with a client outside that notes each confirmed commit. */
+/** examples/postgresql-ocf on booted machines, with a client outside that notes each confirmed commit. */
 export class DatabaseMachines {
   readonly cluster: MachineCluster;
   /** The problems of the cluster until its first promotion. */
@@ -47,7 +47,7 @@ export class DatabaseMachines {
     const { lab, running } = this.cluster;
     await Promise.all(lab.hosts.map(installScripts));
     await makeDatabases(lab);
-    const config = exampleFile('postgresql', 'cluster.yaml')
+    const config = exampleFile('postgresql-ocf', 'cluster.yaml')
       .replace('cluster: database', 'cluster: machines')
       .replace(exampleHosts.join(' '), lab.hosts.map(({ name }) => name).join(' '));
     await running.writeFile('/srv/cluster.yaml', config);

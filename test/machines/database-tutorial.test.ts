@@ -49,7 +49,7 @@ async function untilCommit(): Promise<void> {
 }
 
 test('the set-up gives a primary and two replicas', async () => {
-  for (const words of ['systemctl disable', 'examples/postgresql', '.pgpass'])
+  for (const words of ['systemctl disable', 'examples/postgresql-ocf', '.pgpass'])
     await page.next(words);
   await page.next('first-node.sh', { shown: /^server started/ });
   await page.next('create user');

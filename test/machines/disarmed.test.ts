@@ -155,7 +155,7 @@ describe('services that something else has started', () => {
     });
     await shell(beta, startSite);
     untouched = await onAll(footprint);
-    config = exampleFile('postgresql', 'cluster.yaml')
+    config = exampleFile('postgresql-ocf', 'cluster.yaml')
       .replace(exampleHosts.join(' '), lab.hosts.map(({ name }) => name).join(' '))
       .replace('resources:\n', `options: { loss-limit: 0 }\nresources:\n${site}`)
       .replace('clones:', `groups: { site: { members: [${members}] } }\nclones:`);

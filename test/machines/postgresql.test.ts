@@ -5,7 +5,7 @@ import { holdfast, type MachineCluster, until } from './machine-cluster.ts';
 /** The longest time without a commit during a planned reboot, on a quiet machine. */
 const targetMs = 10_000;
 
-describe('examples/postgresql on machines', () => {
+describe('examples/postgresql-ocf on machines', () => {
   let database: DatabaseMachines;
   let cluster: MachineCluster;
 

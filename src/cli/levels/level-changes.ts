@@ -338,7 +338,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'PostgreSQL with the agent `pgsql`: [a crashed primary](../../examples/postgresql/README.md#after-the-failure-of-a-primary) starts again if no other copy was promoted. A replica that has diverged from the primary is stopped and locked',
+          'PostgreSQL with the agent `pgsql`: [a crashed primary](../../examples/postgresql-ocf/README.md#after-the-failure-of-a-primary) starts again if no other copy was promoted. A replica that has diverged from the primary is stopped and locked',
         remedy: '`holdfast resource reinit`, or `reinit: auto` after `--finish`',
         concerns: 'pgsql',
       },

@@ -252,7 +252,7 @@ export const resourceSettings = {
     otherwise: '`manual`',
     since: 18,
     means:
-      'for `ocf:heartbeat:pgsql`. `auto`: a copy that cannot follow the primary gets its data without `holdfast resource reinit` ([more](../../examples/postgresql/README.md#after-the-failure-of-a-primary))',
+      'for `ocf:heartbeat:pgsql`. `auto`: a copy that cannot follow the primary gets its data without `holdfast resource reinit` ([more](../../examples/postgresql-ocf/README.md#after-the-failure-of-a-primary))',
   },
   more: { key: 'meta', type: 'texts', means: 'further settings, passed on to the agent' },
 } as const;

@@ -91,7 +91,7 @@ export const setUps = {
   postgresql: {
     hosts: exampleHosts,
     services: [postgresql],
-    config: exampleFile('postgresql', 'cluster.yaml'),
+    config: exampleFile('postgresql-ocf', 'cluster.yaml'),
     restart: 'costly',
     isWhole: async (owner: Host) => (await sql(owner, replicas)).trim() === 'async sync',
     events: `${cutsOfAll} cut-owner:4 cut-second-path:2 freeze-owner:1 freeze-owner:4 freeze-others:8 pause:3 pause:8 reexec

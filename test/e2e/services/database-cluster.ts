@@ -6,7 +6,7 @@ import { CommitWriter, makeTable, twoPrimaries } from './commit-writer.ts';
 import { exampleConfig, exampleHosts, installFile } from './example.ts';
 import { SqlClient, type SqlPlace } from './sql-client.ts';
 
-const example = 'postgresql';
+const example = 'postgresql-ocf';
 const address = '10.77.0.150';
 const scripts = '/etc/database';
 const password = 'not-so-secret';
@@ -24,7 +24,7 @@ export interface Verdict {
   readonly doubled: readonly string[];
 }
 
-/** The cluster of examples/postgresql, with writers outside that note each commit that was reported as done. */
+/** The cluster of examples/postgresql-ocf, with writers outside that note each commit that was reported as done. */
 export class DatabaseCluster {
   readonly cluster: TestCluster;
   readonly #writers: readonly CommitWriter[];

@@ -9,7 +9,7 @@ afterAll(async () => {
   await database?.down();
 });
 
-describe('examples/postgresql', () => {
+describe('examples/postgresql-ocf', () => {
   it('finds its primary by itself, and takes commits by its address', async () => {
     await database.primary();
     await database.untilCommits(20);

@@ -14,7 +14,7 @@ const proven = 'primary=alpha caught-up=bravo doubted=';
 const unproven = 'primary=alpha caught-up= doubted=';
 
 function configWith(more = '') {
-  const read = readConfig(exampleFile('postgresql', 'cluster.yaml') + more);
+  const read = readConfig(exampleFile('postgresql-ocf', 'cluster.yaml') + more);
   if (read.kind === 'invalid') throw new Error(JSON.stringify(read.problems));
   return read.config;
 }

@@ -8,7 +8,7 @@ function standing(
   own: string | undefined,
   other: string,
   more = {},
-  text = exampleFile('postgresql', 'cluster.yaml'),
+  text = exampleFile('postgresql-ocf', 'cluster.yaml'),
 ) {
   const read = readConfig(text);
   if (read.kind === 'invalid') throw new Error(JSON.stringify(read.problems));
