@@ -3,10 +3,12 @@ import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import type { LateProblem } from '../../model/config-file/problem-at.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import { earlyAddressStops } from './config/early-address-stop.ts';
+import { expandDatabases } from './config/expand.ts';
 import { pgsqlCopy } from './model/pgsql-agent.ts';
 
 export const featureConfig: FeatureConfig = {
   keys: [],
+  expand: expandDatabases,
   hazards: (config) => [...earlyAddressStops(config), ...idleReinits(config)],
 };
 

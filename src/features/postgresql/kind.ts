@@ -1,5 +1,6 @@
 import type { AgentSpecs } from '../../model/agents/agent-spec.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
+import { databaseParameters } from './model/parameters.ts';
 
 declare module '../../model/agents/agent-spec.ts' {
   interface AgentSpecs {
@@ -27,6 +28,7 @@ export const resourceKind: ResourceKind<AgentSpecs['postgresql']> = {
   installed: () => ({ what: 'systemd:postgresql', unit: 'postgresql.service' }),
   writesSharedData: () => true,
   judgesFitness: true,
+  parameters: databaseParameters,
   unit,
   service: unit,
   word: () => 'postgresql',
