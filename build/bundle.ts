@@ -48,9 +48,9 @@ export async function bundle(outdir: string = join(root, 'dist')): Promise<Metaf
     minifyWhitespace: true,
     // Identifiers stay, for stack traces. `keepNames` would add a call of `defineProperty` to each creation of a closure.
     legalComments: 'none',
-    // The screens' library would load its developers' tools there, and they are no dependency; ssh2 would be faster with
-    // the others, and does without.
-    external: ['react-devtools-core', 'cpu-features', '*.node'],
+    // The screens' library would load its developers' tools there, and they are no dependency; ssh2 and pg would be faster with
+    // the others, and do without.
+    external: ['react-devtools-core', 'cpu-features', 'pg-native', '*.node'],
     define: { 'process.env.NODE_ENV': '"production"', 'process.env.DEV': '"false"' },
     // CommonJS packages ask for Node's own modules by `require`, and where they lie.
     banner: {

@@ -512,11 +512,11 @@ export class Agent {
           this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
           this.#ports.finished(operation, result);
         };
-        return this.#ports.prepare(operation, (instead) =>
-          instead === undefined
-            ? this.#resources.perform({ ...this.#withCluster(operation), seeks }, done)
-            : done(instead),
-        );
+        return this.#ports.prepare(operation, (instead) => {
+          if (instead !== undefined) return done(instead);
+          const whole = { ...this.#withCluster(operation), seeks };
+          this.#ports.carryOut(whole, (then) => this.#resources.perform(whole, then), done);
+        });
       }
       case 'cancel':
         return this.#resources.cancel(effect.operation);

@@ -60,6 +60,15 @@ export class FeaturePorts {
     else void Promise.all(waits).then((ends) => begin(ends.flatMap(resultIn)[0]));
   }
 
+  /** `perform` is called before this returns, unless a port takes the operation over. */
+  carryOut(operation: Operation, perform: (done: Done) => void, done: Done): void {
+    const [taken] = this.#ports.flatMap(
+      (port) => port.carryOut?.(operation, () => new Promise(perform)) ?? [],
+    );
+    if (taken === undefined) perform(done);
+    else void taken.then(done);
+  }
+
   seeks(operation: Operation): Seeking | undefined {
     return this.#ports.flatMap((port) => port.seeks?.(operation) ?? [])[0];
   }
@@ -103,6 +112,8 @@ export class FeaturePorts {
     await Promise.all(this.#ports.map((port) => port.close?.()));
   }
 }
+
+type Done = (result: OperationResult) => void;
 
 function resultIn(prepared: unknown): readonly OperationResult[] {
   if (typeof prepared === 'string') return [result('done', ocf.error, prepared)];

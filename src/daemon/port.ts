@@ -35,6 +35,11 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   viewed?(view: HeartView): void;
   /** An operation of a resource waits for this promise, which must not reject; undefined: it begins immediately. With a text as its value, the operation fails for that reason; with an `OperationResult`, it ends with that. */
   prepare?(operation: Operation): Promise<unknown> | undefined;
+  /** Takes over an operation of the feature's own kind; `perform` passes it to the runner. It must not reject. */
+  carryOut?(
+    operation: Operation,
+    perform: () => Promise<OperationResult>,
+  ): Promise<OperationResult> | undefined;
   /** The port knows that the instance runs outside the lease, although the log does not say so. */
   seeks?(operation: Operation): Seeking | undefined;
   /** The status with what only the host knows; it must not reject. Undefined: there is nothing to add. */

@@ -14,6 +14,8 @@ export interface ProgramOptions {
   readonly signal?: AbortSignal;
   /** The program is killed if this process ends (PR_SET_PDEATHSIG). */
   readonly endsWithParent?: boolean;
+  /** Gets each piece of both outputs as it arrives. */
+  readonly onOutput?: (piece: string) => void;
   /** An open file descriptor that the program gets as its number 3. */
   readonly descriptor?: number;
 }
@@ -58,6 +60,7 @@ export async function runProgram(
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]?.setEncoding('utf8').on('data', (piece: string) => {
       if (!isOver && output[name].length < outputMax) output[name] += piece;
+      options.onOutput?.(piece);
     });
   }
   const { promise, resolve } = Promise.withResolvers<ProcessFacts>();

@@ -1,21 +1,41 @@
-import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
-import type { Operation } from '../../model/operation.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { LocalCopy } from './host/local-copy.ts';
 import { type PgsqlCopy, pgsqlCopy } from './model/pgsql-agent.ts';
+import { copyProtocol, type StepCall } from './model/replicas/protocol.ts';
 import { type Standing, standingOf } from './model/standing.ts';
 import type { CommitRecorder } from './port/commit-recorder.ts';
+import { Databases } from './port/databases.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new PostgresqlPort(around) };
 
-/** Gives each replicated database of this node its operations before the agent, and the facts of the cluster. */
-class PostgresqlPort implements Port {
+/** Serves the agent postgresql. Each copy of ocf:heartbeat:pgsql gets its operations before that agent, and the facts of the cluster. */
+class PostgresqlPort implements Port<StepCall> {
+  readonly protocol = copyProtocol;
+  readonly #databases: Databases;
   readonly #around: PortAround;
   readonly #copies = new Map<ResourceId, LocalCopy>();
   readonly #recorders = new Map<ResourceId, CommitRecorder>();
 
   constructor(around: PortAround) {
     this.#around = around;
+    this.#databases = new Databases(around);
+  }
+
+  perform(call: StepCall): void {
+    void this.#databases.perform(call);
+  }
+
+  carryOut(
+    operation: Operation,
+    perform: () => Promise<OperationResult>,
+  ): Promise<OperationResult> | undefined {
+    return this.#databases.carryOut(operation, perform);
+  }
+
+  remnants(): Promise<readonly Remnant[]> {
+    return this.#databases.remnants();
   }
 
   prepare(operation: Operation): Promise<unknown> | undefined {
@@ -55,8 +75,9 @@ class PostgresqlPort implements Port {
     }
   }
 
-  close(): void {
+  async close(): Promise<void> {
     for (const local of this.#copies.values()) local.close();
+    await this.#databases.close();
   }
 
   #standing(resource: ResourceId): Standing | undefined {

@@ -1,6 +1,7 @@
 import type { AgentMetadata } from '../../model/agents/agent-metadata.ts';
 import type { AgentSpec, AgentSpecs } from '../../model/agents/agent-spec.ts';
 import type { InstanceId } from '../../model/ids.ts';
+import { unitOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import type { SystemdUnits } from '../systemd/systemd-units.ts';
@@ -118,11 +119,12 @@ export function coreRunners(agents: CoreAgents): CoreRunners {
       perform: (operation, signal) => processes.perform(operation, signal),
       mainProcess: (instance) => processes.mainProcess(instance),
     },
+    // Also for the other kinds that have a unit.
     systemd: {
-      perform: (operation, signal, { unit }) => units.perform(operation, unit, signal),
+      perform: (operation, signal, agent) => units.perform(operation, unitOf(agent) ?? '', signal),
       reportsEnds: true,
       handsOver: true,
-      kill: (operation, { unit }) => units.perform(operation, unit),
+      kill: (operation, agent) => units.perform(operation, unitOf(agent) ?? ''),
       close: () => units.close(),
     },
   };

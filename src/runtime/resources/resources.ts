@@ -444,7 +444,8 @@ export class Resources {
   }
 
   #runnerOf(agent: AgentSpec): KindRunner {
-    return this.#runners.get(kindOf(agent).name) ?? noRunner;
+    const { name, unit } = kindOf(agent);
+    return this.#runners.get(unit === undefined ? name : 'systemd') ?? noRunner;
   }
 
   /**

@@ -1,0 +1,135 @@
+/* The texts that holdfast adds to the configuration of a server. */
+
+import { isIP } from 'node:net';
+import { canonicalJson } from '../../../../base/canonical-json.ts';
+import { textHash } from '../../../../base/text-hash.ts';
+import { type NodeId, nodeId } from '../../../../model/ids.ts';
+import type { Goal, Source } from '../../model/replicas/protocol.ts';
+import { limitSettings } from './disk-state.ts';
+import { AGENT_ROLE, REPLICA_ROLE } from './session.ts';
+
+type Values = Readonly<Record<string, string | number>>;
+
+export type Role =
+  | { readonly kind: 'sealed' }
+  | { readonly kind: 'primary'; readonly waitsFor: readonly NodeId[] | undefined }
+  /** `isSlow`: the source has refused for a while, and each attempt is a line in the log. */
+  | {
+      readonly kind: 'replica';
+      readonly source: Source;
+      readonly place: string;
+      readonly slot: string;
+      readonly isSlow: boolean;
+    };
+
+/** No node can have this name. A replica has such a list too, because PostgreSQL notices only late that an empty one has been filled. */
+const nobody = 'no replica';
+
+/** Nothing may delay the replay of a sealed copy, and it keeps the WAL that a rewind reads. */
+const sealedValues: Values = {
+  max_standby_streaming_delay: 0,
+  max_standby_archive_delay: 0,
+  wal_keep_size: '1TB',
+};
+
+/** The server shows this mark once it has read the file. */
+export function roleMark(role: Role): string {
+  const words = role.kind === 'replica' ? [role.source.node, role.source.key] : [];
+  return [role.kind, ...words, textHash(canonicalJson(role))].join(' ');
+}
+
+export function sourceIn(mark: string | null | undefined): Source | undefined {
+  const [kind, node = '', key] = mark?.split(' ') ?? [];
+  return kind === 'replica' ? { node: nodeId(node), key: Number(key) } : undefined;
+}
+
+export function roleText(role: Role): string {
+  const replica = role.kind === 'replica' ? role : undefined;
+  const waitsFor = role.kind === 'primary' ? role.waitsFor : [];
+  const names = (waitsFor?.length ? waitsFor : [nobody]).map((name) => `"${name}"`);
+  return fileText({
+    primary_conninfo: replica?.place ?? '',
+    primary_slot_name: replica?.slot ?? '',
+    synchronous_standby_names: waitsFor === undefined ? '' : `ANY 1 (${names.join(', ')})`,
+    restore_command: '',
+    recovery_min_apply_delay: 0,
+    wal_retrieve_retry_interval: replica?.isSlow ? '1s' : '50ms',
+    ...(role.kind === 'sealed' && sealedValues),
+    'holdfast.role': roleMark(role),
+  });
+}
+
+/** The settings in the administrator's own files. */
+export function settingsIn(text: string): Readonly<Record<string, string>> {
+  const lines = [...text.matchAll(/^[ \t]*(\w+)[ \t]*=?[ \t]*'?([^'#\s]*)/gm)];
+  return Object.fromEntries(lines.map(([, name = '', value = '']) => [name.toLowerCase(), value]));
+}
+
+/** Those of the limits that are above what the server would have anyway. */
+export function raisedLimits(
+  { settings, limits = {} }: Goal,
+  own: Values,
+): Readonly<Record<string, number>> {
+  const usual = (name: string): number =>
+    Number(settings[name] ?? own[name] ?? limitSettings[name]?.[1]);
+  return Object.fromEntries(Object.entries(limits).filter(([name, least]) => least > usual(name)));
+}
+
+/** The slots of absent replicas may fill a tenth of the disk. */
+export function baseText(goal: Goal, own: Values, diskBytes: number): string {
+  const tenthMb = Math.max(64, Math.floor(diskBytes / 10 / 2 ** 26) * 64);
+  const defaults = {
+    wal_keep_size: `${Math.min(256, tenthMb)}MB`,
+    max_slot_wal_keep_size: `${tenthMb}MB`,
+  };
+  return fileText({
+    listen_addresses: '*',
+    ...Object.fromEntries(Object.entries(defaults).filter(([name]) => own[name] === undefined)),
+    ...goal.settings,
+    ...raisedLimits(goal, own),
+    hot_standby: 'on',
+    wal_log_hints: 'on',
+    recovery_target_timeline: 'latest',
+  });
+}
+
+function fileText(values: Values): string {
+  const lines = Object.entries(values).map(
+    ([name, value]) => `${name} = '${String(value).replaceAll(/['\\]/g, '$&$&')}'`,
+  );
+  return ['# Written by holdfast. Change `settings` of the resource instead.', ...lines, ''].join(
+    '\n',
+  );
+}
+
+/** The rules of holdfast go first in pg_hba.conf. Those for clients go last, so that the administrator's rules win. */
+export function accessLines(
+  peers: readonly string[],
+  clients: readonly string[],
+): readonly [readonly string[], readonly string[]] {
+  const network = (host: string): string => `${host}${{ 4: '/32', 6: '/128' }[isIP(host)] ?? ''}`;
+  const ofPeers = peers.map(
+    (host) =>
+      `host replication,postgres ${REPLICA_ROLE} ${network(host.replace(/%.*/, ''))} scram-sha-256`,
+  );
+  return [
+    [
+      `local postgres ${AGENT_ROLE} peer map=holdfast`,
+      ...ofPeers,
+      `host all ${AGENT_ROLE},${REPLICA_ROLE} all reject`,
+    ],
+    clients.map((it) => `host all all ${network(it)} scram-sha-256`),
+  ];
+}
+
+/** A file of the administrator with these lines of holdfast, in place of earlier ones. */
+export function withOwnLines(
+  text: string,
+  first: readonly string[],
+  last: readonly string[] = [],
+): string {
+  const marked = (lines: readonly string[]): string =>
+    lines.map((line) => `${line} # added by holdfast\n`).join('');
+  const rest = text.replaceAll(/^.* # added by holdfast$\n?/gm, '');
+  return `${marked(first)}${rest}${last.length > 0 && /[^\n]$/.test(rest) ? '\n' : ''}${marked(last)}`;
+}

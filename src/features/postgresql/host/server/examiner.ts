@@ -1,0 +1,150 @@
+import { listText } from '../../../../model/reason-text.ts';
+import type { Look } from '../../model/replicas/protocol.ts';
+import { roleMark, sourceIn } from './config-texts.ts';
+import { type DiskState, lsnText, segmentName } from './disk-state.ts';
+import { type Facts, factsQuery, type Live } from './queries.ts';
+import { forgetStarts } from './restarts.ts';
+import { highest, type Server } from './server.ts';
+
+/** For these facts the server parses its files. */
+const FACTS_MS = 3000;
+
+/** Prints a record at the position `$1`, if the newest file for the segment `$2` has a whole one. */
+const nextRecordScript = `cd "$PGDATA/pg_wal"; for file in ????????"$2"; do :; done
+[ ! -f "$file" ] || pg_waldump -p . -t "$((0x\${file%"$2"}))" -s "$1" -n 1 2>/dev/null | grep '^rmgr' || true`;
+
+/** Finds out what the data and the server of this host are. */
+export class Examiner {
+  readonly #server: Server;
+  #facts: { readonly value: Facts; readonly atMs: number } | undefined;
+  #startedAt: string | undefined;
+  /** The system identifier of data that is known not to be empty. */
+  #used: string | undefined;
+
+  constructor(server: Server) {
+    this.#server = server;
+  }
+
+  async look(live: Live | undefined): Promise<Look> {
+    if (this.#server.note.isBroken) return { data: 'none', server: 'stopped' };
+    return live === undefined
+      ? await this.lookAtDisk(await this.#server.disk())
+      : await this.#lookAtServer(live);
+  }
+
+  async lookAtDisk(disk: DiskState): Promise<Look> {
+    const server = this.#server;
+    const { identity, pid, cleanEnd, isStandby } = disk;
+    if (identity === undefined && !disk.hasFiles) return { data: 'none', server: 'stopped' };
+    if (identity === undefined)
+      return {
+        data: 'unknown',
+        server: 'stopped',
+        trouble: 'its data directory has files, but no readable pg_control',
+      };
+    // A backup may be older than what this node has acknowledged.
+    if (disk.isRestored && server.noteFor(identity).isProven)
+      await server.amend({ label: undefined, isProven: undefined, leads: undefined });
+    if (!isStandby && !server.note.leads) await this.#noteStray(disk);
+    const { label, isProven, leads, strayedAt } = server.noteFor(identity);
+    // After its last checkpoint, a server may have got data.
+    const ifUnused = cleanEnd === undefined ? 'unknown' : 'empty';
+    const isSealed = pid === undefined && isStandby && cleanEnd !== undefined;
+    const refusal = String(Object(server.silence).message);
+    return {
+      ...{ identity, label, isProven, strayedAt, isSealed },
+      data: label || !disk.isUnused ? 'some' : ifUnused,
+      isOrigin: !isStandby || leads !== undefined,
+      server: pid === undefined ? 'stopped' : 'starting',
+      position: isSealed ? cleanEnd : undefined,
+      source: sourceIn(server.writtenRole),
+      trouble:
+        pid && /authentication|password|too many|does not exist/.test(refusal)
+          ? `holdfast cannot log in: ${refusal}`
+          : undefined,
+    };
+  }
+
+  async facts(maxAgeMs: number): Promise<Facts> {
+    const atMs = performance.now();
+    if (this.#facts === undefined || atMs - this.#facts.atMs >= maxAgeMs)
+      this.#facts = { value: await this.#server.session.ask<Facts>(factsQuery), atMs };
+    return this.#facts.value;
+  }
+
+  /** Whether a replica takes no more WAL, and has replayed all that is on its disk. */
+  async isSealed(live: Live): Promise<boolean> {
+    const { role, hasSource, receiver, wait, received, position, segmentBytes } = live;
+    const isCut = role === roleMark({ kind: 'sealed' }) && !hasSource && receiver === null;
+    if (!isCut || wait !== 'RecoveryRetrieveRetryInterval') return false;
+    if ((received ?? 0) <= position) return true;
+    // The startup process also waits once before it reads what a receiver has left. The rest may be a part of a record too.
+    const words = [lsnText(position), segmentName(position, segmentBytes)];
+    return (await this.#server.installation.sh(nextRecordScript, words)) === '';
+  }
+
+  async #lookAtServer(live: Live): Promise<Look> {
+    const server = this.#server;
+    const { identity, timeline, position, startedAt } = live;
+    const isPrimary = timeline !== null;
+    const isNew = startedAt !== this.#startedAt;
+    this.#startedAt = startedAt;
+    if (isNew) void forgetStarts(server.installation);
+    const before = server.noteFor(identity);
+    if (isPrimary && before.leads && before.leads.timeline === undefined)
+      await server.amend({ leads: { timeline } });
+    else if (
+      isPrimary &&
+      before.label &&
+      before.strayedAt === undefined &&
+      before.leads?.timeline !== timeline
+    )
+      await this.#noteStray(await server.disk());
+    const { label, isProven, leads, strayedAt } = server.noteFor(identity);
+    const facts = await this.facts(isNew ? 0 : FACTS_MS);
+    const { port, traits, pendingRestart } = facts;
+    return {
+      ...{ identity, label, isProven, strayedAt, position },
+      data: label === undefined && isPrimary && (await this.#isUnused(identity)) ? 'empty' : 'some',
+      isOrigin: isPrimary || leads !== undefined,
+      server: isPrimary ? 'primary' : 'replica',
+      isSealed: await this.isSealed(live),
+      source: isPrimary ? undefined : sourceIn(live.role),
+      isStreaming: live.receiver?.isStreaming,
+      followers: isPrimary ? live.followers : undefined,
+      // Replicas must have a higher limit before their primary restarts with it.
+      facts: {
+        port,
+        traits,
+        pendingRestart,
+        limits: highest([facts.limits, isPrimary ? facts.nextLimits : {}]),
+      },
+      trouble: label && troubleIn(facts),
+    };
+  }
+
+  async #noteStray({ identity, lastSwitch = 1 }: DiskState): Promise<void> {
+    const { label, strayedAt } = this.#server.noteFor(identity);
+    if (label !== undefined && strayedAt === undefined)
+      await this.#server.amend({ strayedAt: lastSwitch });
+  }
+
+  async #isUnused(identity: string): Promise<boolean> {
+    const { session } = this.#server;
+    const hasObjects = ['pg_database', 'pg_authid', 'pg_class'].map(
+      (it) => `exists(select from ${it} where oid >= 16384)`,
+    );
+    const query = `select to_json(next_oid >= 16384 or ${hasObjects.join(' or ')}) from pg_control_checkpoint()`;
+    if (this.#used !== identity && (await session.ask(query))) this.#used = identity;
+    return this.#used !== identity;
+  }
+}
+
+function troubleIn({ overridden, traits }: Facts): string | undefined {
+  const mode = traits.synchronous_commit;
+  if (mode !== 'on' && mode !== 'remote_apply')
+    return `synchronous_commit is ${mode}, so a failover can lose commits`;
+  return overridden.length === 0
+    ? undefined
+    : `${listText(overridden)} overrides the value of the resource`;
+}

@@ -1,0 +1,134 @@
+import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
+import { ownSettings } from '../../model/database.ts';
+import type { Follower } from '../../model/replicas/protocol.ts';
+import type { ServerFacts } from '../../model/replicas/replica-set.ts';
+import { limitSettings } from './disk-state.ts';
+import { AGENT_ROLE, REPLICA_ROLE, sqlList } from './session.ts';
+
+const isOurFile = "sourcefile like '%/zz-holdfast-%'";
+
+/** What a running server says about itself. */
+export interface Live {
+  readonly identity: string;
+  readonly startedAt: string;
+  /** Null for a replica. */
+  readonly timeline: string | null;
+  /** Flushed on a primary, and replayed on a replica. */
+  readonly position: number;
+  readonly received: number | null;
+  readonly receiver: { readonly pid: number; readonly isStreaming: boolean } | null;
+  /** What the startup process waits for. */
+  readonly wait: string | null;
+  /** The mark of the role file that is in effect. */
+  readonly role: string | null;
+  readonly hasSource: boolean;
+  /** The files of others that set one of `ownSettings`. */
+  readonly rivals: readonly string[];
+  readonly followers: readonly Follower[];
+  /** The connections whose acknowledgements count. */
+  readonly acknowledging: readonly string[];
+  readonly slots: readonly string[];
+  readonly lostSlots: readonly string[];
+  readonly segmentBytes: number;
+}
+
+/** The wait is read before the position, so a position that comes with the wait for more WAL is final. */
+export const liveQuery: string = `select json_build_object(
+  'identity', (select system_identifier::text from pg_control_system()),
+  'startedAt', pg_postmaster_start_time(),
+  'receiver', (select json_build_object('pid', pid, 'isStreaming', status = 'streaming') from pg_stat_wal_receiver),
+  'wait', (select wait_event from pg_stat_activity where backend_type = 'startup'),
+  'timeline', case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end,
+  'acknowledging', array(select application_name from pg_stat_replication where sync_priority > 0),
+  'position', case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end - '0/0',
+  'received', pg_last_wal_receive_lsn() - '0/0',
+  'role', current_setting('holdfast.role', true),
+  'hasSource', current_setting('primary_conninfo') || current_setting('restore_command') <> '',
+  'rivals', array(select distinct sourcefile from pg_settings where name = any(${sqlList(ownSettings)}) and context = 'sighup' and not ${isOurFile}),
+  'followers', array(select json_build_object('node', application_name, 'position', flush_lsn - '0/0', 'lag', greatest(0, pg_current_wal_flush_lsn() - replay_lsn))
+    from pg_stat_replication where not pg_is_in_recovery() and usename = '${REPLICA_ROLE}' and application_name not like '% %' and flush_lsn is not null order by application_name),
+  'slots', array(select slot_name from pg_replication_slots where slot_name ~ '^holdfast_[0-9]+_[0-9]+$'),
+  'lostSlots', array(select slot_name from pg_replication_slots where wal_status = 'lost'),
+  'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')))`;
+
+export interface Facts extends ServerFacts {
+  /** The limits that it will have after a restart. */
+  readonly nextLimits: Readonly<Record<string, number>> | null;
+  /** A setting of holdfast waits for a restart. */
+  readonly isRestartDue: boolean;
+  /** The settings of holdfast that a later file overrides. */
+  readonly overridden: readonly string[];
+}
+
+const traits = [
+  'port',
+  'ssl',
+  'wal_level',
+  'archive_mode',
+  'synchronous_commit',
+  'shared_preload_libraries',
+  'TimeZone',
+];
+const limits = sqlList(Object.keys(limitSettings));
+
+export const factsQuery: string = `with files as materialized (select * from pg_file_settings),
+  last as (select distinct on (name) * from files order by name, seqno desc)
+select json_build_object(
+  'port', current_setting('port')::int,
+  'limits', (select json_object_agg(name, setting::int) from pg_settings where name = any(${limits})),
+  'nextLimits', (select json_object_agg(name, setting::int) from last where name = any(${limits}) and setting ~ '^[0-9]{1,5}$'),
+  'traits', (select jsonb_object_agg(name, setting) from pg_settings where name = any(${sqlList(traits)})) || (
+    select jsonb_build_object('pg_hba.conf', hashtext(string_agg(row(type, database, user_name, address, netmask, auth_method)::text, ''))::text)
+    from pg_hba_file_rules where not user_name && ${sqlList([AGENT_ROLE, REPLICA_ROLE])}),
+  'pendingRestart', array(select name from pg_settings where pending_restart order by name),
+  'isRestartDue', exists(select from pg_settings where pending_restart and (${isOurFile} or name in (select name from last where ${isOurFile}))),
+  'overridden', array(select name || ' in ' || last.sourcefile from last join files using (name)
+    where files.${isOurFile} and not last.${isOurFile} and files.setting <> last.setting and name <> all(${sqlList(ownSettings)})))`;
+
+export function dropSlotsQuery(names: readonly string[]): string {
+  return `do $$ begin
+  perform pg_terminate_backend(active_pid, 5000) from pg_replication_slots where slot_name = any(${sqlList(names)}) and active;
+  perform pg_drop_replication_slot(name) from unnest(${sqlList(names)}) name; end $$`;
+}
+
+export function createSlotsQuery(names: readonly string[]): string {
+  return `do $$ begin perform pg_create_physical_replication_slot(name, true) from unnest(${sqlList(names)}) name; end $$`;
+}
+
+/** The commit cannot wait for a replica, because none could log in before it. The functions are those that pg_rewind calls. */
+export function rolesQuery(password: string): string {
+  return `do $$ begin
+  set local synchronous_commit = local;
+  if to_regrole('${AGENT_ROLE}') is null then create role ${AGENT_ROLE} superuser login; end if;
+  if to_regrole('${REPLICA_ROLE}') is null then create role ${REPLICA_ROLE} replication login in role pg_checkpoint; end if;
+  alter role ${REPLICA_ROLE} password '${scramVerifier(password)}';
+  grant connect on database postgres to ${REPLICA_ROLE};
+  grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
+    pg_read_binary_file(text, bigint, bigint, boolean) to ${REPLICA_ROLE}; end $$`;
+}
+
+/** RFC 5803. A statement may end up in the log of the server, so it must not contain the password. */
+function scramVerifier(password: string): string {
+  const [salt, rounds] = [randomBytes(16), 4096];
+  const salted = pbkdf2Sync(password.normalize('NFKC'), salt, rounds, 32, 'sha256');
+  const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
+  const stored = createHash('sha256').update(key('Client Key')).digest('base64');
+  return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
+}
+
+/** What a replica learns from its source. */
+export interface SourceState {
+  readonly identity: string;
+  readonly version: number;
+  /** Null: it is not the primary of the expected term. */
+  readonly position: number | null;
+  readonly oldestSegment: string;
+}
+
+export function sourceQuery(slot: string): string {
+  return `select json_build_object(
+  'identity', (select system_identifier::text from pg_control_system()),
+  'version', current_setting('server_version_num')::int / 10000,
+  'position', (select pg_current_wal_flush_lsn() - '0/0' from pg_replication_slots where slot_name = '${slot}' and not pg_is_in_recovery()),
+  'oldestSegment', (select min(substr(name, 9) collate "C") from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'))`;
+}

@@ -1,0 +1,228 @@
+import { canonicalJson } from '../../../../base/canonical-json.ts';
+import { isSameData } from '../../../../base/same-data.ts';
+import type { NodeId } from '../../../../model/ids.ts';
+import { listText } from '../../../../model/reason-text.ts';
+import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
+import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
+import { type Role, roleMark } from './config-texts.ts';
+import { type DiskState, readDisk } from './disk-state.ts';
+import { type Installation, output } from './installation.ts';
+import type { Note, NoteFiles } from './note-file.ts';
+import {
+  createSlotsQuery,
+  dropSlotsQuery,
+  type Live,
+  liveQuery,
+  type SourceState,
+  sourceQuery,
+} from './queries.ts';
+import { psql, REPLICA_ROLE, Session } from './session.ts';
+import type { Surroundings } from './surroundings.ts';
+import { comesTrue, Turns } from './waiting.ts';
+
+/** The longest time that a timer can have. */
+export const ENDLESS_MS: number = 2 ** 31 - 1;
+const RELOAD_MS = 5000;
+/** A configuration manager may have replaced pg_hba.conf since then. */
+const ACCESS_MS = 30_000;
+/** Both ends notice a dead path within seconds, and the replica then tries the next address of its source. */
+const patience =
+  "connect_timeout=3 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 options='-c tcp_user_timeout=5000 -c tcp_keepalives_idle=2 -c tcp_keepalives_interval=1 -c statement_timeout=0'";
+
+/** The single actions on the server of this host, of which steps and operations consist. */
+export class Server {
+  readonly installation: Installation;
+  readonly around: Surroundings;
+  readonly session: Session;
+  readonly files: ConfigFiles;
+  readonly #notes: NoteFiles;
+  readonly #noting = new Turns();
+  #note: Note;
+  /** The mark of the role file, if this agent has written it. */
+  writtenRole: string | undefined;
+  /** Why the server has not answered the last time. */
+  silence: unknown;
+  #access = { text: '', atMs: 0 };
+  #password: string | undefined;
+
+  constructor(
+    installation: Installation,
+    around: Surroundings,
+    notes: NoteFiles,
+    note: Note | undefined,
+  ) {
+    this.installation = installation;
+    this.around = around;
+    this.session = new Session(installation);
+    this.files = new ConfigFiles(installation);
+    this.#notes = notes;
+    this.#note = note ?? { format: 1, resource: around.resource, server: installation.name };
+  }
+
+  get note(): Note {
+    return this.#note;
+  }
+
+  /** The note without what it says about other data. */
+  noteFor(identity: string | undefined): Partial<Note> {
+    return identity !== undefined && identity === this.#note.identity && !this.#note.isBroken
+      ? this.#note
+      : {};
+  }
+
+  amend(change: Partial<Note>): Promise<void> {
+    return this.#noting.take(async () => {
+      const next = { ...this.#note, ...change, resource: this.around.resource };
+      if (canonicalJson(next) !== canonicalJson(this.#note)) await this.#notes.write(next);
+      this.#note = next;
+    });
+  }
+
+  /** Undefined: the server does not answer. */
+  live(): Promise<Live | undefined> {
+    return this.session.ask<Live>(liveQuery).catch((error: unknown) => {
+      this.silence = error;
+      return undefined;
+    });
+  }
+
+  disk(): Promise<DiskState> {
+    return readDisk(this.installation);
+  }
+
+  /** Returns when the server has read its files again. One that is starting only gets the signal. */
+  async reload(live: Live | undefined): Promise<void> {
+    if (live === undefined) return await this.signal('HUP');
+    const time = 'select to_json(pg_conf_load_time())';
+    const before = await this.session.ask(`${time} from pg_reload_conf()`);
+    if (await comesTrue(async () => (await this.session.ask(time)) !== before, RELOAD_MS)) return;
+    throw new Error(
+      `PostgreSQL rejects its configuration: ${(await this.files.fault()) ?? 'see its log'}`,
+    );
+  }
+
+  async signal(name: 'HUP' | 'INT' | 'QUIT'): Promise<void> {
+    const { pid } = await this.disk();
+    if (pid !== undefined)
+      await this.installation.sh('kill -s "$1" "$2" || true', [name, String(pid)]);
+  }
+
+  async writeRole(role: Role): Promise<void> {
+    this.writtenRole = undefined;
+    await this.files.writeRole(role);
+    this.writtenRole = roleMark(role);
+  }
+
+  /** Throws unless the role is in effect afterwards, on a server that answers. */
+  async takeRole(role: Role, live: Live | undefined): Promise<void> {
+    const mark = roleMark(role);
+    const holds = (it: Live): boolean => it.role === mark && it.rivals.length === 0;
+    if (live ? holds(live) && (this.writtenRole ?? mark) === mark : this.writtenRole === mark)
+      return;
+    if (live?.role && live.rivals.length > 0) {
+      if (this.around.isLeftAlone())
+        throw new Error(`${listText(live.rivals)} overrides the settings of replication`);
+      await this.files.silence(live.rivals);
+    }
+    await this.writeRole(role);
+    await this.reload(live);
+    const after = live && (await this.live());
+    if (live && !(after && holds(after)))
+      throw new Error('PostgreSQL has not applied the settings of replication');
+  }
+
+  /** Writes the last good settings, with the limits that the WAL on this disk and the primary demand. */
+  async writeBase(): Promise<void> {
+    const { applied = { id: 0, settings: {} } } = this.#note;
+    const disk = await this.disk();
+    const { copies, primary } = this.around.set() ?? {};
+    const needed = disk.isStandby
+      ? [disk.limits, copies?.[primary?.node ?? '']?.server?.limits]
+      : [];
+    const written = await this.files.writeBase({
+      ...applied,
+      limits: highest([applied.limits, ...needed]),
+    });
+    const isRaised = !isSameData(written.limits, applied.limits ?? {});
+    await this.amend({ applied: isRaised ? { ...written, id: 0 } : written });
+  }
+
+  /** Lets the agent, the other nodes and the clients log in. */
+  async allowAccess(live: Live | undefined): Promise<void> {
+    const peers = this.around.hosts().flatMap(({ addresses }) => addresses.map(({ host }) => host));
+    const { clients = [] } = this.around.database() ?? {};
+    const access = { text: JSON.stringify([peers, clients]), atMs: performance.now() };
+    if (access.text === this.#access.text && access.atMs - this.#access.atMs < ACCESS_MS) return;
+    if (await this.files.writeAccess(peers, clients)) {
+      await this.reload(live);
+      this.session.close();
+    }
+    this.#access = access;
+  }
+
+  /** The slots of holdfast are exactly those of this offer afterwards. */
+  async offer({ slots, lostSlots }: Live, offer: Offer | undefined): Promise<void> {
+    const wanted = offer?.nodes.map((node) => this.slotOf(offer.key, node)) ?? [];
+    const old = slots.filter((name) => !wanted.includes(name) || lostSlots.includes(name));
+    const missing = wanted.filter((name) => !slots.includes(name) || old.includes(name));
+    if (old.length > 0) await this.session.ask(dropSlotsQuery(old));
+    if (missing.length > 0) await this.session.ask(createSlotsQuery(missing));
+  }
+
+  slotOf(key: number, node: NodeId = this.around.self): string {
+    return `holdfast_${key}_${this.around.hosts().find((it) => it.node === node)?.number ?? 0}`;
+  }
+
+  /** The connection string for a source. Its acknowledgements count only under the plain name of this node. */
+  async placeOf({ node }: Source, acknowledges = false): Promise<string> {
+    const { around, installation } = this;
+    const password = await around.password(false);
+    if (password === undefined) throw new Error('it does not have the password of replication yet');
+    if (password !== this.#password) await this.files.writePassword(password);
+    this.#password = password;
+    const hosts = around
+      .hosts()
+      .find((it) => it.node === node)
+      ?.addresses.map(({ host }) => host);
+    const port = around.set()?.copies[node]?.server?.port ?? installation.port;
+    const name = acknowledges ? around.self : `new ${around.self}`;
+    return `host=${hosts?.join()} port=${port} user=${REPLICA_ROLE} passfile='${installation.configDirectory}/${PASSWORD_FILE}' application_name='${name}' gssencmode=disable ${patience}`;
+  }
+
+  /** Throws unless the source is the primary of that term. */
+  async askSource(source: Source): Promise<SourceState & { readonly position: number }> {
+    const { installation } = this;
+    const state = await psql<SourceState>(
+      installation,
+      await this.placeOf(source),
+      sourceQuery(this.slotOf(source.key)),
+    );
+    const { position, version } = state;
+    if (version !== installation.version)
+      throw new Error(
+        `it has PostgreSQL ${installation.version}, and ${source.node} has ${version}`,
+      );
+    if (position === null) throw new Error(`${source.node} does not send it WAL yet`);
+    return { ...state, position };
+  }
+
+  /** Returns when the server answers again, and throws if it has exited. A unit that is down stays down. */
+  async restart(signal?: AbortSignal): Promise<void> {
+    await this.session.checkpoint(ENDLESS_MS).catch(() => {});
+    await output(['systemctl', 'try-restart', this.installation.unit], {
+      timeoutMs: ENDLESS_MS,
+      ...(signal && { signal }),
+    });
+    await comesTrue(async () => {
+      signal?.throwIfAborted();
+      if ((await this.disk()).pid === undefined)
+        throw new Error('PostgreSQL has not started again');
+      return (await this.live()) !== undefined;
+    }, ENDLESS_MS);
+  }
+}
+
+export function highest(all: readonly (Goal['limits'] | null)[]): Readonly<Record<string, number>> {
+  const pairs = all.flatMap((limits) => Object.entries(limits ?? {}));
+  return Object.fromEntries(pairs.toSorted(([, a], [, b]) => a - b));
+}

@@ -1,0 +1,131 @@
+import { connect } from 'node:net';
+import { Client, escapeLiteral } from 'pg';
+import type { Installation } from './installation.ts';
+import { Turns } from './waiting.ts';
+
+/** The superuser as which root logs in over the local socket, and the role of replication. */
+export const AGENT_ROLE = 'holdfast_agent';
+export const REPLICA_ROLE = 'holdfast_replica';
+
+const ANSWER_MS = 10_000;
+/** Each refused login is a line in the log of the server. */
+const LOGIN_PAUSE_MS = 60_000;
+/** Settings of the server or of the role must neither end our statements, nor let a user's function stand in for a built-in one. */
+const options = [
+  'search_path=pg_catalog',
+  'statement_timeout=0',
+  'lock_timeout=0',
+  'idle_session_timeout=0',
+  'log_statement=none',
+  'default_transaction_read_only=off',
+  'default_transaction_isolation=read\\ committed',
+]
+  .map((it) => `-c ${it}`)
+  .join(' ');
+
+/** The kept connection to the server on this host. A server that does not have our role yet is asked through psql, as its owner. */
+export class Session {
+  readonly #installation: Installation;
+  #client: Client | undefined;
+  #refusedAtMs = -Infinity;
+  readonly #turns = new Turns();
+
+  constructor(installation: Installation) {
+    this.#installation = installation;
+  }
+
+  /** The JSON value that a statement selects. */
+  ask<Value = unknown>(sql: string): Promise<Value> {
+    return this.#turns.take(async () => {
+      this.#client ??= await this.#connect(ANSWER_MS);
+      try {
+        return await this.#query<Value>(this.#client, sql, ANSWER_MS);
+      } catch (error) {
+        if (Object(error).severity !== 'ERROR') this.close();
+        throw error;
+      }
+    });
+  }
+
+  /** Uses a connection of its own, so that other statements need not wait. */
+  async checkpoint(timeoutMs: number): Promise<void> {
+    const client = await this.#connect(timeoutMs);
+    await this.#query(client, 'checkpoint', timeoutMs).finally(() => void client?.end());
+  }
+
+  /** Whether the postmaster leaves a new connection without any answer. A refusal is an answer. */
+  async hangs(timeoutMs: number): Promise<boolean> {
+    const { socketDirectory, port } = this.#installation;
+    const socket = connect(`${socketDirectory}/.s.PGSQL.${port}`);
+    socket.write(sslRequest);
+    const hangs = await new Promise<boolean>((resolve) => {
+      socket.setTimeout(timeoutMs, () => resolve(true));
+      // The queue of a socket that nobody accepts from fills up.
+      socket.on('error', (error) => resolve(Object(error).code === 'EAGAIN'));
+      socket.on('data', () => resolve(false)).on('close', () => resolve(false));
+    });
+    socket.destroy();
+    return hangs;
+  }
+
+  /** The next statement logs in again. */
+  close(): void {
+    void this.#client?.end();
+    this.#client = undefined;
+    this.#refusedAtMs = -Infinity;
+  }
+
+  /** Undefined: the server refuses our role. */
+  async #connect(timeoutMs: number): Promise<Client | undefined> {
+    if (performance.now() - this.#refusedAtMs < LOGIN_PAUSE_MS) return undefined;
+    const { socketDirectory: host, port } = this.#installation;
+    const client = new Client({
+      ...{ host, port, options, user: AGENT_ROLE, password: 'none', database: 'postgres' },
+      application_name: 'holdfast',
+      connectionTimeoutMillis: ANSWER_MS,
+      query_timeout: timeoutMs,
+    });
+    client.on('error', () => {
+      if (this.#client === client) this.close();
+    });
+    try {
+      await client.connect();
+      return client;
+    } catch (error) {
+      if (!String(Object(error).code).startsWith('28')) throw error;
+      this.#refusedAtMs = performance.now();
+      return undefined;
+    }
+  }
+
+  async #query<Value>(client: Client | undefined, text: string, timeoutMs: number): Promise<Value> {
+    if (client !== undefined) return (await client.query({ text, rowMode: 'array' })).rows[0]?.[0];
+    const { socketDirectory, port } = this.#installation;
+    return await psql(this.#installation, `host='${socketDirectory}' port=${port}`, text, {
+      timeoutMs,
+      options,
+    });
+  }
+}
+
+/** The first message of a client that asks for TLS, which needs no login. */
+const sslRequest = Buffer.from('0000000804d2162f', 'hex');
+
+export async function psql<Value>(
+  installation: Installation,
+  place: string,
+  input: string,
+  {
+    timeoutMs = ANSWER_MS,
+    options: settings = '',
+  }: { readonly timeoutMs?: number; readonly options?: string } = {},
+): Promise<Value> {
+  const script = 'PGOPTIONS=$2 exec psql -XqAtw -v ON_ERROR_STOP=1 -d "$1 dbname=postgres"';
+  return JSON.parse(
+    (await installation.sh(script, [place, settings], { input, timeoutMs })).trim() || 'null',
+  );
+}
+
+export function sqlList(texts: readonly string[]): string {
+  return `array[${texts.map(escapeLiteral).join()}]::text[]`;
+}
