@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
-import { catalogueSampleTest, failovers, leftToSoak, measuring, readmeTest } from './host-tests.ts';
+import {
+  catalogueSampleTest,
+  databaseSampleTest,
+  failovers,
+  leftToSoak,
+  measuring,
+  readmeTest,
+} from './host-tests.ts';
 import { countByLastLine } from './outcomes.ts';
 import { inIdleTime, type Part, type PartResult, PartRunner, summary } from './parts.ts';
 import { bootPackages, modelPackages, prepare, testPackages } from './prepare.ts';
@@ -104,6 +111,14 @@ const measuringParts: readonly Part[] = [
     files: [catalogueSampleTest],
     // An event that fails can wait for minutes.
     flags: ['--bail=1'],
+    env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
+    minutesMax: 14,
+  }),
+  vitestPart({
+    name: 'PostgreSQL on machines',
+    project: 'machines',
+    report: join(reports, 'database.json'),
+    files: [databaseSampleTest],
     env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
     minutesMax: 14,
   }),

@@ -22,6 +22,8 @@ export const aloneInSoak: readonly string[] = [
   'test/e2e/updates/updates.test.ts',
   'test/machines/catalogue/bookworm.test.ts',
   'test/machines/catalogue/trixie.test.ts',
+  'test/machines/database/cases.test.ts',
+  'test/machines/database/trixie-cases.test.ts',
   'test/machines/former-releases.test.ts',
   'test/machines/hiccups-application.test.ts',
   'test/machines/hiccups-cheap.test.ts',
@@ -36,8 +38,13 @@ export const aloneInSoak: readonly string[] = [
 
 export const readmeTest = 'test/machines/readme.test.ts';
 export const catalogueSampleTest = 'test/machines/catalogue/sample.test.ts';
+export const databaseSampleTest = 'test/machines/database/sample.test.ts';
 /** The tests on booted machines that `.ci/run` has. The soak has the others. */
-export const machinesInCi: readonly string[] = [readmeTest, catalogueSampleTest];
+export const machinesInCi: readonly string[] = [
+  readmeTest,
+  catalogueSampleTest,
+  databaseSampleTest,
+];
 
 /** Needs the agents of SUSE, which no archive of Debian has: `npm run soak` runs it only with HOLDFAST_SAPHANASR. */
 export const sapHanaTest = 'test/e2e/sap-hana/sap-hana.test.ts';

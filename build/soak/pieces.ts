@@ -40,6 +40,10 @@ export interface Piece {
 export const partAliases: ReadonlyMap<string, string> = new Map([['updates', 'seeds']]);
 
 const simulator = 'test/sim/main.ts';
+const databaseFaults: readonly string[] = [
+  'test/machines/database/faults.test.ts',
+  'test/machines/database/trixie-faults.test.ts',
+];
 const hostPackages: readonly debian.DebianPackage[] = [
   debian.testPackages,
   debian.zookeeperPackages,
@@ -107,7 +111,7 @@ function testFiles(
 function onHosts(): readonly Piece[] {
   const hosts = leftToSoak.filter((file) => file !== sapHanaTest);
   const machines = find('test/machines/**/*.test.ts').filter(
-    (file) => !machinesInCi.includes(file),
+    (file) => !machinesInCi.includes(file) && !databaseFaults.includes(file),
   );
   return [
     ...testFiles('lab', hosts, {
@@ -129,6 +133,7 @@ function onHosts(): readonly Piece[] {
       minutes: 4,
       runs: 'package',
     }),
+    ...databaseFaults.map(timedOnMachines),
     ...testFiles('kernels', find('test/kernels/**/*.test.ts'), {
       part: 'kernels',
       packages: debian.kernelPackages,
@@ -137,6 +142,33 @@ function onHosts(): readonly Piece[] {
       isAlone: true,
     }),
   ];
+}
+
+function timedOnMachines(name: string): Piece {
+  return {
+    name,
+    part: 'machines',
+    files: [name],
+    packages: debian.machinePackages,
+    minutes: 60,
+    isTimed: true,
+    isRandom: true,
+    isAlone: true,
+    runs: 'package',
+    command: ({ directory, seed, minutes }) => {
+      const report = join(directory, `${fileNameOf(name)}.vitest.json`);
+      const env = { HOLDFAST_DATABASE_MINUTES: String(minutes), HOLDFAST_SEED: String(seed) };
+      return vitestPart({
+        name,
+        project: 'machines',
+        report,
+        files: [name],
+        env,
+        minutesMax: minutes + 30,
+        fileMinutesMax: minutes + 25,
+      });
+    },
+  };
 }
 
 /** The test files with random cases. */

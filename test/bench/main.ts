@@ -41,6 +41,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   wake: async () => (await import('./wake.ts')).wake,
   database: async () => (await import('./database.ts')).database,
   'database-power': async () => (await import('./database-power.ts')).databasePower,
+  postgresql: async () => (await import('./postgresql.ts')).postgresql,
   containers: async () => (await import('./containers.ts')).containers,
   commands: async () => (await import('./commands.ts')).commands,
   repository: async () => (await import('./repository.ts')).repository,
@@ -79,6 +80,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   hiccups: machinePackages,
   handover: machinePackages,
   peers: machinePackages,
+  postgresql: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],
   containers: [...demoPackages, ...containerPackages],
@@ -112,7 +114,8 @@ const usage = `usage: npm run bench -- NAME [--json] [--runs N] [--profile defau
                                [--seconds N] [--after SECONDS,SECONDS] [--floor] [--perf] [--machines] [--agent AGENT,AGENT]
 names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
---set-up NAME,NAME and --event NAME[:SECONDS],NAME: only for hiccups
+--set-up NAME,NAME and --event NAME[:SECONDS],NAME: for hiccups
+--set-up holdfast,patroni and --event switchover,kill,replica,power-off,power-off-no-patience: for postgresql
 --profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 

@@ -32,7 +32,7 @@ export interface BenchOptions {
   readonly perf: boolean;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
-  /** The set-ups and the events of `hiccups`; all, where there is none. */
+  /** The set-ups and the events of `hiccups` and `postgresql`; all, where there is none. */
   readonly setUps: readonly string[];
   readonly events: readonly string[];
   /** For people: what is under way. */

@@ -15,6 +15,40 @@ export async function downloadPackage(
   name: string,
   directory: string,
 ): Promise<string> {
+  await aptGet(release, directory, '/dev/null', ['download', name]);
+  const [file] = globSync(`${name}_*.deb`, { cwd: directory });
+  if (file === undefined) throw new Error(`apt-get has not downloaded ${name}`);
+  return join(directory, file);
+}
+
+/** Makes `archives` in a directory an apt repository with all that a system needs to install a package. `status` is dpkg's file of that system. */
+export async function downloadRepository(
+  release: DebianRelease,
+  name: string,
+  directory: string,
+  status: string,
+): Promise<void> {
+  mkdirSync(join(directory, 'archives/partial'), { recursive: true });
+  await aptGet(release, directory, status, [
+    'install',
+    '-y',
+    '--download-only',
+    '--no-install-recommends',
+    name,
+  ]);
+  const index = `cd "$0"/archives; for file in *.deb; do
+    sum=$(sha256sum <"$file" | cut -c -64); mv "$file" $sum.deb; dpkg-deb --field $sum.deb
+    echo "Filename: ./$sum.deb"; echo "Size: $(stat -c %s $sum.deb)"; echo "SHA256: $sum"; echo
+  done >Packages`;
+  await runOrThrow(['sh', '-ec', index, directory]);
+}
+
+async function aptGet(
+  release: DebianRelease,
+  directory: string,
+  status: string,
+  command: readonly string[],
+): Promise<void> {
   const [sources, lists] = [join(directory, 'sources.list'), join(directory, 'lists')];
   mkdirSync(join(lists, 'partial'), { recursive: true });
   writeFileSync(sources, `deb [signed-by=${keyring}] ${debianMirror()} ${release} main\n`);
@@ -22,16 +56,14 @@ export async function downloadPackage(
     `Dir::Etc::SourceList=${sources}`,
     'Dir::Etc::SourceParts=/nonexistent',
     `Dir::State::Lists=${lists}`,
-    'Dir::State::Status=/dev/null',
+    `Dir::State::Status=${status}`,
+    `Dir::State::extended_states=${directory}/marks`,
     `Dir::Cache=${directory}`,
     'Acquire::Languages=none',
   ].flatMap((option) => ['-o', option]);
-  for (const words of [['update'], ['download', name]]) {
+  for (const words of [['update'], command]) {
     await runOrThrow(['env', '-C', directory, 'apt-get', '-q', ...options, ...words], {
       timeoutMs,
     });
   }
-  const [file] = globSync(`${name}_*.deb`, { cwd: directory });
-  if (file === undefined) throw new Error(`apt-get has not downloaded ${name}`);
-  return join(directory, file);
 }

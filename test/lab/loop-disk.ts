@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { runOrThrow } from './command.ts';
 import type { Host } from './host.ts';
@@ -25,6 +26,33 @@ export async function mountLoopDisk(
     // The kernel detaches it when the mount has ended.
     await runOrThrow(['losetup', '--detach', device]);
   }
+}
+
+/** Gives a directory of a booted machine an empty file system that survives power-offs for as long as this process runs. */
+export async function mountLastingDisk(host: Host, directory: string, mb: number): Promise<void> {
+  const id = randomUUID();
+  const image = `${host.controlDirectory}/${id}`;
+  await runOrThrow(['mkfs.ext4', '-q', '-m', '0', '-U', id, image, `${mb}M`]);
+  const device = (await runOrThrow(['losetup', '--find', '--show', image])).trim();
+  // The kernel detaches the device when its last user has closed it. Its number may then be reused, so the unit checks the UUID.
+  openSync(device, 'r');
+  await runOrThrow(['losetup', '--detach', device]);
+  await host.writeFile(
+    `/etc/systemd/system/disk-${id}.service`,
+    `[Unit]
+DefaultDependencies=no
+Before=local-fs.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=mknod /dev/${id} b ${loopMajor} ${device.replace('/dev/loop', '')}
+ExecStart=sh -c 'blkid --probe /dev/${id} | grep -q UUID=.${id}'
+ExecStart=mount /dev/${id} ${directory}
+[Install]
+WantedBy=sysinit.target
+`,
+  );
+  await host.execOrThrow(['systemctl', 'enable', '--now', `disk-${id}`]);
 }
 
 /**

@@ -196,6 +196,6 @@ export async function makeDatabases(lab: Lab): Promise<void> {
   for (const host of others) {
     await host.execOrThrow([`${scripts}/replica.sh`, first.name], { timeoutMs: patienceMs });
   }
-  const stop = '/usr/lib/postgresql/15/bin/pg_ctl -D /var/lib/postgresql/shop -w stop';
+  const stop = '/usr/lib/postgresql/$(cat ~/shop/PG_VERSION)/bin/pg_ctl -D ~/shop -w stop';
   await first.execOrThrow(['su', 'postgres', '-s', '/bin/sh', '-c', `cd / && ${stop}`]);
 }

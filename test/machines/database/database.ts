@@ -55,12 +55,12 @@ export class Database {
   }
 
   /** Applies the whole configuration, and does not wait for the result. */
-  async apply(parameters: object = {}, options: object = {}): Promise<void> {
-    const db = { agent: 'postgresql', with: { address: `${address}/24`, ...parameters } };
+  async apply(parameters: object = {}, keys: object = {}): Promise<void> {
+    const db = { agent: 'postgresql', with: { address: `${address}/24`, ...parameters }, ...keys };
     // These hosts fail again and again, and must stay eligible.
     const config = {
       cluster: 'machines',
-      options: { 'loss-limit': 0, ...options },
+      options: { 'loss-limit': 0 },
       resources: { db },
     };
     await this.applyText(JSON.stringify(config));
