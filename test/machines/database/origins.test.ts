@@ -174,7 +174,7 @@ trial(
     await freshServer(replaced);
     await install(replaced, await currentDeb());
     await db.type(
-      `node replace ${replaced.name} root@${replaced.address()} --accept-new-host-keys --yes`,
+      `node replace ${replaced.name} root@${replaced.address()} --accept-new-host-keys --typed ${replaced.name}`,
     );
     await db.whole();
     for (const { name } of [delta, replaced]) {
