@@ -65,7 +65,7 @@ export async function freshServer(host: Host): Promise<void> {
   await shell(
     host,
     `pg_dropcluster ${version} main; pg_createcluster --locale C.UTF-8 ${version} main -- --no-sync
-    systemctl enable --now postgresql`,
+    rm -f /etc/rc?.d/K01postgresql; systemctl add-wants multi-user.target postgresql; systemctl start postgresql`,
   );
 }
 
