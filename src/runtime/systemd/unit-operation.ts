@@ -9,7 +9,15 @@ import { type Footprint, type Footprints, hasProcesses } from './footprints.ts';
 import type { LeaseEnds } from './lease-ends.ts';
 import type { SystemdBus } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
-import { hasStopCommands, isDown, isOnItsWayUp, isOver, isWorking, type Unit } from './unit.ts';
+import {
+  hasStopCommands,
+  isDown,
+  isOnItsWayUp,
+  isOver,
+  isRecovering,
+  isWorking,
+  type Unit,
+} from './unit.ts';
 import { type Answer, doubtAbout, whyUnusable } from './unit-doubts.ts';
 import { failedStartText, failureText } from './unit-failure.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
@@ -212,7 +220,9 @@ export class UnitOperation {
       return this.#held;
     }
     // A start that waits without a permit will be skipped.
-    const mayComeUp = isOnItsWayUp(main) && (!isDown(main) || ties.isPermitted(name));
+    const mayComeUp = isOnItsWayUp(main)
+      ? !isDown(main) || ties.isPermitted(name)
+      : isRecovering(main) && ties.isPermitted(name);
     // The second case is a unit that is restarted together with holdfast.
     if (mayComeUp && (runs.has(name) || ties.hasStarted(name))) {
       runs.follow(footprint, instance);

@@ -3,7 +3,7 @@ import { pause } from '../resources/command.ts';
 import type { Footprint, Footprints } from './footprints.ts';
 import type { ManualStops } from './manual-stops.ts';
 import { type Patience, patienceOf } from './systemd-connection.ts';
-import { isOnItsWayUp, isWorking } from './unit.ts';
+import { isOnItsWayUp, isRecovering, isWorking } from './unit.ts';
 import { deathText } from './unit-failure.ts';
 import { type Family, isWrapper } from './unit-family.ts';
 import { faultOf, serverOfStoppedSocket, serversIn } from './unit-faults.ts';
@@ -141,7 +141,7 @@ export class UnitRuns {
   #lookForEnd(run: Run, footprint: Footprint): void {
     const { name, main } = footprint.family;
     // An upgrade or `systemctl restart` restarts the unit: only the end of that job says whether it runs.
-    if (isOnItsWayUp(main) || serverOfStoppedSocket(footprint.family)) return;
+    if (isOnItsWayUp(main) || isRecovering(main) || serverOfStoppedSocket(footprint.family)) return;
     if (isWorking(main)) return void this.#confirm(run, footprint);
     this.#runs.delete(name);
     void deathText(name, main).then((text) => {

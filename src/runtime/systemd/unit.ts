@@ -50,6 +50,8 @@ export interface UnitSettings {
   readonly type: string;
   /** The unit counts as active when its command has ended (`RemainAfterExit=`). */
   readonly remains: boolean;
+  /** It has `Restart=on-failure`. */
+  readonly restarts?: boolean;
   /** Below the root of cgroups; empty while nothing runs. */
   readonly controlGroup: string;
   /** Empty for units that never have a process, such as timers. */
@@ -105,6 +107,7 @@ export function settingsIn(all: Properties): UnitSettings {
   return {
     type: text('Type'),
     remains: all.RemainAfterExit === true,
+    ...(all.Restart === 'on-failure' && { restarts: true }),
     controlGroup: text('ControlGroup'),
     slice: text('Slice'),
     mainPid: Number(all.MainPID ?? 0),
@@ -152,4 +155,13 @@ export function isWorking({ activeState }: Pick<UnitState, 'activeState'>): bool
 
 export function isOnItsWayUp({ activeState, job }: UnitState): boolean {
   return activeState !== 'active' && (job === 'restart' || job === 'start');
+}
+
+/** Whether systemd is about to restart a crashed unit. The drop-in of a resource prevents that, unless its kind overrides it. */
+export function isRecovering({ restarts = false, activeState, subState, job }: Unit): boolean {
+  return (
+    restarts &&
+    job === undefined &&
+    (activeState === 'deactivating' || subState.includes('auto-restart'))
+  );
 }
