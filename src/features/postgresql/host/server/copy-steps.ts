@@ -125,6 +125,10 @@ export class CopySteps {
     const { server } = this;
     if (step.kind === 'rewind' && live === undefined) return;
     const identity = await checkSource(server, step);
+    const { data, label } = await this.examiner.look(live);
+    const isKeptOrOwn = (step.kind === 'copy' && step.keeps) || label?.set === step.label.set;
+    // Only a running server shows that it has no roles or functions either.
+    if (!isKeptOrOwn && data !== 'none' && !(data === 'empty' && live)) return;
     this.#begin(step.kind === 'copy' ? 'copying' : 'rewinding', async (progress) => {
       await this.#unit.stop();
       try {

@@ -3,7 +3,7 @@
 import type { Installation } from './installation.ts';
 
 /** initdb uses only the object ids below this one (`FirstNormalObjectId`). */
-const FIRST_USER_OID = 16_384;
+export const FIRST_USER_OID = 16_384;
 
 /** The settings that a replica needs at least as high as its primary, with their names in pg_controldata and their defaults. */
 export const limitSettings: Readonly<Record<string, readonly [field: string, usual: number]>> = {
@@ -18,8 +18,6 @@ export interface DiskState {
   /** Undefined: it has no readable control file. */
   readonly identity: string | undefined;
   readonly hasFiles: boolean;
-  /** No role, database or table had ever been created at its last checkpoint. */
-  readonly isUnused: boolean;
   readonly isStandby: boolean;
   /** It is a backup that has not been started yet. */
   readonly isRestored: boolean;
@@ -58,7 +56,6 @@ export async function readDisk(installation: Installation): Promise<DiskState> {
   return {
     identity: fields.get('Database system identifier'),
     hasFiles: text.startsWith('has '),
-    isUnused: number("Latest checkpoint's NextOID") < FIRST_USER_OID,
     isStandby: has('standby.signal'),
     isRestored: has('backup_label') || has('recovery.signal'),
     pid: number('pid') || undefined,
@@ -67,6 +64,12 @@ export async function readDisk(installation: Installation): Promise<DiskState> {
     limits: Object.fromEntries(limits),
     segmentBytes: number('Bytes per WAL segment'),
   };
+}
+
+/** Whether it has a database, table or tablespace that initdb has not made. Their files are named by object ids. */
+export async function hasUserFiles(installation: Installation): Promise<boolean> {
+  const names = await installation.sh('cd "$PGDATA"; ls pg_tblspc base base/?');
+  return names.split('\n').some((name) => Number.parseInt(name, 10) >= FIRST_USER_OID);
 }
 
 /** The first LSN in a text, such as `0/3000148`. */

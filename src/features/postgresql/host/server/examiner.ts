@@ -1,8 +1,8 @@
 import { listText } from '../../../../model/reason-text.ts';
 import type { Look } from '../../model/replicas/protocol.ts';
 import { roleMark, sourceIn } from './config-texts.ts';
-import { type DiskState, lsnText, segmentName } from './disk-state.ts';
-import { type Facts, factsQuery, type Live } from './queries.ts';
+import { type DiskState, hasUserFiles, lsnText, segmentName } from './disk-state.ts';
+import { type Facts, factsQuery, type Live, userObjectsQuery } from './queries.ts';
 import { forgetStarts } from './restarts.ts';
 import { highest, type Server } from './server.ts';
 
@@ -47,13 +47,16 @@ export class Examiner {
       await server.amend({ label: undefined, isProven: undefined, leads: undefined });
     if (!isStandby && !server.note.leads) await this.#noteStray(disk);
     const { label, isProven, leads, strayedAt } = server.noteFor(identity);
-    // After its last checkpoint, a server may have got data.
+    // Only a clean shutdown has written all files.
     const ifUnused = cleanEnd === undefined ? 'unknown' : 'empty';
     const isSealed = pid === undefined && isStandby && cleanEnd !== undefined;
     const refusal = String(Object(server.silence).message);
     return {
       ...{ identity, label, isProven, strayedAt, isSealed },
-      data: label || !disk.isUnused ? 'some' : ifUnused,
+      data:
+        label || identity === this.#used || (await hasUserFiles(server.installation))
+          ? 'some'
+          : ifUnused,
       isOrigin: !isStandby || leads !== undefined,
       server: pid === undefined ? 'stopped' : 'starting',
       position: isSealed ? cleanEnd : undefined,
@@ -130,12 +133,12 @@ export class Examiner {
   }
 
   async #isUnused(identity: string): Promise<boolean> {
-    const { session } = this.#server;
-    const hasObjects = ['pg_database', 'pg_authid', 'pg_class'].map(
-      (it) => `exists(select from ${it} where oid >= 16384)`,
-    );
-    const query = `select to_json(next_oid >= 16384 or ${hasObjects.join(' or ')}) from pg_control_checkpoint()`;
-    if (this.#used !== identity && (await session.ask(query))) this.#used = identity;
+    const { session, installation } = this.#server;
+    if (
+      this.#used !== identity &&
+      ((await session.ask(userObjectsQuery)) || (await hasUserFiles(installation)))
+    )
+      this.#used = identity;
     return this.#used !== identity;
   }
 }

@@ -2,7 +2,7 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { ownSettings } from '../../model/database.ts';
 import type { Follower } from '../../model/replicas/protocol.ts';
 import type { ServerFacts } from '../../model/replicas/replica-set.ts';
-import { limitSettings } from './disk-state.ts';
+import { FIRST_USER_OID, limitSettings } from './disk-state.ts';
 import { AGENT_ROLE, REPLICA_ROLE, sqlList } from './session.ts';
 
 const isOurFile = "sourcefile like '%/zz-holdfast-%'";
@@ -84,6 +84,17 @@ select json_build_object(
   'isRestartDue', exists(select from pg_settings where pending_restart and (${isOurFile} or name in (select name from last where ${isOurFile}))),
   'overridden', array(select name || ' in ' || last.sourcefile from last join files using (name)
     where files.${isOurFile} and not last.${isOurFile} and files.setting <> last.setting and name <> all(${sqlList(ownSettings)})))`;
+
+/** The counter of object ids says nothing, because the statistics of autovacuum use it too. */
+export const userObjectsQuery: string = `select to_json(exists(select from pg_largeobject_metadata) or ${[
+  'database',
+  'authid',
+  'namespace',
+  'type',
+  'proc',
+]
+  .map((catalog) => `exists(select from pg_${catalog} where oid >= ${FIRST_USER_OID})`)
+  .join(' or ')})`;
 
 export function dropSlotsQuery(names: readonly string[]): string {
   return `do $$ begin

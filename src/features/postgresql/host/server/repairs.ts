@@ -1,7 +1,7 @@
 /* Both ways to replace data run while the server is down, and leave a replica that is not proven yet. */
 
 import type { Step } from '../../model/replicas/protocol.ts';
-import { positionIn, segmentName } from './disk-state.ts';
+import { hasUserFiles, positionIn, segmentName } from './disk-state.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
 import { psql } from './session.ts';
 
@@ -89,10 +89,11 @@ export async function copy(
   progress: Progress,
 ): Promise<void> {
   const { installation, note } = server;
-  const { hasFiles, identity, isUnused, cleanEnd } = await server.disk();
-  const isWorthless = note.isBroken || !hasFiles || (isUnused && cleanEnd !== undefined);
-  if (!isWorthless && step.keeps) await installation.sh(keepScript, [timeText()]);
-  else if (!isWorthless && server.noteFor(identity).label?.set !== step.label.set)
+  const { hasFiles, identity } = await server.disk();
+  const hasData = hasFiles && !note.isBroken;
+  const isOwn = server.noteFor(identity).label?.set === step.label.set;
+  if (hasData && step.keeps) await installation.sh(keepScript, [timeText()]);
+  else if (hasData && !isOwn && (await hasUserFiles(installation)))
     throw new Error('it has data that holdfast has not copied');
   await server.amend({ isBroken: true });
   const words = [
