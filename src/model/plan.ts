@@ -44,6 +44,8 @@ export type Wish =
       readonly id: number;
       readonly resource: ResourceId;
       readonly to: NodeId;
+      /** How often the target of a switchover has given back its order to promote. Since feature level 28. */
+      readonly withdrawals?: number;
     }
   | {
       readonly kind: 'restart';

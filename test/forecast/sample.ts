@@ -41,7 +41,7 @@ export function configOf(text: string): ClusterConfig {
 }
 
 /** A cluster that has just been set up: nobody has looked what runs where. */
-export function freshState(text: string, names: readonly string[]): ClusterState {
+export function freshState(text: string, names: readonly string[], level?: number): ClusterState {
   const state = new ClusterState();
   const dryRun = new DryRun(state, wallMs - 3_600_000);
   const nodes = names.map(nodeId);
@@ -63,6 +63,7 @@ export function freshState(text: string, names: readonly string[]): ClusterState
       addresses: [],
       selfStopMs: 500,
       version: '0.1.0',
+      ...(level === undefined ? {} : { level }),
     });
   }
   return state;

@@ -8,6 +8,7 @@ import { lackLines, lacksAbout } from '../../model/readiness/lacks.ts';
 import type { HeldStop } from '../../model/resources/by-hand.ts';
 import { chainTo, movedWhole } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
+import { switchoverNodes } from '../../model/resources/switchover.ts';
 import { movesWith, moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
 import { UPDATE_LEVEL } from '../../model/updates/update-rules.ts';
@@ -124,10 +125,10 @@ function stoppedPart(status: StatusReport, resource: string): string | undefined
 class ResourceMove extends ChangeCommand {
   static override summary = 'Move a resource to another node.';
   static override description =
-    'The move leaves no rule behind: after a failure the resource goes where its rules say.';
+    'The move leaves no rule behind: after a failure the resource goes where its rules say. For a database or another clone with one promoted copy, the move is a switchover: the copy on the node is promoted.';
   static override examples = ['resource move web', 'resource move web bravo --wait'];
   static override args = {
-    resource: string({ description: 'resource or group', required: true }),
+    resource: string({ description: 'resource, group or promotable clone', required: true }),
     node: string({ description: 'target node; by default the best other one' }),
   };
 
@@ -150,14 +151,26 @@ class ResourceMove extends ChangeCommand {
       );
     }
     const options = changeOptions(flags);
+    const copies = switchoverNodes(status, status.facts, resourceId(resource))?.others;
     const ask = () =>
       options.dryRun
-        ? this.#previewCommand(resource, node)
+        ? this.#previewFirst(resource, node === undefined ? (copies ?? []) : [node])
         : this.client.ask('move', { resource, to: node });
     const wanted = node === undefined ? 'another-node' : { node };
     const result = await askResource(this.client, resource, ask, options, wanted);
     const place = node ?? 'another node';
-    return this.report(result, `${resource} moves to ${place}`, `${resource} runs on ${place}`);
+    const [does, is] = copies ? ['switches over', 'is promoted'] : ['moves', 'runs'];
+    return this.report(result, `${resource} ${does} to ${place}`, `${resource} ${is} on ${place}`);
+  }
+
+  /** Like the cluster, it takes the first node that is not refused, and otherwise reports the first refusal. */
+  async #previewFirst(resource: string, [node, ...others]: readonly string[]): Promise<Done> {
+    try {
+      return await this.#previewCommand(resource, node);
+    } catch (error) {
+      if (others.length === 0) throw error;
+      return this.#previewFirst(resource, others).catch(() => Promise.reject(error));
+    }
   }
 
   async #previewCommand(resource: string, node: string | undefined): Promise<Done> {

@@ -1,6 +1,7 @@
 import type { StatusReport } from '../../api/requests.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
+import { switchoverNodes } from '../../model/resources/switchover.ts';
 import { warmGroupOf } from '../../model/resources/warm-standby.ts';
 import { shownFailure } from '../../model/stored-texts.ts';
 import { partsOf, type ResourceView, resourceViews } from '../../screen/resource-view.ts';
@@ -66,7 +67,8 @@ function checkPlace(
       parts.includes(primitiveOf(instance)) &&
       (place === 'another-node' ? !former.includes(node) : node === place.node),
   );
-  const now = `${resource} runs on ${view.nodes.join(', ') || 'no node'}`;
+  const is = switchoverNodes(status, status.facts, resourceId(resource)) ? 'is promoted' : 'runs';
+  const now = `${resource} ${is} on ${view.nodes.join(', ') || 'no node'}`;
   const message =
     failure === undefined
       ? `${resource} was not moved: ${now}`
@@ -81,5 +83,7 @@ function checkPlace(
 function viewOf(status: StatusReport, resource: string): ResourceView | undefined {
   // A server of a warm standby has the place of its group.
   const placed = warmGroupOf(status, resourceId(resource))?.id ?? resource;
-  return resourceViews(status).find(({ name }) => name === placed);
+  const view = resourceViews(status).find(({ name }) => name === placed);
+  const promoted = switchoverNodes(status, status.facts, resourceId(resource))?.promoted;
+  return view && promoted ? { ...view, nodes: promoted } : view;
 }

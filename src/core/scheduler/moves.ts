@@ -1,11 +1,14 @@
 import type { InstanceId } from '../../model/ids.ts';
 import type { Contribution, Snapshot, Wish } from '../../model/plan.ts';
 import type { Reason } from '../../model/reason.ts';
+import { switchesOver } from '../../model/resources/switchover.ts';
 import type { InstanceStatus } from '../../model/status.ts';
+import type { FaultTable } from './faults/fault-table.ts';
 import { isLeftOut, leadOf } from './group-leads.ts';
 import { placesOf } from './places.ts';
 import type { Decision, PolicyPlacement } from './policy/decision.ts';
 import { INFINITE } from './policy/scores.ts';
+import { whyNoSwitchover } from './role-moves.ts';
 import { nodeAt, type Situation } from './situation.ts';
 import type { Unit } from './units.ts';
 
@@ -29,9 +32,10 @@ export type Ask = (snapshot: Snapshot, moves: readonly GrantedMove[]) => Decisio
 /** Refuses moves that are impossible, and those that would be reverted immediately: two outages for nothing. */
 export function judgeMoves(
   snapshot: Snapshot,
-  situation: Situation,
+  faults: FaultTable,
   ask: Ask,
 ): readonly MoveVerdict[] {
+  const { situation } = faults;
   return situation.wishes.flatMap((wish): readonly MoveVerdict[] => {
     if (wish.kind !== 'move') return [];
     const unit = situation.spans.get(wish.resource)?.unit;
@@ -45,13 +49,17 @@ export function judgeMoves(
     }
     const granted: GrantedMove = { kind: 'granted', wish, unit, node };
     const reason =
-      hindrance(situation, unit, node) ?? whyNotStaying(snapshot, situation, granted, ask);
+      hindrance(situation, unit, node) ??
+      (unit.clone === undefined
+        ? whyNotStaying(snapshot, situation, granted, ask)
+        : whyNoSwitchover(snapshot, faults, granted, ask));
     return [reason === undefined ? granted : { kind: 'refused', wish, reason }];
   });
 }
 
 function hindrance(situation: Situation, unit: Unit, node: number): Reason | undefined {
-  if (unit.clone !== undefined) return { rule: 'runs-everywhere', resource: unit.id };
+  if (unit.clone !== undefined && !switchesOver(unit.clone, situation.facts.level))
+    return { rule: 'runs-everywhere', resource: unit.id };
   const lead = leadOf(situation, unit);
   for (const part of unit.parts) {
     const own = part.frozen ?? (part === lead ? part.intended : undefined);

@@ -16,6 +16,8 @@ import { type Considered, consider } from './live/consider.ts';
 import type { Draft } from './live/draft.ts';
 import { type Drafts, planActions } from './live/plan-actions.ts';
 import type { Verdict } from './live/verdict.ts';
+import type { GrantedMove } from './moves.ts';
+import { unableTarget } from './role-moves.ts';
 import { lockEndMs, nodeAt, partOf } from './situation.ts';
 import { afterNeeds } from './topology.ts';
 import type { Instance, Span } from './units.ts';
@@ -162,7 +164,9 @@ function wishesDone(
     const span = situation.spans.get(wish.resource);
     if (span === undefined) return [hopeless(wish, { rule: 'removed', resource: wish.resource })];
     const done =
-      wish.kind === 'move' ? judgeMove(considered, wish, span) : judgeRestart(verdicts, wish, span);
+      wish.kind === 'move'
+        ? judgeMove(considered, wish, span, actions)
+        : judgeRestart(verdicts, wish, span);
     const isEarly =
       wish.kind === 'move' && done?.fulfilled && areTiedOnTheWay(considered, span, actions);
     return done === undefined || isEarly ? [] : [done];
@@ -191,6 +195,7 @@ function judgeMove(
   considered: Considered,
   wish: Extract<Wish, { readonly kind: 'move' }>,
   span: Span,
+  actions: readonly PlannedAction[],
 ): WishDone | undefined {
   const { situation, verdicts, ties } = considered;
   const to = situation.nodeIndex.get(wish.to);
@@ -201,8 +206,9 @@ function judgeMove(
   if (span.unit.clone === undefined && wanted.length > 0 && wanted.every(isThere)) {
     return { id: wish.id, fulfilled: true, reason: undefined };
   }
-  const refused = considered.answer.moves.find((move) => move.wish.id === wish.id);
-  if (refused?.kind === 'refused') return hopeless(wish, refused.reason);
+  const move = considered.answer.moves.find((it) => it.wish.id === wish.id);
+  if (move?.kind === 'refused') return hopeless(wish, move.reason);
+  if (move?.unit.clone !== undefined) return judgeSwitchover(move, actions);
   const counts = (instance: Instance): boolean =>
     wanted.includes(instance) || !partOf(situation, instance).settings.independent;
   const first = instances.find(counts) ?? instances[0];
@@ -222,6 +228,25 @@ function judgeMove(
           because: verdict.reason,
         });
   return hopeless(wish, reason);
+}
+
+/** The request bars all other copies, so it lasts only while the promotion of the target can proceed. */
+function judgeSwitchover(
+  move: GrantedMove,
+  actions: readonly PlannedAction[],
+): WishDone | undefined {
+  const { wish, unit, node } = move;
+  const instances = unit.parts.flatMap((part) => part.instances);
+  const promotion = actions.find(
+    (it) =>
+      it.action === 'promote' &&
+      it.node === wish.to &&
+      instances.some(({ id }) => id === it.instance),
+  );
+  if (promotion !== undefined) return promotion.blockedBy && hopeless(wish, promotion.blockedBy);
+  return instances.some(({ locals }) => localAt(locals, node).isPromoted)
+    ? { id: wish.id, fulfilled: true, reason: undefined }
+    : hopeless(wish, unableTarget(move, 'the rules do not allow its promotion now'));
 }
 
 function judgeRestart(

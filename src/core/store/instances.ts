@@ -60,6 +60,7 @@ import type { State } from './state.ts';
 import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 import { noteNewStart, noteStartAnswer } from './updates/new-starts.ts';
 import { noteUpdateFailure } from './updates/update-turns.ts';
+import { noteWithdrawal } from './withdrawals.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
@@ -150,6 +151,7 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
   }
   const next = statusAfter(answered, before, command);
   if (isWithdrawn(command)) {
+    noteWithdrawal(state, answered, before);
     if (answered.action === 'stop' && state.level >= PATIENCE_LEVEL)
       noteReprieve(state, before, command.atMs);
     else if (next !== undefined && answered.action !== 'promote') setInstance(state, next);

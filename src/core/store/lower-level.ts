@@ -7,6 +7,8 @@ import { RELEASE_LEVEL } from '../../model/lease/released.ts';
 import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
 import { BY_HAND_LEVEL, heldStops } from '../../model/resources/by-hand.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
+import { SWITCHOVER_LEVEL, switchesOver } from '../../model/resources/switchover.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
@@ -37,6 +39,13 @@ export function againstLowering(state: ClusterState, level: number): Objection |
     const end = state.config?.options.maintenance ? 'maintenance off' : 'status';
     return { text: `${listText(released)} must not be in maintenance`, hint: `holdfast ${end}` };
   }
+  const switchover = state.wishes.find(
+    ({ kind, resource }) =>
+      kind === 'move' &&
+      switchesOver(chainTo(state.config?.resources ?? [], resource).at(-1), state.level),
+  );
+  if (switchover !== undefined && level < SWITCHOVER_LEVEL)
+    return { text: `the switchover of ${switchover.resource} has not ended` };
   const restart = orders.find(({ restartOf }) => restartOf !== undefined);
   if (restart !== undefined) return { text: `${restart.node} is restarting ${restart.instance}` };
   // Below that level, only statuses and the present configuration say what may run.

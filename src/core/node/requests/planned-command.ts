@@ -14,6 +14,7 @@ import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
 import { heldDependent } from '../../../model/resources/by-hand.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
+import { switchoverNodes } from '../../../model/resources/switchover.ts';
 import { placedMembers } from '../../../model/resources/warm-standby.ts';
 import { movesWith, moveTarget } from '../../../model/rules/move-target.ts';
 import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
@@ -251,10 +252,17 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
   }
   const tied = whyNotMoved(state.config, state.facts(), request.resource, request.to);
   if (tied !== undefined) return refuse('unsafe', tied.text, tied.hint);
-  const to = request.to ?? otherNode(request.resource, context);
+  const input = snapshotNow(context);
+  const refusalOf = (node: NodeId) => input && moveRefusal(input, request.resource, node);
+  const copies = switchoverNodes(state.config, state.facts(), request.resource)?.others;
+  const to =
+    request.to ??
+    copies?.find((node) => refusalOf(node) === undefined) ??
+    copies?.[0] ??
+    otherNode(request.resource, context);
   const clone = resourceById(state.config, request.resource);
   const switchover =
-    clone?.kind === 'clone' && clone.promotable
+    clone?.kind === 'clone' && clone.promotable && copies === undefined
       ? 'to promote another copy, empty the node of the promoted one: holdfast node standby NODE'
       : undefined;
   if (to === undefined)
@@ -263,8 +271,7 @@ function moveCommand(request: Extract<ApiRequest, { kind: 'move' }>, context: No
   if (state.member(to)?.presence !== 'joined') {
     return refuse('unsafe', `node ${to} is no working member now`, 'see "holdfast node list"');
   }
-  const input = snapshotNow(context);
-  const refusal = input && moveRefusal(input, request.resource, to);
+  const refusal = refusalOf(to);
   if (refusal !== undefined) {
     return refuse(
       'unsafe',

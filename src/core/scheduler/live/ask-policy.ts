@@ -20,6 +20,7 @@ import type {
   PolicyInput,
   ResourceInput,
 } from '../policy/input.ts';
+import { promotionBars } from '../role-moves.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
 import { readTies, type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
@@ -70,7 +71,7 @@ export function askPolicy(snapshot: Snapshot, faults: FaultTable, copies: Desire
     });
     return { names, ...avoiding };
   };
-  const moves = judgeMoves(snapshot, situation, (other, granted) => {
+  const moves = judgeMoves(snapshot, faults, (other, granted) => {
     const seen = other === snapshot ? undefined : readSituation(other);
     const table = seen ? new FaultTable(seen, readTies(seen), faults.soft) : faults;
     return askOnce(other, table, { moves: granted, held: new Set() }).decision;
@@ -147,7 +148,10 @@ function inputFor(
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known, settled, own),
     constraints: own.toSorted(byStrength),
-    unpromotable: featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
+    unpromotable: [
+      ...featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
+      ...wanted.moves.flatMap((move) => promotionBars(situation, move)),
+    ],
     bans: [
       ...copyBans(situation),
       ...dataBans(situation),

@@ -233,7 +233,7 @@ function wishedPlaces(source: StatusSource): readonly BanInput[] {
   const places: BanInput[] = [];
   for (const move of moves) {
     const first = move.kind === 'granted' ? move.unit.parts[0] : undefined;
-    if (move.kind !== 'granted' || first === undefined) continue;
+    if (move.kind !== 'granted' || first === undefined || move.unit.clone !== undefined) continue;
     const { resource, to: node } = move.wish;
     const reason: Reason = { rule: 'moved-by-hand', resource, to: node };
     places.push({ resource: first.primitive.id, node, score: INFINITY_SCORE, reason });

@@ -171,6 +171,12 @@ function notPromotable(
   const bar = barFor(board, instance, node);
   if (bar !== undefined) return bar;
   const { score, isGiven } = promotionScore(board, instance, node);
+  const [rule] = [instance, clone]
+    .flatMap((it) => board.constraints.promotedLocations.get(it) ?? [])
+    .map(({ id, scores }) => ({ id, score: scores.get(node) ?? 0 }))
+    .filter((it) => it.score <= -INFINITE);
+  if (rule !== undefined && isGiven && score >= 0)
+    return { rule: 'location', ...rule, node: nodeId(node.name), role: 'promoted' };
   return {
     rule: 'not-promotable',
     instance: instanceId(instance.id),
