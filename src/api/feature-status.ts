@@ -16,6 +16,10 @@ import type { ProblemCode, StatusProblem } from './status-problem.ts';
 export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked {
   /** The feature's problems in a report, which may come from an older agent. */
   problems(status: StatusReport): readonly StatusProblem[];
+  /** Whether it has a better report of what this general problem says. */
+  replaces?(problem: StatusProblem, status: StatusReport): boolean;
+  /** Its table below the resources; undefined: it has none. */
+  table?(status: StatusReport): FeatureTable | undefined;
   /** Its work in progress, as lines for a command with `--wait`. */
   progress?(status: StatusReport): readonly string[];
   /** What else a user should know about these steps of a dry run, which has this configuration. */
@@ -39,6 +43,14 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
     | { inStatus(status: StatusReport): readonly string[] }
     | { inConfig(config: ClusterConfig): readonly string[] }
   );
+}
+
+export interface FeatureTable {
+  readonly head: readonly string[];
+  readonly rows: readonly (readonly (
+    | string
+    | { readonly text: string; readonly mood: 'good' | 'warn' | 'bad' }
+  )[])[];
 }
 
 export interface Step {

@@ -125,7 +125,10 @@ function causeOf(status: StatusReport, clone: ResourceConfig): readonly [string,
   const refusals = notPromotedText(own);
   if (refusals === undefined) return ['the cluster cannot promote a copy at present', why];
   if (!awaitsPromotion(status, clone)) return [refusals, `${why} --all-nodes`];
-  const way = own.some(({ notPromoted }) => notPromoted?.rule === 'unfit')
+  const way = own.some(
+    ({ resource, notPromoted }) =>
+      notPromoted?.rule === 'unfit' && settingsOf(status, resource).fit !== undefined,
+  )
     ? `. To promote one without the data that it lacks, remove its conditions: holdfast resource set ${clone.id} fit=`
     : '';
   return [`${refusals}${way}`, `holdfast logs --resource=${own[0]?.resource ?? clone.id}`];

@@ -122,7 +122,10 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...weaknessProblems(status),
     ...timeProblems(status),
   ];
-  return inOrderOfUrgency(found, status);
+  const kept = found.filter(
+    (it) => !featureStatuses.some((feature) => feature.replaces?.(it, status)),
+  );
+  return inOrderOfUrgency(kept, status);
 }
 
 function quorumProblems(status: StatusReport): readonly StatusProblem[] {

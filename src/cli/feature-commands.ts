@@ -56,6 +56,8 @@ export interface FeatureCommands extends Ranked {
     values: ReadonlyMap<string, Buffer>,
     report: (line: string) => void,
   ): Promise<void>;
+  /** Like `waitAfterChange`, for work that resources depend on and that the plan does not show. Resolves with whether there was any. */
+  waitBeforeResult?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<boolean>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
   waitAfterChange?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<void>;
   /** Warnings about the removal of a node that does not work any more. */

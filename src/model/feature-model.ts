@@ -32,7 +32,7 @@ export interface FeatureModel extends Ranked {
   hostNeeds?(use: HostUse): readonly DeclaredNeed[];
   /** The secrets that a support bundle must not contain. */
   secrets?(config: ClusterConfig): readonly FeatureSecrets[];
-  /** Whether a text below these keys of an answer is a command line. Read-only roles do not get it. */
+  /** Whether a text below these keys of an answer is a command line, or may be one. Read-only roles do not get it. */
   isCommandLine?(keys: readonly string[], text: string): boolean;
   /** The copies that must not be promoted on their nodes. */
   unpromotable?(snapshot: Snapshot): readonly Unpromotable[];

@@ -72,6 +72,9 @@ export function statusScreen(report: StatusReport, screen: Screen): string {
   ];
   const shown = screen.all ? undefined : urgent.slice(0, problemsMax);
   const below = [
+    ...(isBrief ? [] : featureStatuses)
+      .flatMap((feature) => feature.table?.(status) ?? [])
+      .flatMap(({ head, rows }) => tableLines(head, rows, screen.width, screen.paint)),
     ...(isBrief ? [] : copyLines(status, shown, screen.width)).map((line) =>
       screen.paint('dim', line),
     ),

@@ -35,12 +35,18 @@ export async function createResource(
   const editing = await import('../../model/config-file/edits/edit-config.ts');
   const { readConfig } = await import('../../model/config-file/read-config.ts');
   const { checkedText } = await import('./checked-text.ts');
+  const { writtenResources } = await import('../../model/config-file/feature-config.ts');
+  const written = (it: ClusterConfig): ClusterConfig => ({
+    ...it,
+    resources: writtenResources(it),
+  });
   const edit = (text: string, config: ClusterConfig): string => {
     if (resourceNames(config.resources).includes(resource.name)) {
       const alone = editing.createResource(`cluster: ${config.name}\n`, resource);
       const read = readConfig(alone);
       const wanted = read.kind === 'valid' ? read.config : undefined;
-      if (wanted !== undefined && sameResource(config, wanted, resource)) return text;
+      if (wanted !== undefined && sameResource(written(config), written(wanted), resource))
+        return text;
       throw new UserError(
         'exists',
         `resource '${resource.name}' already exists with other settings`,

@@ -69,7 +69,10 @@ async function effectsOf(
       `the update of ${resource} would not finish: ${waitText(wait)}; ${waitRemedy(resource, wait)}`,
   );
   const config = question.config ?? savedConfig(saved);
-  const status = steps.some(({ action }) => action === 'stop') ? await client.status() : undefined;
+  const status =
+    question.config !== undefined || steps.some(({ action }) => action === 'stop')
+      ? await client.status()
+      : undefined;
   const notes = featureStatuses.flatMap(
     (feature) => (status && config && feature.previewed?.(status, config, steps)) ?? [],
   );

@@ -50,7 +50,12 @@ export async function waitForResult(
   const { before, waitMs, mustRun, isFile = false } = written;
   const effectsIn = (status: StatusReport) =>
     new ChangeEffects(withAssumed(before), withAssumed(status), mustRun);
-  const { settled, endsAt } = await untilSettled(client, written, effectsIn);
+  let { settled, endsAt } = await untilSettled(client, written, effectsIn);
+  for (const feature of commandFeatures) {
+    const change = { before, status: settled, isFile: isFile && !written.names, endsAt, waitMs };
+    if (await feature.waitBeforeResult?.(client, change))
+      ({ settled, endsAt } = await untilSettled(client, written, effectsIn));
+  }
   checkUpdates(
     withAssumed(before),
     withAssumed(settled),

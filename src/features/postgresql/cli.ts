@@ -8,4 +8,7 @@ export const featureCommands: FeatureCommands = {
   },
   before: 'resource manage',
   subject: 'resources',
+  waitBeforeResult: async (client, change) =>
+    change.status.databases !== undefined &&
+    (await import('./cli/wait-for-databases.ts')).waitForDatabases(client, change),
 };

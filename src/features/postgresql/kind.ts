@@ -28,6 +28,7 @@ export const resourceKind: ResourceKind<AgentSpecs['postgresql']> = {
   installed: () => ({ what: 'systemd:postgresql', unit: 'postgresql.service' }),
   writesSharedData: () => true,
   judgesFitness: true,
+  needsCluster: "is a replicated database, and only the cluster's log knows which copy is current",
   parameters: databaseParameters,
   unit,
   service: unit,

@@ -3,12 +3,22 @@ import type { FeatureModel, Unpromotable } from '../../model/feature-model.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import { isRecordAttribute } from './model/commits.ts';
+import { databaseWithPart } from './model/database.ts';
 import { barredCopies, promotionScores, readerBans } from './model/placement.ts';
 import { guardedDatabases } from './model/promotion-guard.ts';
 
 export const featureModel: FeatureModel = {
   unpromotable: (snapshot) => [...barredCopies(snapshot), ...barredByGuard(snapshot)],
   bans: readerBans,
+  ownerOf(config, resource) {
+    const name = databaseWithPart(config, resource)?.name;
+    return name && { kind: 'database', key: 'resources', name };
+  },
+  // Such as `archive_command`.
+  isCommandLine: (keys) =>
+    keys.at(-2) === 'settings' && ['databases', 'with'].includes(keys.at(-3) ?? ''),
+  secrets: ({ databases = [] }) =>
+    databases.map(({ settings }) => ({ texts: [], files: [], parameters: settings })),
   attributes: promotionScores,
   // Which replica had caught up at the time of a backup says nothing about today.
   isPassingAttribute: isRecordAttribute,

@@ -9,6 +9,8 @@ import { chainTo } from '../../model/resources/resource-settings.ts';
 import { SYNCHRONOUS } from './model/data-status.ts';
 import type { DatabaseReport } from './model/database-report.ts';
 import { type GuardedDatabase, guardedDatabases, nodesWith } from './model/promotion-guard.ts';
+import { copyMetrics, copyProgress, copyTable, previewNotes } from './problems/copy-views.ts';
+import { currentDatabases, databaseProblems, isReplaced } from './problems/database-problems.ts';
 
 declare module '../../api/status-problem.ts' {
   interface ProblemCodes {
@@ -22,17 +24,42 @@ declare module '../../api/requests.ts' {
   }
 }
 
-type PostgresqlProblemCode = 'replica-behind' | 'commits-missing';
+type PostgresqlProblemCode =
+  | 'replica-behind'
+  | 'commits-missing'
+  | 'data-unchosen'
+  | 'primary-down'
+  | 'no-replica'
+  | 'copy-blocked'
+  | 'copy-trouble'
+  | 'replica-differs'
+  | 'restart-pending';
 
 export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
   problems(status) {
     if (status.facts.disarmed !== undefined || isOutdated(status)) return [];
-    return guardedDatabases(status, status.facts).flatMap((database) => {
+    const ofAgent = guardedDatabases(status, status.facts).flatMap((database) => {
       const [primary] = nodesWith('promoted', status.facts, database.resource);
       return (primary ? noFailover(database, primary) : noPromotion(database, status)) ?? [];
     });
+    return [...currentDatabases(status).flatMap((it) => databaseProblems(it, status)), ...ofAgent];
   },
+  replaces: isReplaced,
+  table: copyTable,
+  metrics: copyMetrics,
+  progress: copyProgress,
+  previewed: previewNotes,
   meanings: {
+    'data-unchosen':
+      'A new database has no primary, because it is not clear which node has its data.',
+    'primary-down': 'A copy of a database is promoted, but its server accepts no writes.',
+    'no-replica': 'The primary of a database has no synchronous replica, so it cannot fail over.',
+    'copy-blocked':
+      'A copy of a database has data that the primary lacks, and is only replaced on request.',
+    'copy-trouble': 'A node cannot copy, rewind or configure its copy of a database.',
+    'replica-differs':
+      'A replica has other settings than its primary, which clients would notice after a failover.',
+    'restart-pending': 'A setting of PostgreSQL was changed on a host, and needs a restart.',
     'replica-behind':
       'No replica of PostgreSQL is known to have all confirmed commits, so none would replace the primary.',
     'commits-missing':

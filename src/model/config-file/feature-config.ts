@@ -24,6 +24,8 @@ export interface FeatureConfig extends Ranked {
   write?(config: ClusterConfig): Plain;
   /** Like `read`, but before all else is read: for a feature that adds resources and rules to the file. */
   expand?(file: Plain, root: Place): Expanded;
+  /** Present if `expand` replaces entries of `resources` by several resources. */
+  readonly compounds?: Compounds;
   /** Reports what is valid, but probably not meant. */
   remark?(config: ClusterConfig, findings: Findings): void;
   /** Like `remark`, for what every command that changes the configuration must also warn of. */
@@ -38,6 +40,20 @@ export interface FeatureConfig extends Ranked {
   readonly nodePlaces?: readonly (readonly string[])[];
   /** Removes a deleted resource from its keys. Returns descriptions of the parts that go with it. */
   forgetResource?(document: Document, name: string): readonly string[];
+}
+
+/** Resources that are one entry of `resources` in the file, and several resources and rules in the configuration. */
+export interface Compounds {
+  /** The keys of `with` whose values may be more than a text. */
+  readonly parameters: Shape;
+  /** The inverse of `expand`: the resources as they are written. */
+  folded(config: ClusterConfig): readonly ResourceConfig[];
+  /** The names of the rules that they make. */
+  rules(config: ClusterConfig): readonly string[];
+  /** The other resources of an entry, which rules may name. */
+  parts(document: Document, name: string): readonly string[];
+  /** The place in the file from which this place of a part is made; undefined: it is of no part. */
+  writtenAt(document: Document, path: Path): Path | undefined;
 }
 
 export type FeatureKey = NamedKey | ServiceKey;
@@ -122,9 +138,21 @@ export const resourceLikeKeys: readonly string[] = namedKeys
   .filter(({ consistsOf }) => consistsOf !== undefined)
   .map(({ key }) => key);
 
+export const compounds: readonly Compounds[] = featureConfigs.flatMap((it) => it.compounds ?? []);
+
+/** The resources as the file has them. */
+export function writtenResources(config: ClusterConfig): readonly ResourceConfig[] {
+  return compounds.reduce((resources, it) => it.folded({ ...config, resources }), config.resources);
+}
+
+export function writtenPath(document: Document, path: Path): Path {
+  return compounds.reduce((at, it) => it.writtenAt(document, at) ?? at, path);
+}
+
 /** The names of the resources and rules that features make, each with the word for its maker: `farm`. */
 export function madeNames(config: ClusterConfig): ReadonlyMap<string, string> {
   return new Map([
+    ...compounds.flatMap((it) => it.rules(config).map((name) => [name, 'resource'] as const)),
     ...namedKeys.flatMap(({ each, consistsOf }) =>
       [...(consistsOf?.names(config) ?? [])].map((name) => [name, each] as const),
     ),

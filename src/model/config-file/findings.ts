@@ -15,8 +15,16 @@ export class Findings {
   readonly #lines: LineCounter;
   readonly #file: string | undefined;
   readonly #problems: ConfigProblem[] = [];
+  readonly #written: (path: Path) => Path;
 
-  constructor(document: Document, lines: LineCounter, file: string | undefined) {
+  /** `writtenPath` leads from a resource that a feature has made to the place that the user wrote. */
+  constructor(
+    document: Document,
+    lines: LineCounter,
+    file: string | undefined,
+    writtenPath?: (document: Document, path: Path) => Path,
+  ) {
+    this.#written = (path) => writtenPath?.(document, path) ?? path;
     this.#document = document;
     this.#lines = lines;
     this.#file = file;
@@ -28,12 +36,12 @@ export class Findings {
 
   /** A problem with the value at the path; where nothing is written there, with what holds it. */
   add(path: Path, message: string, hint?: string): void {
-    this.addAt(this.#offsetOfValue(path), path, message, hint);
+    this.addAt(this.#offsetOfValue(this.#written(path)), path, message, hint);
   }
 
   /** A problem at a character (from 0) of the text at the path. */
   addWithin(path: Path, at: number, message: string, hint?: string): void {
-    const node = this.#document.getIn(path, true);
+    const node = this.#document.getIn(this.#written(path), true);
     const start = startOf(node);
     const isOneLine =
       isScalar(node) && typeof node.value === 'string' && !/[\n\\]/.test(node.value);
@@ -47,16 +55,22 @@ export class Findings {
 
   /** A problem with the last key of the path itself. */
   addKey(path: Path, message: string, hint?: string): void {
-    this.addAt(this.#offsetOfKey(path) ?? this.#offsetOfValue(path), path, message, hint);
+    const written = this.#written(path);
+    this.addAt(this.#offsetOfKey(written) ?? this.#offsetOfValue(written), path, message, hint);
   }
 
   addAt(offset: number, path: Path, message: string, hint?: string): void {
     const { line, col } = this.#lines.linePos(offset);
+    const written = this.#written(path);
+    const name = written.map((part) => shown(String(part))).join('.');
+    // Several parts may be made from one setting.
+    if (written !== path && this.#problems.some((it) => it.path === name && it.message === message))
+      return;
     this.#problems.push({
       file: this.#file,
       line: Math.max(1, line),
       column: Math.max(1, col),
-      path: path.map((part) => shown(String(part))).join('.'),
+      path: name,
       message,
       hint,
     });
@@ -69,7 +83,7 @@ export class Findings {
 
   /** The source text of a scalar; undefined: there is none. */
   sourceOf(path: Path): string | undefined {
-    const node = this.#document.getIn(path, true);
+    const node = this.#document.getIn(this.#written(path), true);
     return isScalar(node) && typeof node.value !== 'string' ? node.source : undefined;
   }
 

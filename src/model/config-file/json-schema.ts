@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { clusterSettings } from '../settings/cluster.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { shapeOf } from './declared-settings.ts';
-import { type FeatureKey, featureKeys } from './feature-config.ts';
+import { compounds, type FeatureKey, featureKeys } from './feature-config.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { requiredKeys } from './known-keys.ts';
 import { partShape } from './named-parts/read-parts.ts';
@@ -20,7 +20,7 @@ import {
   whenShape,
 } from './resource-schema.ts';
 import { ruleShapes, setShape } from './rules/rule-schema.ts';
-import { type Shape, since } from './shape-parts.ts';
+import { type Shape, since, text } from './shape-parts.ts';
 
 /** A strict object in which only the named keys must be there. */
 function strict(shape: Shape, required: readonly string[] = []): z.ZodType {
@@ -36,6 +36,15 @@ function monitorSchema(): z.ZodType {
   return z
     .union([one, z.array(one), z.literal('off'), z.literal(false)])
     .meta({ description: 'recurring checks: every 10s by default; `off` for none' });
+}
+
+function parametersSchema(): z.ZodType {
+  const special: Shape = Object.assign({}, ...compounds.map(({ parameters }) => parameters));
+  return z
+    .object(special)
+    .partial()
+    .catchall(text)
+    .meta({ description: 'parameters of the agent' });
 }
 
 function ruleSchema(): z.ZodType {
@@ -89,7 +98,10 @@ export function configJsonSchema(): unknown {
         .optional(),
       options: strict(shapeOf(clusterSettings)).optional(),
       nodes: z.record(z.string(), strict(shapeOf(nodeSettings))).optional(),
-      resources: mapOf({ ...primitiveShape, ...operations, variants }, []),
+      resources: mapOf(
+        { ...primitiveShape, ...operations, variants, with: parametersSchema() },
+        [],
+      ),
       groups: mapOf({ ...groupShape, ...metaShape, variants }, requiredKeys.group),
       clones: mapOf({ ...cloneShape, ...metaShape, variants }, requiredKeys.clone),
       bundles: mapOf({ ...bundleShape, ...metaShape, variants }, requiredKeys.bundle),

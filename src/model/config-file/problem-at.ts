@@ -1,5 +1,6 @@
 import { LineCounter, parseDocument } from 'yaml';
 import type { ConfigProblem } from './config-problem.ts';
+import { writtenPath } from './feature-config.ts';
 import { Findings, type Path } from './findings.ts';
 
 /** An error at a place of a text that was found after it was read, for example on a host. */
@@ -22,7 +23,7 @@ export function problemsAt(
     prettyErrors: false,
     uniqueKeys: false,
   });
-  const findings = new Findings(document, lines, file);
+  const findings = new Findings(document, lines, file, writtenPath);
   for (const { path, message, hint } of found) findings.add(path, message, hint);
   return findings.list();
 }

@@ -23,7 +23,7 @@ import { checkLeaseLost, sectionOf } from './checks/check-lease-lost.ts';
 import { checkWarmStandby } from './checks/check-warm-standby.ts';
 import type { ConfigProblem } from './config-problem.ts';
 import { readSettings, shapeOf } from './declared-settings.ts';
-import { featureConfigs, featureKeys } from './feature-config.ts';
+import { featureConfigs, featureKeys, writtenPath } from './feature-config.ts';
 import { describe, readFields, readMap, reportUnknownKey } from './fields.ts';
 import { Findings, inTextOrder, Place } from './findings.ts';
 import { type ForeignFormat, foreignFormat } from './foreign-format.ts';
@@ -91,7 +91,7 @@ export function readConfig(
     const problem = { file, line, column, path: '', message: tooDeepText, hint: undefined };
     return { kind: 'invalid', problems: [problem] };
   }
-  const findings = new Findings(document, lines, file);
+  const findings = new Findings(document, lines, file, writtenPath);
   // The parser misses the lines below a tab in the indentation: its other complaints follow from that.
   const tabs = document.errors.filter(({ code }) => code === 'TAB_AS_INDENT');
   const complaints = tabs.length > 0 ? tabs : [...document.errors, ...document.warnings];

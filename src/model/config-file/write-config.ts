@@ -17,7 +17,13 @@ import { usualValues } from '../settings/setting.ts';
 import { omissible } from '../written.ts';
 import { settingsBody } from './declared-settings.ts';
 import { tightLists } from './edits/edit-text.ts';
-import { featureConfigs, madeNames, type ServiceKey, serviceKeys } from './feature-config.ts';
+import {
+  featureConfigs,
+  madeNames,
+  type ServiceKey,
+  serviceKeys,
+  writtenResources,
+} from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { type Plain, some } from './plain.ts';
 import { ruleBody } from './rules/write-rules.ts';
@@ -95,7 +101,7 @@ export function configSections(config: ClusterConfig): Plain {
     ...some('defaults', defaultsBody(config.defaults)),
     ...resourceSections({
       ...config,
-      resources: config.resources.filter(({ id }) => !made.has(id)),
+      resources: writtenResources(config).filter(({ id }) => !made.has(id)),
     }),
     ...(rules.length === 0 ? {} : { rules: rules.map(ruleBody) }),
     ...some('fencing', fencingBody(config.fencing)),

@@ -67,6 +67,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly hasRoles?: true;
   /** Its feature decides which copies are fit, in place of the setting `fit`. */
   readonly judgesFitness?: true;
+  /** Why `run-here` must not run it, as the end of a sentence that begins with its name. */
+  readonly needsCluster?: string;
   /** Its start may set attributes of the node. */
   readonly setsAttributesAtStart?: true;
   /** Whether a monitor runs without starting a program. */

@@ -9,7 +9,7 @@ export function isSecretName(name: string): boolean {
 export const SECRET_MASK = '***';
 
 /** Names under which records of parameters stand. */
-const parameterRecords: ReadonlySet<string> = new Set(['parameters', 'with']);
+const parameterRecords: ReadonlySet<string> = new Set(['parameters', 'with', 'settings']);
 
 /**
  * A copy of plain data in which the values of secret parameters are masked. `mask` must give equal texts for equal

@@ -1,5 +1,9 @@
 import { nearestWord } from '../../../base/nearest-word.ts';
 import type { Setting } from '../../../model/config-file/edits/edit-parts.ts';
+import { resourceId } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import { prefixOf } from '../../../model/kinds/parameters.ts';
+import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { type ChangeReport, changeOptions } from '../../changes/change-command.ts';
 import {
   parseSettings,
@@ -21,6 +25,7 @@ export default class ResourceSet extends ResourceCommand {
     'resource set web with.configfile=/etc/nginx/new.conf --wait',
     'resource set db restarts=5 start.timeout=2min monitor.every=5s',
     'resource set web health=/healthz health.timeout=2s',
+    'resource set db settings.work_mem=8MB --wait',
     'resource set proxy max=2',
     'resource set web restarts=',
   ];
@@ -30,7 +35,10 @@ export default class ResourceSet extends ResourceCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags, argv } = await this.parse(ResourceSet);
     const { resource } = args;
-    const settings = await parseSettings(argv.map(String).slice(1), example);
+    const settings = await parseSettings(
+      await this.#inFull(resource, argv.map(String).slice(1)),
+      example,
+    );
     if (settings.length === 0) {
       throw new UserError('bad-request', `no setting of ${resource} is given`, example);
     }
@@ -49,6 +57,18 @@ export default class ResourceSet extends ResourceCommand {
       { ...changeOptions(flags), check },
     );
     return this.report(result, `${resource}: ${settingsText(settings)}`);
+  }
+
+  /** For an agent with the parameters `settings.NAME`, these need no `with.` before them. */
+  async #inFull(resource: string, words: readonly string[]): Promise<readonly string[]> {
+    const prefix = 'settings.';
+    if (!words.some((word) => word.startsWith(prefix))) return words;
+    const found = resourceById(await this.client.status(), resourceId(resource));
+    const declared = (found ? primitivesOf(found) : []).flatMap(
+      ({ agent }) => kindOf(agent).parameters ?? [],
+    );
+    if (!declared.some((it) => prefixOf(it) === prefix)) return words;
+    return words.map((word) => (word.startsWith(prefix) ? `with.${word}` : word));
   }
 }
 

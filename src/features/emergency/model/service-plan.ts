@@ -75,6 +75,8 @@ function neededBy(member: PrimitiveConfig, needs: readonly Need[]): readonly Pri
 export function obstacleOf(config: ClusterConfig, primitive: PrimitiveConfig): string | undefined {
   const { id, agent, parameters, variants = [] } = primitive;
   const shape = cloneShapeOf(config, id);
+  const { needsCluster } = kindOf(agent);
+  if (needsCluster !== undefined) return `${id} ${needsCluster}`;
   if (shape?.promoted) return `${id} has to be promoted`;
   if (shape?.unique) return `the copies of ${id} differ`;
   if (config.rules.some((it) => it.kind === 'ticket' && usersOf(config, it.ticket).has(id)))

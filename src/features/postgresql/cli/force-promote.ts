@@ -16,6 +16,7 @@ import { recordAttribute, recordText } from '../model/commits.ts';
 import { dataStatusAttribute, LATEST, SYNCHRONOUS } from '../model/data-status.ts';
 import { type GuardedDatabase, guardedDatabases, nodesWith } from '../model/promotion-guard.ts';
 import { noPromotion } from '../problems.ts';
+import { databaseNamed, forceCopy } from './choose-data.ts';
 
 const WAIT_MS = 180_000;
 /** The score that the agent gives to the winner of its own election. */
@@ -24,18 +25,47 @@ const WINNER_SCORE = '1000';
 export default class ResourceForcePromote extends ClusterCommand {
   static override summary = 'Promote a PostgreSQL replica that may lack commits.';
   static override description =
-    'For the agent ocf:heartbeat:pgsql, when the nodes with all confirmed commits are gone for good. Promotes the running replica with the most WAL. Commits that it lacks are lost.';
-  static override examples: string[] = ['resource force-promote postgres'];
-  static override args: ArgInput<{ resource: string }> = {
+    'For when the nodes with all confirmed commits are gone for good: commits that the promoted copy lacks are lost. It also chooses the data of a new database if several nodes have some. For the agent ocf:heartbeat:pgsql it takes no node, and promotes the running replica with the most WAL.';
+  static override examples: string[] = [
+    'resource force-promote db bravo',
+    'resource force-promote postgres',
+  ];
+  static override args: ArgInput<{ resource: string; node: string | undefined }> = {
     resource: string({ description: 'resource or clone', required: true }),
+    node: string({ description: 'node to promote; by default the only running one with data' }),
   };
   static override flags: FlagInput<{ yes: boolean }> = { yes: yesFlag() };
 
   async run(): Promise<{ readonly resource: string; readonly node: NodeId }> {
     const { args, flags } = await this.parse(ResourceForcePromote);
-    stranded(await this.client.status(), args.resource);
+    const status = await this.client.status();
+    const database = databaseNamed(status, args.resource);
+    if (database !== undefined) {
+      const node = await forceCopy(this.client, status, database, {
+        node: args.node,
+        yes: flags.yes,
+      });
+      this.log(`${database.name} is promoted on ${node}`);
+      return { resource: database.name, node };
+    }
+    stranded(status, args.resource);
+    if (args.node !== undefined) {
+      const message =
+        'with ocf:heartbeat:pgsql the replica with the most WAL is promoted: name no node';
+      throw new UserError(
+        'bad-request',
+        message,
+        `holdfast resource force-promote ${args.resource}`,
+      );
+    }
     await confirm(`confirmed commits of ${args.resource} may be lost`, args.resource, flags.yes);
-    const database = stranded(await this.client.status(), args.resource);
+    return this.#throughAgent(args.resource);
+  }
+
+  async #throughAgent(
+    asked: string,
+  ): Promise<{ readonly resource: string; readonly node: NodeId }> {
+    const database = stranded(await this.client.status(), asked);
     const { resource, replicas } = database;
     const record = recordText({ ...database, caughtUp: undefined });
     await this.#keep(undefined, recordAttribute(resource), record);

@@ -1,29 +1,37 @@
 import { existsSync } from 'node:fs';
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
+import { agentName } from '../../../model/agents/agent-spec.ts';
 import { primitiveOf, resourceId } from '../../../model/ids.ts';
 import { parametersOn } from '../../../model/resources/resource-settings.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { works } from '../../../model/status.ts';
 import { safeText } from '../../../screen/safe-text.ts';
+import type { DatabaseReport } from '../model/database-report.ts';
 import { pgsqlCopy } from '../model/pgsql-agent.ts';
+import { databaseNamed, replaceCopy } from './choose-data.ts';
 import { replaceData } from './replace-data.ts';
 
 interface Reinitialized {
-  /** Each with the directory in which its former data is kept. */
-  readonly copies: readonly { readonly resource: string; readonly formerData: string }[];
+  readonly copies: readonly (
+    | { readonly resource: string; readonly node: string }
+    /** Of `ocf:heartbeat:pgsql`, with the directory in which its previous data is kept. */
+    | { readonly resource: string; readonly formerData: string }
+  )[];
 }
 
 export default class ResourceReinit extends ClusterCommand {
-  static override summary = 'Make a former PostgreSQL primary on this node a replica.';
+  static override summary = 'Replace a copy of PostgreSQL with the data of the primary.';
   static override description =
-    'For the agent ocf:heartbeat:pgsql, as root. Copies the data of the present primary with pg_basebackup, removes PGSQL.lock, and lets the cluster start the copy. The former data is kept beside the new one, so the disk needs room for both.';
-  static override examples: string[] = ['resource reinit postgres'];
-  static override args: ArgInput<{ resource: string | undefined }> = {
+    'Copies the primary with pg_basebackup, and waits for the result. The previous data is kept beside the new, such as main.before-TIME, so the disk needs room for both. For the agent ocf:heartbeat:pgsql, run it as root on the node of the copy; it also removes PGSQL.lock.';
+  static override examples: string[] = ['resource reinit db charlie', 'resource reinit postgres'];
+  static override args: ArgInput<{ resource: string | undefined; node: string | undefined }> = {
     resource: string({ description: 'resource or clone; by default all that are locked here' }),
+    node: string({ description: 'node of the copy; by default this one' }),
   };
 
   async run(): Promise<Reinitialized> {
@@ -32,11 +40,46 @@ export default class ResourceReinit extends ClusterCommand {
     if (args.resource !== undefined) {
       checkKnown('resource', args.resource, resourceNames(status.resources));
     }
+    const { resource, node = status.self } = args;
+    const database = databaseNamed(status, resource ?? '');
+    const blocked = status.databases?.filter(({ copies }) =>
+      copies.some((it) => it.node === node && it.state === 'blocked'),
+    );
+    if (database !== undefined) return this.#throughCluster(status, [database], node);
+    const hasAgent = allPrimitives(status).some(
+      ({ agent }) => agentName(agent) === 'ocf:heartbeat:pgsql',
+    );
+    if (resource === undefined && blocked && !hasAgent)
+      return this.#throughCluster(status, blocked, node);
+    if (node !== status.self) {
+      const message = `only for the agent postgresql can another node be named: run this on ${node}`;
+      throw new UserError('bad-request', message);
+    }
+    return this.#onThisHost(status, resource);
+  }
+
+  async #throughCluster(
+    status: StatusReport,
+    databases: readonly DatabaseReport[],
+    node: string,
+  ): Promise<Reinitialized> {
+    if (databases.length === 0) this.log(`unchanged: no database on ${node} is blocked`);
+    for (const database of databases) {
+      await replaceCopy(this.client, status, database, node);
+      this.log(`${database.name} on ${node} has a new copy of the primary`);
+      this.log(
+        'the previous data is beside it, in a directory such as main.before-TIME; remove it when you no longer need it',
+      );
+    }
+    return { copies: databases.map(({ name }) => ({ resource: name, node })) };
+  }
+
+  async #onThisHost(status: StatusReport, name: string | undefined): Promise<Reinitialized> {
     if (process.geteuid?.() !== 0) {
       throw new UserError('denied', 'only root can replace the data', 'run this with sudo');
     }
     const { config } = await this.client.config();
-    const named = resourceById(config, resourceId(args.resource ?? ''));
+    const named = resourceById(config, resourceId(name ?? ''));
     const primitives = named === undefined ? allPrimitives(config) : primitivesOf(named);
     const { self: node, facts } = status;
     const attributes = {
@@ -49,7 +92,7 @@ export default class ResourceReinit extends ClusterCommand {
       return copy === undefined ? [] : [{ resource: primitive.id, copy }];
     });
     if (databases.length === 0) {
-      const what = args.resource === undefined ? 'no resource is' : `${args.resource} is not`;
+      const what = name === undefined ? 'no resource is' : `${name} is not`;
       const message = `${what} a replicated PostgreSQL (ocf:heartbeat:pgsql with rep_mode)`;
       throw new UserError('bad-request', message, 'holdfast resource list');
     }

@@ -57,11 +57,10 @@ export function databaseParts(database: DatabaseConfig, body: Plain): DatabasePa
   };
 }
 
-/** The names of its primitives and rules. */
-export function partNames(database: DatabaseConfig): readonly string[] {
-  const { resources, rules } = databaseParts(database, {});
-  const ids = rules.flatMap((rule) => Object.values(rule).map((body) => Object(body).id));
-  return [...Object.keys(resources), ...ids];
+export function ruleNamesOf(database: DatabaseConfig): readonly string[] {
+  return databaseParts(database, {}).rules.flatMap((rule) =>
+    Object.values(rule).map((body) => Object(body).id),
+  );
 }
 
 function withTimeout(operation: unknown = {}): unknown {

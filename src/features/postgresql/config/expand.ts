@@ -3,8 +3,8 @@ import { entriesOf, fieldOf, isRecord } from '../../../model/config-file/fields.
 import type { Place } from '../../../model/config-file/findings.ts';
 import type { Plain } from '../../../model/config-file/plain.ts';
 import { isName } from '../../../model/ids.ts';
-import type { DatabaseConfig } from '../model/database.ts';
-import { databaseParts, partNames } from './database-parts.ts';
+import { type DatabaseConfig, partsOfDatabase } from '../model/database.ts';
+import { databaseParts, ruleNamesOf } from './database-parts.ts';
 import { readDatabase } from './read-database.ts';
 
 /** The keys of other resources that a database cannot have, with the reasons. */
@@ -63,6 +63,10 @@ function acceptedKeys(body: Plain, place: Place): Plain {
   for (const key of refused) {
     place.in(key).addKey(`postgresql cannot have \`${key}\`: ${refusedKeys[key]}`, 'remove it');
   }
+  if (body['on-lease-lost'] === 'demote')
+    place
+      .in('on-lease-lost')
+      .add('postgresql cannot be demoted without a lease', 'use pause or stop');
   return Object.fromEntries(
     Object.entries(body).filter(([key]) => key !== 'with' && !refused.includes(key)),
   );
@@ -87,13 +91,12 @@ function refuseOtherUses(file: Plain, root: Place): void {
 type Obstacle = readonly [place: Place, message: string, hint: string];
 
 function takenNames(file: Plain, database: DatabaseConfig, root: Place): readonly Obstacle[] {
-  const [{ name }, parts] = [database, partNames(database)];
-  const long = parts.find((part) => !isName(part));
+  const [{ name }, primitives] = [database, partsOfDatabase(database)];
+  const long = [...primitives, ...ruleNamesOf(database)].find((part) => !isName(part));
   if (long !== undefined) {
     const message = `is too long for the name of its part ${long}`;
     return [[root.in('resources', name), message, 'use a shorter name']];
   }
-  const primitives = Object.keys(databaseParts(database, {}).resources);
   return sections.flatMap((section) =>
     [...primitives, ...(section === 'clones' ? [name] : [])]
       .filter((part) => fieldOf(file[section], part) !== undefined)
@@ -106,7 +109,7 @@ function takenNames(file: Plain, database: DatabaseConfig, root: Place): readonl
 
 function holders(file: Plain, database: DatabaseConfig, root: Place): readonly Obstacle[] {
   const { name } = database;
-  const names: readonly unknown[] = [name, ...partNames(database)];
+  const names: readonly unknown[] = [name, ...partsOfDatabase(database)];
   const message = `the database ${name} places its copies and addresses itself, and cannot be part of something else`;
   const hint = `a rule keeps a resource with the primary: together: { dependent: NAME, with: promoted ${name} }`;
   return Object.entries({ groups: 'members', clones: 'of', bundles: 'of' }).flatMap(

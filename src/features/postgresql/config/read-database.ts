@@ -28,6 +28,8 @@ export function readDatabase(value: unknown, place: Place): DatabaseConfig {
   const [address, readers] = ['address', 'readers'].map((key) =>
     valid(key, hasPrefix, 'an IP address with a prefix length, such as 192.0.2.150/24'),
   );
+  if (readers !== undefined && readers.split('/')[0] === address?.split('/')[0])
+    at.in('readers').add('must differ from `address`');
   const cluster = valid(
     'cluster',
     (text) => /^\d+\/\w+$/.test(text),

@@ -1,9 +1,12 @@
+import { canonicalJson } from '../../../base/canonical-json.ts';
+import { textHash } from '../../../base/text-hash.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
-import { type DatabaseConfig, databaseOf } from './database.ts';
+import { type DatabaseConfig, databaseOf, partsOfDatabase } from './database.ts';
 import {
   type Around,
+  copyOn,
   hostsOf,
   type Impasse,
   isJoined,
@@ -15,6 +18,10 @@ import type { CopyState, ReplicaSet } from './replicas/replica-set.ts';
 
 /** A database in the status report. */
 export interface DatabaseReport extends Pick<DatabaseConfig, 'name' | 'withoutReplica'> {
+  /** The primitives that it consists of. */
+  readonly parts: readonly ResourceId[];
+  /** It changes with `settings`. */
+  readonly settingsId: number;
   readonly primary?: NodeId | undefined;
   /** Why it has no primary, if that is because of its data. */
   readonly impasse?: Impasse | undefined;
@@ -25,6 +32,10 @@ export interface CopyRow {
   readonly node: NodeId;
   readonly role: 'primary' | 'replica';
   readonly state: CopyState | 'unknown';
+  /** The cluster has started it, and it has neither failed nor been stopped by hand. */
+  readonly isStarted: boolean;
+  /** It has more than the empty database of its package. */
+  readonly hasData: boolean;
   /** It is one of the replicas that commits wait for, and can replace the primary. */
   readonly isSynchronous: boolean;
   readonly lagBytes?: number | undefined;
@@ -48,12 +59,18 @@ export function databaseReports(
     const [primary, prospect] = [servingNode(set, around), prospectOf(set, around)];
     return {
       name: database.name,
+      parts: partsOfDatabase(database),
+      settingsId: settingsIdOf(database),
       withoutReplica: database.withoutReplica,
       primary,
       impasse: primary !== undefined || prospect.kind === 'open' ? undefined : prospect,
       copies: hostsOf(around).map((node) => rowOf(database, set, node, around)),
     };
   });
+}
+
+export function settingsIdOf({ settings }: DatabaseConfig): number {
+  return textHash(canonicalJson(settings));
 }
 
 function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: Around): CopyRow {
@@ -68,8 +85,11 @@ function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: 
         (server.limits[name] ?? 0) < least ? name : [],
       ),
     ];
+  const copy = copyOn(set, node, around);
   return {
     node,
+    isStarted: copy !== undefined && !copy.degraded?.isStoppedByHand,
+    hasData: own?.data === 'some' || own?.counts === true,
     role: node === primary ? 'primary' : 'replica',
     state: own?.state ?? 'unknown',
     isSynchronous: node !== primary && set.members.includes(node) && set.wanted.includes(node),

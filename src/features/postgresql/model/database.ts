@@ -41,6 +41,19 @@ export function databaseOf(
   return config?.databases?.find((it) => partId(it, 'server') === server);
 }
 
+/** The database of which a primitive is the server or an address. */
+export function databaseWithPart(
+  { databases }: Pick<ClusterConfig, 'databases'>,
+  resource: string,
+): DatabaseConfig | undefined {
+  return databases?.find((it) => partsOfDatabase(it).some((id) => id === resource));
+}
+
+export function partsOfDatabase(database: DatabaseConfig): readonly ResourceId[] {
+  const addresses = (['address', 'readers'] as const).filter((it) => database[it] !== undefined);
+  return (['server', ...addresses] as const).map((part) => partId(database, part));
+}
+
 /** The name in the file of the database with these servers. */
 export function databaseName(server: ResourceId): ResourceId {
   return resourceId(server.replace(/-server$/, ''));

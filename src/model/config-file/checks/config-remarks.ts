@@ -4,7 +4,7 @@ import type { ClusterConfig } from '../../config.ts';
 import { allPrimitives } from '../../resources/resources.ts';
 import type { ConfigProblem } from '../config-problem.ts';
 import { droppedMarks } from '../dropped-marks.ts';
-import { featureConfigs } from '../feature-config.ts';
+import { featureConfigs, writtenPath } from '../feature-config.ts';
 import { Findings } from '../findings.ts';
 import { pastedSigns } from '../pasted-text.ts';
 import type { LateProblem } from '../problem-at.ts';
@@ -22,7 +22,7 @@ export function configRemarks(
 ): readonly ConfigProblem[] {
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const findings = new Findings(document, lines, file);
+  const findings = new Findings(document, lines, file, writtenPath);
   for (const { offset, message, hint } of [...pastedSigns(text, document), ...droppedMarks(text)]) {
     findings.addAt(offset, [], message, hint);
   }

@@ -3,7 +3,7 @@ import { resourceId } from '../../ids.ts';
 import { settingsOf } from '../../resources/resource-settings.ts';
 import { resourceById } from '../../resources/resources.ts';
 import { plainWord } from '../declared-settings.ts';
-import { featureConfigs, namedKeys, resourceLikeKeys } from '../feature-config.ts';
+import { compounds, featureConfigs, namedKeys, resourceLikeKeys } from '../feature-config.ts';
 import { isRecord } from '../fields.ts';
 import { readConfig } from '../read-config.ts';
 import { editText, removeAt, setAt, setSwitch } from './edit-text.ts';
@@ -112,7 +112,8 @@ function removeResource(document: Document, name: string, removed: Set<string>):
   removed.add(name);
   const parts = section === 'groups' ? membersOf(document, name) : cloned(document, section, name);
   const made =
-    namedKeys.find(({ key }) => key === section)?.consistsOf?.parts(document, name) ?? [];
+    namedKeys.find(({ key }) => key === section)?.consistsOf?.parts(document, name) ??
+    compounds.flatMap((it) => it.parts(document, name));
   removeAt(document, [section, name]);
   for (const part of parts) removeResource(document, part, removed);
   for (const holder of ['clones', 'bundles'] as const) {

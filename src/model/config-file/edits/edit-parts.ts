@@ -70,7 +70,8 @@ export function changeSettings(
   settings: readonly Setting[],
 ): string {
   return editText(text, (document) => {
-    for (const { path, value } of settings) {
+    for (const { path: typed, value } of settings) {
+      const path = nestedPath(document, place, typed);
       const hasShort = place.length === 2 && value !== undefined;
       change(
         document,
@@ -79,6 +80,17 @@ export function changeSettings(
       );
     }
   });
+}
+
+/** `with.settings.jit` is a key of the map `settings` if the file has that map. */
+function nestedPath(
+  document: Document,
+  place: readonly string[],
+  path: readonly string[],
+): readonly string[] {
+  const [, map, key] = /^(.+?)\.(.+)$/.exec(path[1] ?? '') ?? [];
+  if (path[0] !== 'with' || !map || !key || document.hasIn([...place, ...path])) return path;
+  return isMap(document.getIn([...place, 'with', map], true)) ? ['with', map, key] : path;
 }
 
 /** The maps of a resource that have a short form, each with the key that it stands for. */

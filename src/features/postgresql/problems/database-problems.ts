@@ -1,0 +1,113 @@
+import type { StatusReport } from '../../../api/requests.ts';
+import { isOutdated } from '../../../api/seen-status.ts';
+import { problem, type StatusProblem } from '../../../api/status-problem.ts';
+import { instanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
+import { listText } from '../../../model/reason-text.ts';
+import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
+import { impasseProblem } from './impasse-problems.ts';
+
+/** The databases of which this node knows the present state. */
+export function currentDatabases(status: StatusReport): readonly DatabaseReport[] {
+  const { databases = [], facts } = status;
+  return databases.length === 0 || facts.disarmed !== undefined || isOutdated(status)
+    ? []
+    : databases;
+}
+
+export function databaseProblems(
+  database: DatabaseReport,
+  status: StatusReport,
+): readonly StatusProblem[] {
+  return [
+    impasseProblem(database, status) ?? primaryProblem(database, status) ?? [],
+    ...database.copies.map((copy) => (copy.isStarted ? (copyProblem(database, copy) ?? []) : [])),
+    ...differenceProblems(database),
+    restartProblem(database) ?? [],
+  ].flat();
+}
+
+function primaryProblem(database: DatabaseReport, status: StatusReport): StatusProblem | undefined {
+  const { name, copies, withoutReplica } = database;
+  const primary = copies.find(({ role, isStarted }) => role === 'primary' && isStarted);
+  if (primary === undefined) return undefined;
+  if (primary.state !== 'primary') {
+    const is =
+      primary.state === 'stopped' || primary.state === 'starting' ? primary.state : 'not a primary';
+    const text = `${name} accepts no writes: it is promoted on ${primary.node}, but the server there is ${is}`;
+    return problem('critical', 'primary-down', name, text, logsOf(database));
+  }
+  if (copies.some(({ state, isSynchronous }) => isSynchronous && state === 'streaming'))
+    return undefined;
+  const resting = copies.find(({ node }) => node !== primary.node && status.nodes[node]?.standby);
+  const online = resting && `holdfast node online ${resting.node}`;
+  if (withoutReplica === 'continue') {
+    const text = `${name} has no replica: new commits are only on ${primary.node}, and it cannot fail over`;
+    return problem('warning', 'no-replica', name, text, online);
+  }
+  const text = `commits of ${name} are blocked until it has a replica (without-replica: wait)`;
+  const alone = `if one copy is enough for now: holdfast resource set ${name} with.without-replica=continue`;
+  return problem('critical', 'no-replica', name, text, online ?? alone);
+}
+
+/** What keeps a copy from its next step. */
+export function copyProblem(
+  database: DatabaseReport,
+  { node, state, trouble, isOutdated }: CopyRow,
+): StatusProblem | undefined {
+  const { name } = database;
+  if (state === 'blocked') {
+    const text = `${name} on ${node} cannot become a replica: ${trouble}. A new copy keeps its present data in a directory beside it`;
+    return problem(
+      'warning',
+      'copy-blocked',
+      name,
+      text,
+      `holdfast resource reinit ${name} ${node}`,
+    );
+  }
+  if (trouble === undefined) return undefined;
+  const text = `${name} on ${node}${isOutdated ? ' has not applied its settings' : ''}: ${trouble}`;
+  return problem('warning', 'copy-trouble', name, text, logsOf(database));
+}
+
+/** While new settings go from copy to copy, the copies differ on purpose. */
+function differenceProblems({ name, primary, copies }: DatabaseReport): readonly StatusProblem[] {
+  if (copies.some((it) => it.isOutdated)) return [];
+  return copies
+    .filter(({ differences }) => differences.length > 0)
+    .map(({ node, differences }) => {
+      const text = `${name} on ${node} differs from the primary on ${primary} in ${listText(differences)}, so clients may fail after a failover. Make them equal on both nodes`;
+      return problem('warning', 'replica-differs', name, text);
+    });
+}
+
+function restartProblem({ name, copies }: DatabaseReport): StatusProblem | undefined {
+  const due = copies.filter((it) => it.pendingRestart.length > 0 && !it.isOutdated);
+  if (due.length === 0) return undefined;
+  const settings = [...new Set(due.flatMap(({ pendingRestart }) => pendingRestart))];
+  const text = `${name} needs a restart on ${listText(due.map(({ node }) => node))} to apply ${listText(settings)}`;
+  return problem('warning', 'restart-pending', name, text, `holdfast resource restart ${name}`);
+}
+
+function logsOf({ name }: DatabaseReport): string {
+  return `holdfast logs --resource=${name}`;
+}
+
+/** Whether a general problem only repeats one of a database, or proposes a command that its parts refuse. */
+export function isReplaced({ code, about = '' }: StatusProblem, status: StatusReport): boolean {
+  return (status.databases ?? []).some((database) => {
+    const isPart = database.parts.includes(primitiveOf(instanceId(about)));
+    if (code === 'resource-stopped' || code === 'resource-unmanaged') return isPart;
+    if ((!isPart && about !== database.name) || currentDatabases(status).length === 0) return false;
+    if (
+      code === 'not-promoted' ||
+      (code === 'resource-not-running' && isExclusive(instanceId(about)))
+    )
+      return impasseProblem(database, status) !== undefined;
+    if (code !== 'resource-unfit') return false;
+    const node = status.facts.instances.find((it) => it.instance === about && it.unfit)?.node;
+    return database.copies.some(
+      (it) => it.node === node && it.isStarted && copyProblem(database, it),
+    );
+  });
+}
