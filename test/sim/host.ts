@@ -666,6 +666,7 @@ export class Host {
       now: () => this.#world.queue.now,
       quality: () => this.quality,
       outlets: {
+        ports: this.ports,
         done: (operation, result) => agent().deliver({ kind: 'operation-done', operation, result }),
         ended: (instance, detail, certain = this.#prng.chance(0.7)) =>
           agent().deliver({ kind: 'ended', instance, detail, certain }),

@@ -45,7 +45,8 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --protection  what take-overs need: time, or fence devices; keep: a lost lease stops nothing;
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
-  --features  storms whose users have exactly these features: ${featureNames.join(', ')}
+  --features  storms whose users have exactly these features: ${featureNames.join(', ')};
+             or databases alone: a replicated database under a writer
   --without  the features that each seed draws, but not these
   --updates  storms that have the feature updates, beside those that they draw
   --story    print the faults, commands, starts and stops of each seed that fails
@@ -141,6 +142,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
 
 function featuresOf(text: string | undefined): readonly Feature[] | undefined {
   if (text === 'none') return [];
+  if (text === 'databases') return [text];
   return text?.split(',').map((name) => {
     const feature = featureNames.find((it) => it === name.trim());
     if (feature === undefined) throw new RangeError(`no feature is called "${name}"`);

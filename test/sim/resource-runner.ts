@@ -12,6 +12,7 @@ import { familyOf, handleOf, serviceOf } from './definitions.ts';
 import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
+import type { HostPorts } from './simulated-feature.ts';
 import { DIES_AFTER_MS, flawOf, versionOf, WRONG_SECRET } from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
@@ -26,12 +27,16 @@ const RESTORE_REPORT_MS = 250;
 /** Longer than a decision of the leader, so that an update which does not wait for it is noticed. */
 const PREPARATION_MS = 150;
 
+/** An operation that waits for a port asks again after this time. */
+const HELD_MS = 20;
+
 const brokenVersion = { exitCode: 1, reason: 'this version is broken' };
 
 /** On the first link. */
 const FLOATING_DEVICE = 'net0';
 
 export interface RunnerOutlets {
+  readonly ports?: Pick<HostPorts, 'holdsBack' | 'operates'>;
   done(operation: number, result: OperationResult): void;
   /** `isCertain`: false asks for a monitor; undefined: the host draws. */
   ended(instance: InstanceId, detail: string, isCertain?: boolean): void;
@@ -309,6 +314,8 @@ export class ResourceRunner {
     this.#inGate(operation, script.effectAtMs, () => {
       // Killed before it did anything.
       if (this.#alive ? !this.#running.has(operation.id) : this.#isSucceeded()) return;
+      if (this.#outlets.ports?.holdsBack(operation))
+        return this.#command(operation, { ...script, effectAtMs: HELD_MS, durationMs: HELD_MS });
       const exitCode = this.#effect(operation, script);
       if (exitCode === undefined) {
         this.#finish(operation.id, 'refused', 1, 'the gate is shut');
@@ -330,6 +337,7 @@ export class ResourceRunner {
     if (gate !== undefined && !this.#world.kernel(this.#host).isOpen(gate)) return undefined;
     const acts = outcome !== 'fail' && outcome !== 'lie';
     const error = outcome === 'fail' || outcome === 'fail-late';
+    if (acts) this.#outlets.ports?.operates(operation);
     if (!error) this.#tie(operation, instance);
     switch (action) {
       case 'start':

@@ -23,6 +23,7 @@ import { TakeoverChecker } from './checkers/takeover-checker.ts';
 import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
 import { ClockDrill } from './clock-drill.ts';
+import { runDatabases } from './databases/run-databases.ts';
 import {
   drawOutbreak,
   drawPlan,
@@ -159,6 +160,8 @@ const SAMPLE = 7;
 
 /** One run: start, random faults from the seed (safety), then recovery without faults (liveness). */
 export function runSeed(options: RunOptions): RunResult {
+  if (options.features !== 'drawn' && options.features?.includes('databases'))
+    return runDatabases(options);
   return new Run(options).result();
 }
 

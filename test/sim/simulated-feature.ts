@@ -4,6 +4,7 @@ import { assert } from '../../src/base/assert.ts';
 import { sortedTexts } from '../../src/base/order.ts';
 import type { ClusterConfig } from '../../src/model/config.ts';
 import type { NodeId } from '../../src/model/ids.ts';
+import type { Operation } from '../../src/model/operation.ts';
 import { type CalledPort, type PortCall, performCall } from '../../src/model/port-protocol.ts';
 import type { AgentProcess } from './agent-process.ts';
 import type { Surroundings } from './host.ts';
@@ -24,6 +25,10 @@ export interface SimulatedFeature {
 
 /** A port takes its random numbers from a stream of its own (`forkPrng`), so that it changes no other draw. */
 export interface SimulatedPort<Call = unknown> extends CalledPort<Call> {
+  /** Whether an operation on a resource has to wait for the port. */
+  holdsBack?(operation: Operation): boolean;
+  /** An operation is about to take effect. */
+  operates?(operation: Operation): void;
   poweredOff?(): void;
   /** The faults of the run are over. */
   settle?(): void;
@@ -60,6 +65,14 @@ export class HostPorts {
 
   perform(effect: PortCall): void {
     performCall(this.#ports, effect);
+  }
+
+  holdsBack(operation: Operation): boolean {
+    return this.#ports.some((port) => port.holdsBack?.(operation));
+  }
+
+  operates(operation: Operation): void {
+    for (const port of this.#ports) port.operates?.(operation);
   }
 
   poweredOff(): void {

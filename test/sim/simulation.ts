@@ -177,6 +177,13 @@ export class Simulation {
     host.powerOff();
   }
 
+  /** Switches a retired host on, because it has become a node. */
+  enlist(host: Host): void {
+    this.#retired.delete(host);
+    host.isKeptOff = false;
+    host.powerOn();
+  }
+
   observe(observer: Observer): void {
     this.#observers.push(observer);
   }

@@ -563,5 +563,6 @@ export class World implements WorldView {
 
 /** The control group of a resource that runs as its own unit, outside the group of the gate. */
 export function controlGroupOf(agent: AgentSpec): string | undefined {
+  if (agent.kind === 'postgresql') return 'unit:postgresql.service';
   return agent.kind === 'systemd' ? `unit:${agent.unit}` : undefined;
 }

@@ -106,6 +106,7 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
     'recover',
     'switch',
   ],
+  'databases/database-faults.ts draws it': ['choose-data'],
   'backups are not simulated': ['restore-section'],
   'the simulated hosts do not check registered programs': ['services.status', 'services.verdict'],
   'the sites of a run are joined once, without TLS': [

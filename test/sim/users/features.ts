@@ -30,7 +30,8 @@ export const featureNames = [
   'mistakes',
 ] as const;
 
-export type Feature = (typeof featureNames)[number];
+/** No seed draws `databases`, which has a cluster and users of its own. */
+export type Feature = (typeof featureNames)[number] | 'databases';
 
 export interface FeatureWishes {
   /** The features of the users in a storm; `drawn`: as the seed draws. Undefined: none. */
