@@ -87,7 +87,7 @@ export class GuardPlan {
     });
     const names = new Set([...promoted.map(({ instance }) => instance), ...changing]);
     return sortedTexts(names).flatMap((instance): readonly GuardEntry[] => {
-      if (isExclusive(instance)) return [];
+      if (isExclusive(instance) || isUnitWithRoles(instance, { state, self })) return [];
       const entry = { instance, controlGroups: [`cells:${instance}`] };
       // During a change its role is unknown, so it is stopped with the gate.
       const demotes = !changing.has(instance) && workOf(state, instance, self)?.isOnlyDemoted;
@@ -118,11 +118,18 @@ function heldInstances({ state, self }: Here): readonly InstanceId[] {
   return [...new Set([...owned, ...starting].map(({ instance }) => instance))];
 }
 
+/** A copy of a promotable clone needs the lease in each role, and a unit is outside the gate's control group. */
+function isUnitWithRoles(instance: InstanceId, { state, self }: Here): boolean {
+  const agent = state.definition(instance, self)?.agent;
+  if (agent === undefined || unitOf(agent) === undefined) return false;
+  return (workOf(state, instance, self)?.shape?.promoted ?? 0) > 0;
+}
+
 /** Systemd units, and everything that cannot be stopped at all. */
 function unitEntries(here: Here): readonly GuardEntry[] {
   const { state, self } = here;
   return heldInstances(here)
-    .filter(isExclusive)
+    .filter((instance) => isExclusive(instance) || isUnitWithRoles(instance, here))
     .flatMap((instance) => {
       const definition = state.definition(instance, self);
       const outlives = definition !== undefined && beyondLeaseIn(state, definition) !== undefined;
