@@ -23,6 +23,8 @@ export class Candidacy {
   #givenBack: number | undefined;
   /** The election in which this node has once made way for a copy with more data. */
   #yieldedIn: number | undefined;
+  /** The election in which it has run out of time, until the log says so. */
+  #lateIn: number | undefined;
 
   /** An order waits for its term. */
   veto({ order, set }: View): Veto | undefined {
@@ -40,17 +42,21 @@ export class Candidacy {
   /** Call it at each change of the view, and regularly during an election. */
   review(view: View, now: Instant): void {
     const { order, set, self } = view;
-    if (order?.action !== 'promote' || set.election === undefined) return;
+    if (set.election?.late?.at(-1) === self) this.#lateIn = undefined;
+    if (order === undefined || !this.#isCandidate(view) || set.election === undefined) return;
     if (this.#order?.id !== order.id) this.#order = { id: order.id, since: now };
     const { kind, nodes } = prospectOf(set, view);
     const isLate = msBetween(this.#order.since, now) > ORDER_MS;
+    if (isLate) this.#lateIn = set.version;
     if (isLate || kind !== 'open' || !nodes.includes(self)) this.#givenBack = order.id;
   }
 
   move(view: View, look: Look): Move {
     const { set, self, order } = view;
     const { version } = set;
-    const isCandidate = order?.action === 'promote' && !this.isGivenBack(order.id);
+    if (this.#lateIn === version)
+      return { step: { kind: 'look' }, change: { kind: 'late', version } };
+    const isCandidate = order !== undefined && this.#isCandidate(view);
     const lineage = look.strayedAt === undefined ? lineageIn(view, look) : undefined;
     if (lineage === undefined) {
       const founds = isCandidate && (set.origin === undefined || set.forced === self);
@@ -90,6 +96,12 @@ export class Candidacy {
     if (this.#yieldedIn === version) return { step: fetch ?? step };
     [this.#yieldedIn, this.#givenBack] = [version, order.id];
     return { step };
+  }
+
+  /** An order that waits for others may still become void. */
+  #isCandidate({ order, status }: View): boolean {
+    if (order?.action !== 'promote' || this.isGivenBack(order.id)) return false;
+    return !status.orders.some(({ id }) => order.after?.includes(id));
   }
 }
 

@@ -106,8 +106,7 @@ export class Keeper {
       } as const;
       if (!isGranted) return isAdopted ? { ...idle, change } : idle;
     }
-    const isFounder =
-      set.primary?.node === self && set.lineage.length === 1 && set.members.length === 1;
+    const isFounder = set.primary?.node === self && set.origin?.isPending;
     if (isFounder && set.origin && lineage === undefined && look.identity === set.origin.identity)
       return { step: { kind: 'found', label: { set: set.origin.id, lineage: set.lineage } } };
     if (set.election !== undefined) return this.#candidacy.move(view, look);
@@ -134,7 +133,8 @@ export class Keeper {
       look.server === 'primary'
         ? isOrdered || isPromoted
         : look.server === 'replica' && isOrdered && isAtStart;
-    if (!may || origin === undefined || lineageIn(view, look) === undefined) return idle;
+    if (!may || origin === undefined || origin.isPending || lineageIn(view, look) === undefined)
+      return idle;
     const isAlone = wanted.length === 1 && database.withoutReplica === 'continue';
     const step: Step = {
       kind: 'lead',

@@ -53,6 +53,10 @@ function changed(
       return election
         ? { ...set, election: { ...election, seals: { ...election.seals, [node]: change.tip } } }
         : set;
+    case 'late': {
+      const late = [...(election?.late ?? []).filter((it) => it !== node), node];
+      return election ? { ...set, election: { ...election, late } } : set;
+    }
     case 'claim':
       return claimed(state, set, node, change);
     case 'regroup': {
@@ -84,9 +88,12 @@ function reported(state: State, set: ReplicaSet, node: NodeId, report: CopyRepor
       node,
       way,
     });
+  const isFounded = report.counts && set.primary?.node === node;
   const replaced = set.replaced?.filter((it) => it !== node || report.data !== 'none');
   return {
     ...set,
+    ...(set.origin &&
+      isFounded && { origin: { id: set.origin.id, identity: set.origin.identity } }),
     copies: { ...set.copies, [node]: report },
     replaced: replaced?.length ? replaced : undefined,
   };
@@ -115,7 +122,7 @@ function claimed(
       set.origin === undefined ? kind === 'open' && nodes.includes(node) : set.forced === node;
     if (identity === undefined || !mayFound) return set;
     const first = granted(set, { primary, lineage: [], position: 0, isForced: true }, index);
-    return { ...first, origin: { id: `${lastMs}-${index}`, identity } };
+    return { ...first, origin: { id: `${lastMs}-${index}`, identity, isPending: true } };
   }
   const isForced = isByHand || set.forced === node;
   if (!isForced && !(set.members.includes(node) && wins(set, node, tipOf(lineage, position))))

@@ -5,7 +5,7 @@ import { type NodeId, primitiveOf } from '../../../../model/ids.ts';
 import { type ClusterStatus, type InstanceStatus, works } from '../../../../model/status.ts';
 import { compareTips, kinship, type Lineage, type Tip } from './lineage.ts';
 import type { ReplicaSet } from './replica-set.ts';
-import { sealsNeeded } from './rule.ts';
+import { areEnough } from './rule.ts';
 
 export interface Around {
   readonly config: Pick<ClusterConfig, 'nodes'>;
@@ -35,9 +35,12 @@ export function prospectOf(set: ReplicaSet, around: Around): Prospect {
     const own = sealOf(node);
     const tip = own && (sourceFor(set, own, sources)?.tip ?? own);
     const votes = voters.filter((it) => !tip || compareTips(sealOf(it) ?? tip, tip) <= 0);
-    return votes.length >= sealsNeeded(set);
+    return areEnough(set, votes);
   });
-  if (nodes.length > 0) return { kind: 'open', nodes };
+  // Those that were too slow take turns, so that a preferred copy cannot keep all others from the role.
+  const turnOf = (node: NodeId): number => set.election?.late?.indexOf(node) ?? -1;
+  const turn = Math.min(...nodes.filter((it) => sources.includes(it)).map(turnOf));
+  if (nodes.length > 0) return { kind: 'open', nodes: nodes.filter((it) => turnOf(it) <= turn) };
   return { kind: 'away', nodes: set.members.filter((node) => !sources.includes(node)) };
 }
 

@@ -10,8 +10,8 @@ import type { Lineage, Tip } from './lineage.ts';
 export interface ReplicaSet {
   /** The primitive whose copies are the servers. */
   readonly resource: ResourceId;
-  /** Undefined until the first primary is chosen. `id` is in the labels of the copies, and `identity` in their data. */
-  readonly origin?: { readonly id: string; readonly identity: string } | undefined;
+  /** Undefined until the first primary is chosen. */
+  readonly origin?: Origin | undefined;
   readonly lineage: Lineage;
   /** The holder of the last term, and the order that promoted it. */
   readonly primary?: { readonly node: NodeId; readonly order: number } | undefined;
@@ -30,10 +30,20 @@ export interface ReplicaSet {
   readonly copies: Readonly<Record<string, CopyReport>>;
 }
 
+export interface Origin {
+  /** `id` is in the labels of the copies, and `identity` in their data. */
+  readonly id: string;
+  readonly identity: string;
+  /** The first primary has not reported its label yet. Later, data without a label is never the origin, whatever its identity. */
+  readonly isPending?: true | undefined;
+}
+
 export interface Election {
   readonly sinceMs: number;
   /** These copies accept no more records from earlier primaries. */
   readonly seals: Readonly<Record<string, Tip>>;
+  /** The candidates that have not won in time, the most recent last. */
+  readonly late?: readonly NodeId[] | undefined;
 }
 
 /** `empty`: as its package has created it. `unknown`: it cannot be examined. */
@@ -91,7 +101,7 @@ export type SetChange =
       readonly position: number;
     }
   | { readonly kind: 'regroup'; readonly version: number; readonly wanted: readonly NodeId[] }
-  | { readonly kind: 'settle'; readonly version: number }
+  | { readonly kind: 'settle' | 'late'; readonly version: number }
   /** The decisions of a person. */
   | { readonly kind: 'force' | 'replace' };
 

@@ -2,20 +2,22 @@
 
 import { sortedTexts } from '../../../../base/order.ts';
 import type { NodeId } from '../../../../model/ids.ts';
-import { compareTips, extended, type Lineage, type Tip } from './lineage.ts';
+import { compareTips, extended, type Lineage, type Tip, tipOf } from './lineage.ts';
 import type { ReplicaSet } from './replica-set.ts';
 
-/** Any so many members include one that has a given confirmed commit. */
-export function sealsNeeded({ members }: ReplicaSet): number {
-  return Math.max(1, members.length - 1);
+/** Whether one of these members has any given confirmed commit. The last primary has them all. */
+export function areEnough({ members, primary }: ReplicaSet, voters: readonly NodeId[]): boolean {
+  return (
+    voters.length >= Math.max(1, members.length - 1) || voters.some((it) => it === primary?.node)
+  );
 }
 
 /** D3: enough members are sealed at or before this tip of a sealed candidate. */
 export function wins(set: ReplicaSet, candidate: NodeId, tip: Tip): boolean {
   if (set.election === undefined) return false;
   const seals = { ...set.election.seals, [candidate]: tip };
-  const votes = set.members.flatMap((node) => seals[node] ?? []);
-  return votes.filter((it) => compareTips(it, tip) <= 0).length >= sealsNeeded(set);
+  const voters = set.members.filter((node) => seals[node] && compareTips(seals[node], tip) <= 0);
+  return areEnough(set, voters);
 }
 
 export interface Grant {
@@ -28,8 +30,12 @@ export interface Grant {
 
 /** D4: the members stay, so the first commit of the new term waits for one of them. */
 export function granted(set: ReplicaSet, grant: Grant, index: number): ReplicaSet {
-  const { primary, position: start, isForced } = grant;
-  const members = isForced ? [primary.node] : set.members;
+  const { primary, position: start } = grant;
+  const members = grant.isForced ? [primary.node] : set.members;
+  // A forced term without records leaves the lineage, but other copies still have the commits that it has cut off.
+  const kept = tipOf(grant.lineage, start).term;
+  const isForced = grant.isForced || set.lineage.some((it) => it.isForced && it.term > kept);
+  const replaced = set.replaced?.filter((it) => it !== primary.node);
   return {
     ...set,
     lineage: extended(grant.lineage, { term: index, start, ...(isForced && { isForced }) }),
@@ -39,6 +45,7 @@ export function granted(set: ReplicaSet, grant: Grant, index: number): ReplicaSe
     version: index,
     election: undefined,
     forced: undefined,
+    replaced: replaced?.length ? replaced : undefined,
   };
 }
 
