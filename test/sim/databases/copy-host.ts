@@ -64,11 +64,6 @@ export class CopyHost implements SimulatedPort<StepCall> {
     return isReady && this.unit !== undefined && world.isActive(this.index, this.unit.instance);
   }
 
-  /** D8: the position that proves a copy, given that of its source when it connected. */
-  proofAt(mark: number): number {
-    return mark;
-  }
-
   perform({ resource, step }: StepCall): void {
     const { agent } = this.#host;
     this.#openSteps += 1;

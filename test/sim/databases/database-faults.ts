@@ -67,7 +67,7 @@ export function databaseKinds(cluster: DatabaseCluster): readonly FaultKind[] {
       if (!cluster.copies.some((it) => it !== copy && it.data?.isProven)) return undefined;
       const undo = powerOff(copy);
       // A host that is installed from the same image gets the same identity again.
-      copy.data = prng.pick([undefined, newData(copy.id), newData(`${simulation.now}`)]);
+      copy.data = prng.chance(0.3) ? undefined : newData(prng.pick([copy.id, `${simulation.now}`]));
       return undo;
     }),
     lasting('off at a step', (copy, { prng, remember }) => {
@@ -76,7 +76,7 @@ export function databaseKinds(cluster: DatabaseCluster): readonly FaultKind[] {
         isMoment: (effect) => copyProtocol.callIn(effect)?.step.kind === kind,
         spring: (host) =>
           simulation.queue.after(between(prng, 0, 150), () => {
-            const victim = prng.pick([replication.copies[host], cluster.primary]) ?? copy;
+            const victim = (prng.chance(0.5) ? replication.copies[host] : cluster.primary) ?? copy;
             remember(between(prng, 500, 10_000), 'off at a step', powerOff(victim));
           }),
       });

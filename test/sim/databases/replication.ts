@@ -67,7 +67,7 @@ export class Replication {
     if (process.isLost) return this.disconnect(copy);
     if (process.link?.to !== to) process.link = { to, mark: theirs.flushed, atMs };
     process.link.atMs = atMs;
-    if (!data.isProven && data.flushed >= copy.proofAt(process.link.mark))
+    if (!data.isProven && data.flushed >= process.link.mark)
       Object.assign(data, { isProven: true, label: data.source.label });
     if (data.isProven) to.followers.set(id, { position: data.flushed, atMs });
     data.records.push(...theirs.records.slice(end, Math.min(theirs.flushed, end + count)));
