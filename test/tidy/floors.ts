@@ -99,7 +99,7 @@ export const floors: readonly Floor[] = [
     folder: 'runtime',
     imports: [...ground, 'driver'],
     types: ['core'],
-    packages: ['@peculiar/x509', 'fast-xml-parser', 'reflect-metadata'],
+    packages: ['@peculiar/x509', 'fast-xml-parser', 'pg', 'reflect-metadata'],
     isPure: false,
   },
   { folder: 'features/tasks/calendar', imports: ground, packages: [], isPure: false },

@@ -23,7 +23,7 @@ export type Role =
     };
 
 /** No node can have this name. A replica has such a list too, because PostgreSQL notices only late that an empty one has been filled. */
-const nobody = 'no replica';
+const impossibleName = 'no replica';
 
 /** Nothing may delay the replay of a sealed copy, and it keeps the WAL that a rewind reads. */
 const sealedValues: Values = {
@@ -46,7 +46,7 @@ export function sourceIn(mark: string | null | undefined): Source | undefined {
 export function roleText(role: Role): string {
   const replica = role.kind === 'replica' ? role : undefined;
   const waitsFor = role.kind === 'primary' ? role.waitsFor : [];
-  const names = (waitsFor?.length ? waitsFor : [nobody]).map((name) => `"${name}"`);
+  const names = (waitsFor?.length ? waitsFor : [impossibleName]).map((name) => `"${name}"`);
   return fileText({
     primary_conninfo: replica?.place ?? '',
     primary_slot_name: replica?.slot ?? '',
@@ -79,6 +79,8 @@ export function raisedLimits(
 export function baseText(goal: Goal, own: Values, diskBytes: number): string {
   const tenthMb = Math.max(64, Math.floor(diskBytes / 10 / 2 ** 26) * 64);
   const defaults = {
+    // After a crash, PostgreSQL would otherwise flush each of its files alone before the recovery begins.
+    recovery_init_sync_method: 'syncfs',
     wal_keep_size: `${Math.min(256, tenthMb)}MB`,
     max_slot_wal_keep_size: `${tenthMb}MB`,
   };

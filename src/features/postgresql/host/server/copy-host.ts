@@ -226,7 +226,7 @@ async function hasNoData({ isRepairing, server }: CopySteps): Promise<boolean> {
   return isRepairing || server.note.isBroken === true || !(await server.disk()).hasFiles;
 }
 
-/** Data that does not start after its repair is copied anew, unless the configuration is the cause. */
+/** Data that does not start after its repair is copied again, unless the configuration is the cause. */
 async function started({ server }: CopySteps, perform: Perform): Promise<OperationResult> {
   const answer = await perform();
   if (answer.status !== 'done' || answer.exitCode === ocf.ok) return answer;

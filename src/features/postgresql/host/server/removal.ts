@@ -4,7 +4,7 @@ import { findInstallation } from './installation.ts';
 import type { Note } from './note-file.ts';
 import { setRestarts } from './restarts.ts';
 
-/** Slots that nobody uses would keep all WAL from now on. `$1`: the server is to take writes again. */
+/** Unused slots would keep all WAL from now on. `$1`: the server is to take writes again. */
 const stoppedScript = `cd "$PGDATA"; rm -rf pg_replslot/holdfast_[0-9]*; [ -z "$1" ] || rm -f standby.signal`;
 const runningScript = `pg_ctl -s reload
 psql -Xqw -h "$2" -p "$3" -d postgres -c "select pg_terminate_backend(active_pid, 5000), pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name ~ '^holdfast_[0-9]'"

@@ -60,7 +60,7 @@ export class Session {
     socket.write(sslRequest);
     const hangs = await new Promise<boolean>((resolve) => {
       socket.setTimeout(timeoutMs, () => resolve(true));
-      // The queue of a socket that nobody accepts from fills up.
+      // The queue of the socket fills up while the postmaster hangs.
       socket.on('error', (error) => resolve(Object(error).code === 'EAGAIN'));
       socket.on('data', () => resolve(false)).on('close', () => resolve(false));
     });
