@@ -5,15 +5,19 @@ import type { NodeId } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { promotionAttribute } from '../../../model/status.ts';
 import { databaseName, databaseOf, partId } from './database.ts';
-import { betterThan, copyOn, hostsOf, prospectOf } from './replicas/candidates.ts';
+import { betterThan, copyOn, hostsOf, prospectOf, servingNode } from './replicas/candidates.ts';
+import { lastTerm } from './replicas/lineage.ts';
 import type { ReplicaSet } from './replicas/replica-set.ts';
 
 export function barredCopies(snapshot: Snapshot): readonly Unpromotable[] {
   return (snapshot.status.replicaSets ?? []).flatMap((set) => {
     const { kind, nodes } = prospectOf(set, snapshot);
-    const [resource, current] = [databaseName(set.resource), nodes];
+    const resource = databaseName(set.resource);
+    const current = nodes.filter((node) => !isStalled(set, node, snapshot));
     return hostsOf(snapshot)
-      .filter((node) => !(kind === 'open' && nodes.includes(node)) && !hasRole(set, node, snapshot))
+      .filter(
+        (node) => !(kind === 'open' && current.includes(node)) && !hasRole(set, node, snapshot),
+      )
       .map((node) => ({
         resource: set.resource,
         node,
@@ -22,6 +26,12 @@ export function barredCopies(snapshot: Snapshot): readonly Unpromotable[] {
           : { rule: 'data-unchosen', resource },
       }));
   });
+}
+
+/** A working primary does not make way for a copy that has none of its records. That copy might lose each election again. */
+function isStalled(set: ReplicaSet, node: NodeId, snapshot: Snapshot): boolean {
+  const { term = Infinity } = set.copies[node] ?? {};
+  return (servingNode(set, snapshot) ?? node) !== node && term < lastTerm(set.lineage);
 }
 
 /** A bar would demote it. */

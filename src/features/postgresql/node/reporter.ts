@@ -1,8 +1,9 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
+import { tipOf } from '../model/replicas/lineage.ts';
 import type { Look } from '../model/replicas/protocol.ts';
 import type { CopyReport, CopyState } from '../model/replicas/replica-set.ts';
-import { counts, type View } from './view.ts';
+import { counts, lineageIn, type View } from './view.ts';
 
 /** Figures change all the time, and each report makes a new plan. */
 const FIGURES_MS = 2000;
@@ -19,11 +20,13 @@ export class Reporter {
   /** Undefined: the log is current enough. */
   news(view: View, look: Look, obstacle: string | undefined, now: Instant): CopyReport | undefined {
     const known = view.set.copies[view.self];
-    const { data, identity, isOrigin, percent, goal, followers } = look;
+    const { data, identity, isOrigin, percent, goal, followers, position } = look;
+    const lineage = lineageIn(view, look);
     const lags = followers?.map(({ node, lag }) => [node, lag - (lag % LAG_STEP)]);
     const report: CopyReport = {
       ...{ data, identity, isOrigin, percent, goal },
       counts: counts(view, look),
+      term: lineage && position !== undefined ? tipOf(lineage, position).term : known?.term,
       sealsStopped: (look.server === 'stopped' && look.isSealed) || undefined,
       state: obstacle === undefined ? this.#state(view, look, now) : 'blocked',
       trouble: obstacle ?? look.trouble,

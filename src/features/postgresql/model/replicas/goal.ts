@@ -25,7 +25,10 @@ export function nextToConfigure(
   const due = hostsOf(around).filter((node) => {
     const report = set.copies[node];
     return (
-      report?.counts && report.goal !== goalOf(database, set, node).id && copyOn(set, node, around)
+      report?.counts &&
+      report.state !== 'blocked' &&
+      report.goal !== goalOf(database, set, node).id &&
+      copyOn(set, node, around)
     );
   });
   return due.find((node) => node !== set.primary?.node) ?? due[0];

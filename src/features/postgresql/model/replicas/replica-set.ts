@@ -69,6 +69,8 @@ export interface CopyReport {
   readonly counts: boolean;
   /** It can do so without being started. */
   readonly sealsStopped?: boolean | undefined;
+  /** The term of its last record. */
+  readonly term?: number | undefined;
   readonly state: CopyState;
   readonly percent?: number | undefined;
   /** What keeps it from its next step. */
