@@ -22,6 +22,7 @@ const rules: Partial<Record<FindingClass, readonly string[]>> = {
     ...['stray', 'old-definition', 'old-secret', 'unprotected'],
     ...['acknowledged-lost', 'made-once', 'logs-agree', 'states-agree', 'stale-read', 'section'],
     ...['due-forgotten', 'part-forgotten', 'wall-clock'],
+    ...['commit-lost', 'commit-discarded', 'false-label'],
   ],
   crash: ['assert', 'replay'],
   'not at rest': ['unrest', 'leftover'],

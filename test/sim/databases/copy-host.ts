@@ -122,7 +122,8 @@ export class CopyHost implements SimulatedPort<StepCall> {
       if (data.mode === 'primary' && data.label) data.records.push({ isConfirmed: false });
       data.flushed = data.records.length;
       data.isShutDown = true;
-      for (const it of replication.replicasOf(this)) replication.receive(it, Infinity);
+      for (const it of replication.replicasOf(this))
+        replication.receive(it, it.speed > 0 ? Infinity : 0);
     }
     this.#crash();
   }

@@ -32,6 +32,7 @@ export interface DatabaseFile {
   settings: Record<string, string>;
   maintenance: boolean;
   standby: readonly NodeId[];
+  patience?: string;
   witness?: NodeId | undefined;
   /** A rule prefers this node for the primary. */
   preferred?: NodeId | undefined;
@@ -228,7 +229,7 @@ export class DatabaseCluster {
             it === witness ? { role: 'witness' } : { standby: standby.includes(it) },
           ]),
         ),
-        resources: { pg: { agent: 'postgresql', with: parameters } },
+        resources: { pg: { agent: 'postgresql', with: parameters, patience: this.file.patience } },
         rules: nodes
           .filter((it) => it === preferred)
           .map((node) => ({ prefer: { resource: 'promoted pg', node, score: 5000 } })),

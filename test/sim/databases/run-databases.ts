@@ -1,6 +1,6 @@
 import { drawPlan, type FaultPlan, Storm } from '../fault-plan.ts';
 import { classified } from '../findings.ts';
-import { cleanUpAsAdvised, followAdvice } from '../operator.ts';
+import { followAdvice } from '../operator.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { RunOptions, RunResult } from '../run-seed.ts';
 import { hostNames } from '../sample-cluster.ts';
@@ -8,7 +8,7 @@ import { DatabaseCluster } from './database-cluster.ts';
 import { databaseKinds } from './database-faults.ts';
 import { newData } from './server.ts';
 
-const RECOVERY_MS = 200_000;
+const RECOVERY_MS = 120_000;
 const ROUND_MS = 5000;
 
 /** One seed of `--features databases`: a storm under a writer, after which the database must become whole. */
@@ -23,7 +23,11 @@ export function runDatabases(options: RunOptions): RunResult {
   const cluster = new DatabaseCluster({
     ...{ seed, machines, trace, freeze, nodes, protection, driftMax: plan.driftMax },
     spares: protection === 'pair' ? 0 : 1,
-    file: { witness, withoutReplica: prng.pick(['continue', 'wait'] as const) },
+    file: {
+      witness,
+      withoutReplica: prng.pick(['continue', 'wait'] as const),
+      ...(prng.chance(0.6) && { patience: '0s' }),
+    },
   });
   const { simulation, story } = cluster;
   simulation.tell(`${nodes} nodes, protection ${protection}, ${JSON.stringify(cluster.file)}`);
@@ -79,7 +83,6 @@ function recover(cluster: DatabaseCluster): void {
     if (lack === undefined || (ms > 0 && !chooseData(cluster))) return;
     followAdvice(simulation, 'resource-blocked');
     followAdvice(simulation, 'node-unsteady');
-    if (ms >= RECOVERY_MS / 2) cleanUpAsAdvised(simulation);
   }
   simulation.fail('liveness', 'database', `after all faults: ${lack}`);
 }

@@ -1,0 +1,375 @@
+/** The rules of docs/dev/model/replicas.md on whole nodes. The ledger checks each commit, promotion and label in all of them. */
+
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { prospectOf } from '../../../src/features/postgresql/model/replicas/candidates.ts';
+import { installBug } from '../bugs/bug.ts';
+import { BAD_VALUE } from '../databases/copy-host.ts';
+import { earlySettling, noComparison, noProof } from '../databases/database-bugs.ts';
+import { DatabaseCluster } from '../databases/database-cluster.ts';
+import { newData, replicaOf } from '../databases/server.ts';
+import { Faults } from '../faults.ts';
+import { realMachines } from '../real-machines.ts';
+import { runSeed } from '../run-seed.ts';
+import { newestState } from '../updates/update-checker.ts';
+
+class Database extends DatabaseCluster {
+  get ledger() {
+    return this.replication.ledger;
+  }
+
+  get prospect() {
+    const state = newestState(this.simulation);
+    return prospectOf(this.set, { config: state.config, status: state.facts() });
+  }
+
+  until(condition, withinMs = 30_000, everyMs = 5) {
+    const isMet = this.simulation.waitFor(withinMs, condition, everyMs);
+    const { failure } = this.simulation;
+    if (failure || !isMet)
+      expect.fail(
+        [failure?.rule ?? `not ${condition}`, failure?.text, ...this.story.lines.slice(-30)].join(
+          '\n',
+        ),
+      );
+  }
+
+  run(ms) {
+    const end = this.simulation.now + ms;
+    this.until(() => this.simulation.now >= end, ms + 100);
+  }
+
+  /** Switches all hosts on. Returns the copies, the primary first. */
+  whole() {
+    this.simulation.powerOnAll();
+    this.until(() => this.lack() === undefined, 60_000, 250);
+    this.commits();
+    return [this.primary, ...this.copies.filter((it) => it !== this.primary)];
+  }
+
+  commits(withinMs?) {
+    const { commits } = this.ledger;
+    this.until(() => this.ledger.commits > commits + 10, withinMs);
+  }
+
+  off(...copies) {
+    for (const copy of copies) this.hostOf(copy).powerOff();
+  }
+
+  on(...copies) {
+    for (const copy of copies) this.hostOf(copy).powerOn();
+  }
+
+  choose(choice, { id }) {
+    this.send('choose-data', { resource: 'pg', node: id, choice });
+  }
+
+  untilBlocked({ id }) {
+    this.until(() => this.set.copies[id]?.state === 'blocked');
+  }
+}
+
+function started(file = {}, shape = {}) {
+  const db = new Database({ file, ...shape });
+  return [db, ...db.whole()];
+}
+
+describe('the first primary', () => {
+  it('is the node with data, even if that comes late', () => {
+    const db = new Database();
+    const [a, b, c] = db.copies;
+    c.data = newData('shop', 30);
+    db.on(a, b);
+    db.run(12_000);
+    expect(db.prospect).toEqual({ kind: 'unheard', nodes: [c.id] });
+    expect(db.whole()[0].id).toBe(c.id);
+    expect(a.data.identity).toBe('shop');
+  });
+
+  it('is chosen by a person if two nodes have data, and the other data stays until a reinit', () => {
+    const db = new Database();
+    const [a, b, c] = db.copies;
+    [a.data, b.data] = [newData('blog', 30), newData('shop', 30)];
+    db.on(a, b, c);
+    db.run(3000);
+    expect(db.prospect).toEqual({ kind: 'rivals', nodes: [a.id, b.id] });
+    db.choose('force', b);
+    db.untilBlocked(a);
+    db.commits();
+    expect(a.data.identity).toBe('blog');
+    db.choose('replace', a);
+    expect(db.whole()[0].id).toBe(b.id);
+  });
+
+  it('keeps the replicas that it had before', () => {
+    const db = new Database();
+    const [a, b, c] = db.copies;
+    b.data = newData('shop', 30);
+    [a.data, c.data] = [replicaOf(b.data, 30), replicaOf(b.data, 10)];
+    expect(db.whole().flatMap((it) => it.repairs)).toEqual([]);
+  });
+
+  it('does not begin again when its host is reinstalled from the same image', () => {
+    const [db, a, b] = started({ witness: 'charlie' });
+    b.isCut = true;
+    db.until(() => db.set.members.length === 1);
+    db.off(a);
+    a.data = newData(a.id);
+    db.on(a);
+    db.run(5000);
+    expect(db.prospect.kind).toBe('away');
+  });
+});
+
+/** The primary fails while the copy that the scheduler prefers lacks commits. */
+function failOver(db, primary, preferred) {
+  db.off(primary);
+  db.until(
+    () => {
+      db.configure({ preferred: preferred.id });
+      return newestState(db.simulation).config.rules.length > 3;
+    },
+    10_000,
+    500,
+  );
+  db.run(10_000);
+  for (const copy of db.copies) Object.assign(copy, { speed: 1, reloadMs: 40 });
+  db.whole();
+}
+
+describe.each([
+  [
+    'one replica is behind',
+    noComparison,
+    {},
+    (db, a, b) => {
+      b.speed = 0;
+      db.commits();
+      failOver(db, a, b);
+    },
+  ],
+  [
+    'the complete replica goes to standby while the other is behind',
+    earlySettling,
+    {},
+    (db, a, b, c) => {
+      b.speed = 0;
+      db.commits();
+      db.configure({ standby: [c.id] });
+      db.run(3000);
+      db.file.standby = [];
+      failOver(db, a, b);
+    },
+  ],
+  [
+    'the primary is slow to wait for a returning replica',
+    earlySettling,
+    { witness: 'charlie' },
+    (db, a, b) => {
+      db.off(b);
+      db.commits();
+      a.reloadMs = Infinity;
+      db.on(b);
+      db.until(() => db.set.wanted.length === 2);
+      b.speed = 0;
+      db.commits();
+      failOver(db, a, b);
+    },
+  ],
+  [
+    'a replica returns from an old backup',
+    noProof,
+    { witness: 'charlie', withoutReplica: 'wait' },
+    (db, a, b) => {
+      db.off(b);
+      Object.assign(b, { data: replicaOf(b.data, 3), speed: 0 });
+      db.on(b);
+      db.until(() => b.process?.link);
+      failOver(db, a, b);
+    },
+  ],
+])('the primary fails after %s', (_, bug, file, story) => {
+  it('loses no commit', () => story(...started(file)));
+
+  it(`loses commits with the bug ${bug.name}`, () => {
+    const { machines, remove } = installBug(bug);
+    onTestFinished(remove);
+    const all = started(file, { machines });
+    expect(() => story(...all)).toThrow(/^commit-lost/);
+  });
+});
+
+describe('a failover', () => {
+  it('promotes the complete replica, never commits alone, and rewinds the previous primary', () => {
+    const [db, a, b, c] = started();
+    const { loneCommits } = db.ledger;
+    b.speed = 0;
+    db.commits();
+    c.speed = 0;
+    db.run(500);
+    db.off(a);
+    db.until(() => db.set.election);
+    db.until(() => db.primary === c, 300);
+    b.speed = c.speed = 1;
+    db.whole();
+    expect([a.repairs, db.ledger.loneCommits]).toEqual([['rewind'], loneCommits]);
+  });
+
+  it('follows only after an isolated primary has stopped', () => {
+    const [db, a] = started();
+    new Faults(db.simulation).isolate(a.index);
+    db.until(() => db.set.election);
+    expect(a.isRunning).toBe(false);
+  });
+
+  it.each([
+    ['lets a preferred copy fetch what it lacks', true],
+    ['passes over a preferred copy that cannot fetch what it lacks', false],
+  ])('%s', (_, canFetch) => {
+    const [db, a, b, c] = started();
+    b.speed = 0;
+    db.commits();
+    db.off(a);
+    db.run(2000);
+    b.speed = 1;
+    if (!canFetch) c.data.oldest = c.data.flushed;
+    db.configure({ preferred: b.id });
+    db.until(() => db.primary);
+    expect(db.primary.id).toBe(canFetch ? b.id : c.id);
+  });
+
+  it('is not needed for a killed server or a lost replica', () => {
+    const [db, a, b] = started();
+    a.killServer();
+    db.commits(2000);
+    db.off(b);
+    db.commits(1500);
+    db.whole();
+    expect(db.set.lineage).toHaveLength(1);
+  });
+
+  it('needs no other copy if the last primary returns', () => {
+    const [db, a, b, c] = started();
+    db.off(a, b, c);
+    b.data = c.data = undefined;
+    expect(db.whole()[0].id).toBe(a.id);
+  });
+});
+
+describe('a primary without a replica', () => {
+  it('confirms nothing with without-replica: wait, so the replica can succeed it', () => {
+    const [db, a, b] = started({ witness: 'charlie', withoutReplica: 'wait' });
+    db.off(b);
+    db.run(12_000);
+    db.off(a);
+    db.on(b);
+    db.until(() => db.primary === b);
+    expect(db.ledger.loneCommits).toBe(0);
+  });
+
+  it.each([
+    ['', false],
+    [', even if the forced promotion is interrupted', true],
+  ])('is replaced only by force, and keeps its commits until a reinit%s', (_, isInterrupted) => {
+    const [db, a, b] = started({ witness: 'charlie' });
+    db.off(b);
+    db.commits();
+    db.off(a);
+    db.on(b);
+    db.run(12_000);
+    expect(db.prospect).toEqual({ kind: 'away', nodes: [a.id] });
+    db.choose('force', b);
+    db.until(() => db.set.primary.node === b.id, 5000, 1);
+    if (isInterrupted) db.off(b);
+    db.on(b);
+    db.commits();
+    db.on(a);
+    db.untilBlocked(a);
+    db.configure({ settings: { work_mem: '8MB' } });
+    db.until(() => b.goal.settings.work_mem, 5000);
+    db.choose('replace', a);
+    db.whole();
+  });
+});
+
+describe('daily work', () => {
+  it('a move needs no repair, and no commit without a replica', () => {
+    const [db, a, , c] = started();
+    const { loneCommits } = db.ledger;
+    db.send('move', { resource: 'pg', to: c.id });
+    db.until(() => db.primary === c, 1000);
+    db.whole();
+    expect([a.repairs, db.ledger.loneCommits]).toEqual([[], loneCommits]);
+  });
+
+  it.each([
+    ['is cut off', { isCut: true }],
+    ['receives nothing', { speed: 0 }],
+  ])('a preferred replica that %s causes only one election', (_, fault) => {
+    const [db, , b] = started();
+    Object.assign(b, fault);
+    db.commits();
+    db.configure({ preferred: b.id });
+    db.run(15_000);
+    db.commits(2000);
+    expect(db.set.lineage).toHaveLength(2);
+  });
+
+  it('a promotion by hand in maintenance gets a term afterwards', () => {
+    const [db, a, b] = started();
+    db.configure({ maintenance: true });
+    db.run(2000);
+    a.shutDown();
+    db.simulation.world.endByHand(a.index, a.unit.instance);
+    b.promoteByHand();
+    db.run(2000);
+    db.configure({ maintenance: false });
+    expect(db.whole()[0].id).toBe(b.id);
+    expect(a.repairs).toEqual([]);
+  });
+
+  it('a new node replaces one that is gone', () => {
+    const [db, a] = started({}, { spares: 1 });
+    db.off(a);
+    db.commits();
+    db.send('remove-node', { node: a.id }, () => db.add(db.simulation.host(3)));
+    db.until(() => db.set.members.includes('delta'));
+    expect(db.whole()).toHaveLength(3);
+  });
+
+  it('readers use a fit replica, or else the primary', () => {
+    const [db, a, ...replicas] = started();
+    const first = db.ownerOf('readers');
+    const second = replicas.find((it) => it !== first);
+    first.speed = 0;
+    db.until(() => db.ownerOf('readers') === second);
+    second.isCut = true;
+    db.until(() => db.ownerOf('readers') === a);
+  });
+
+  it('settings reach one replica at a time, and the primary last', () => {
+    const [db, a, b, c] = started();
+    db.configure({ settings: { max_connections: BAD_VALUE } });
+    db.run(3000);
+    expect([a, b, c].filter((it) => it.look().rejectedGoal).map(({ id }) => id)).toEqual([b.id]);
+    db.configure({ settings: { max_connections: '200' } });
+    const busy = new Set();
+    db.until(() => {
+      busy.add(String([a, b, c].flatMap((it) => (it.look().work ? it.id : []))));
+      return a.goal.settings.max_connections;
+    });
+    expect([...busy]).toEqual(['', b.id, c.id, a.id]);
+    expect(db.whole()[0].id).toBe(a.id);
+  });
+});
+
+it('a storm loses no commit, and ends with all copies', () => {
+  const seed = 35;
+  const result = runSeed({
+    seed,
+    machines: realMachines,
+    profile: 'storm',
+    features: ['databases'],
+  });
+  expect(result.failure).toBeUndefined();
+  expect(result.acknowledged).toBeGreaterThan(0);
+});
