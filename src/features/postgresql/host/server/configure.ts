@@ -3,6 +3,7 @@ import type { Goal } from '../../model/replicas/protocol.ts';
 import type { Examiner } from './examiner.ts';
 import type { Live } from './queries.ts';
 import { highest, type Server } from './server.ts';
+import { startFailure } from './start-failure.ts';
 
 /** Applies settings. Returns why the server rejects them; it then has the previous ones again. */
 export async function configure(
@@ -33,7 +34,7 @@ export async function configure(
         () => true,
         () => false,
       );
-      const fatal = hasStarted ? undefined : await lastFatal(server);
+      const fatal = hasStarted ? undefined : await startFailure(installation);
       if (fatal === undefined) signal.throwIfAborted();
       if (!hasStarted) return fatal ?? `it does not start; see ${installation.logFile}`;
     }
@@ -42,13 +43,4 @@ export async function configure(
   } finally {
     if (server.note.applied?.id !== goal.id) await server.writeBase();
   }
-}
-
-/** Why the last start has failed. */
-async function lastFatal({ installation }: Server): Promise<string | undefined> {
-  const tail = await installation.sh('tail -n 20 "$1" || true', [installation.logFile]);
-  const [before, after] = tail.split('pg_ctl: could not start server');
-  return after === undefined
-    ? undefined
-    : [...(before ?? '').matchAll(/FATAL: +(.*)/g)].at(-1)?.[1];
 }

@@ -8,6 +8,7 @@ import { createInstallation, findInstallation } from './installation.ts';
 import { NoteFiles } from './note-file.ts';
 import { forgetStarts, setRestarts } from './restarts.ts';
 import { Server } from './server.ts';
+import { startFailure } from './start-failure.ts';
 import type { Surroundings } from './surroundings.ts';
 import { comesTrue, Turns } from './waiting.ts';
 
@@ -233,5 +234,5 @@ async function started({ server }: CopySteps, perform: Perform): Promise<Operati
   const { label, isProven } = server.noteFor((await server.disk()).identity);
   if (label !== undefined && !isProven && (await server.files.fault()) === undefined)
     await server.amend({ isBroken: true });
-  return answer;
+  return { ...answer, reason: (await startFailure(server.installation)) ?? answer.reason };
 }

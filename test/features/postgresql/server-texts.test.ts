@@ -1,0 +1,93 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import {
+  accessLines,
+  baseText,
+  roleMark,
+  roleText,
+  settingsIn,
+  sourceIn,
+  withOwnLines,
+} from '../../../src/features/postgresql/host/server/config-texts.ts';
+import {
+  lsnText,
+  positionIn,
+  segmentName,
+} from '../../../src/features/postgresql/host/server/disk-state.ts';
+import { failureIn } from '../../../src/features/postgresql/host/server/start-failure.ts';
+
+const gib = 2 ** 30;
+
+it('lets commits pass without a replica only on a primary that is alone', () => {
+  const list = (role) => /^synchronous_standby_names = '(.*)'$/m.exec(roleText(role))?.[1];
+  expect(list({ kind: 'primary', waitsFor: undefined })).toBe('');
+  expect(list({ kind: 'primary', waitsFor: ['a.b', 'any'] })).toBe('ANY 1 ("a.b", "any")');
+  for (const role of [{ kind: 'sealed' }, { kind: 'primary', waitsFor: [] }])
+    expect(list(role)).toBe('ANY 1 ("no replica")');
+});
+
+it('reads the source back from the mark of a role', () => {
+  const source = { node: 'alpha', key: 17 };
+  expect(
+    sourceIn(roleMark({ kind: 'replica', source, place: '', slot: '', isSlow: false })),
+  ).toEqual(source);
+  expect(sourceIn(roleMark({ kind: 'sealed' }))).toBeUndefined();
+});
+
+it("raises limits, and leaves the administrator's own values alone", () => {
+  const own = settingsIn(
+    "Max_Connections 300 # tuned\n#wal_keep_size = 0\nmax_slot_wal_keep_size = '5GB'\n",
+  );
+  const limits = { max_connections: 200, max_wal_senders: 20, max_worker_processes: 8 };
+  const written = settingsIn(
+    baseText({ id: 1, settings: { max_wal_senders: '12' }, limits }, own, 100 * gib),
+  );
+  expect(written).toMatchObject({ max_wal_senders: '20', wal_keep_size: '256MB' });
+  for (const name of ['max_connections', 'max_worker_processes', 'max_slot_wal_keep_size'])
+    expect(written).not.toHaveProperty(name);
+});
+
+it('limits slots to a tenth of the disk, and quotes values', () => {
+  const text = baseText(
+    { id: 1, settings: { archive_command: String.raw`cp '%p' a\ b` } },
+    {},
+    100 * gib,
+  );
+  expect(text).toContain("max_slot_wal_keep_size = '10240MB'\n");
+  expect(text).toContain(String.raw`archive_command = 'cp ''%p'' a\\ b'`);
+});
+
+it('adds its lines to a file once, and removes exactly them', () => {
+  const lines = accessLines(['192.0.2.1', 'fe80::1%eth0', 'bravo.example'], ['192.0.2.0/24']);
+  expect(lines[0].slice(1, 4).map((it) => it.split(' ')[3])).toEqual([
+    '192.0.2.1/32',
+    'fe80::1/128',
+    'bravo.example',
+  ]);
+  const holds = fc.property(fc.array(fc.string()), (own) => {
+    const text = own.map((line) => `${line}\n`).join('');
+    const once = withOwnLines(text, ...lines);
+    expect(withOwnLines(once, ...lines)).toBe(once);
+    expect(withOwnLines(once, [])).toBe(text);
+  });
+  fc.assert(holds, { seed: 1 });
+  expect(withOwnLines('no line end', [], ['last'])).toBe('no line end\nlast # added by holdfast\n');
+});
+
+it('names positions and segments as PostgreSQL does', () => {
+  const position = positionIn('servers diverged at WAL location 1A/FF0000D8 on timeline 3');
+  expect(lsnText(position)).toBe('0000001A/FF0000D8');
+  expect(segmentName(position, 16 << 20)).toBe('0000001A000000FF');
+  expect(segmentName(position, gib)).toBe('0000001A00000003');
+});
+
+it('finds the cause of a failed start among the refusals of clients', () => {
+  const log = `13:23:00.401 UTC [2385] FATAL:  recovery aborted because of insufficient parameter settings
+13:23:00.401 UTC [2385] DETAIL:  max_wal_senders = 5 is a lower setting than on the primary server, where its value was 10.
+13:23:00.418 UTC [2429] holdfast_agent@postgres FATAL:  the database system is in recovery mode
+`;
+  expect(failureIn(log)).toBeUndefined();
+  expect(failureIn(`${log}pg_ctl: could not start server\n`)).toMatch(
+    /^recovery aborted.*: max_wal_senders = 5/,
+  );
+});
