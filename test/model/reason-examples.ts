@@ -256,6 +256,14 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     },
     'web has its data only on bravo (volume pages and /srv/uploads)',
   ],
+  'data-unchosen': [
+    { rule: 'data-unchosen', resource: web },
+    'it is not decided yet which node has the data of web',
+  ],
+  'no-fit-replica': [
+    { rule: 'no-fit-replica', resource: web, node: alpha },
+    'alpha has no fit replica of web',
+  ],
   'data-outdated': [
     { rule: 'data-outdated', resource: resourceId('web'), node: alpha, current: [nodeId('bravo')] },
     'web has written on bravo without alpha, which may have old data',

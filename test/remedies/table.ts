@@ -5,6 +5,7 @@
  * needs more, a test in `test/e2e` or `test/machines` calls `follow`.
  */
 import { ofData } from './of-data.ts';
+import { ofDatabases } from './of-databases.ts';
 import { ofHealth } from './of-health.ts';
 import { ofStatus } from './of-status.ts';
 import { ofUpdates } from './of-updates.ts';
@@ -17,6 +18,7 @@ export const inSimulation: readonly RemedyCase[] = [
   ...ofStatus,
   ...ofHealth,
   ...ofData,
+  ...ofDatabases,
   ...ofUpdates,
   ...ofWhy,
   ...ofDoctor,
@@ -84,12 +86,13 @@ export const testedElsewhere: readonly {
   { file: 'test/machines/postgresql.test.ts', proposes: 'holdfast resource reinit postgres' },
 ];
 
-/** Problems that propose no command, and end by themselves. */
+/** Problems that propose no command: they end by themselves, or with an edit of a file. */
 export const withoutRemedy: readonly string[] = [
   'guard-held',
   'lease-awaited',
   'not-evicted',
   'replica-behind',
+  'replica-differs',
   'update-running',
 ];
 

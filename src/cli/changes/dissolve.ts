@@ -1,6 +1,9 @@
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { resourceId } from '../../model/ids.ts';
+import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { ruleNames } from '../../model/rules/rule-names.ts';
+import { checkChangeable } from '../known-names.ts';
 import { UserError } from '../user-error.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
 
@@ -17,6 +20,8 @@ export async function dissolve(
   const { removePart } = await import('../../model/config-file/edits/edit-parts.ts');
   const { checkedText } = await import('./checked-text.ts');
   const edit = (text: string, config: ClusterConfig): string => {
+    const found = resourceById(config, resourceId(name));
+    if (found?.kind === kind) for (const { id } of primitivesOf(found)) checkChangeable(config, id);
     const edited = removePart(text, [`${kind}s`, name]);
     if (edited === text) return text;
     const rules = config.rules.filter((rule) => ruleNames(rule).some((item) => item === name));

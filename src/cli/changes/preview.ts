@@ -76,10 +76,14 @@ async function effectsOf(
   const notes = featureStatuses.flatMap(
     (feature) => (status && config && feature.previewed?.(status, config, steps)) ?? [],
   );
+  const unforeseen = featureStatuses.flatMap(
+    (feature) => (status && config && feature.unforeseen?.(status, config)) ?? [],
+  );
   return {
     changed: true,
     steps: [...steps.filter(({ action }) => action !== 'probe').map(stepText), ...notes],
     notRunning: unfulfilled
+      .filter(({ instance }) => !unforeseen.includes(instance))
       .map(({ instance, action, reason }) => {
         const what = action === undefined ? `${instance} would not run` : `not possible: ${action}`;
         return `${what}: ${reasonText(reason)}`;

@@ -25,7 +25,7 @@ export class UpdateWatch {
   }
 
   /** Shows the progress. Returns whether a copy was finished or an update has stopped since the last call. */
-  see(status: StatusReport): boolean {
+  see(status: StatusReport, more: readonly string[] = []): boolean {
     const active = updatesIn(status).filter(({ progress }) => progress.isActive);
     this.#lasting = featureStatuses.flatMap((feature) => feature.progress?.(status) ?? []);
     this.#show([
@@ -33,6 +33,7 @@ export class UpdateWatch {
         .filter((it) => isWorthALine(it, status.wallMs))
         .map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
       ...this.#lasting,
+      ...more,
     ]);
     const before = this.#mark;
     this.#mark = active

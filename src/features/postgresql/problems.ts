@@ -7,9 +7,10 @@ import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { SYNCHRONOUS } from './model/data-status.ts';
+import { partsOfDatabase } from './model/database.ts';
 import type { DatabaseReport } from './model/database-report.ts';
 import { type GuardedDatabase, guardedDatabases, nodesWith } from './model/promotion-guard.ts';
-import { copyMetrics, copyProgress, copyTable, previewNotes } from './problems/copy-views.ts';
+import { copyMetrics, copyTable, previewNotes } from './problems/copy-views.ts';
 import { currentDatabases, databaseProblems, isReplaced } from './problems/database-problems.ts';
 
 declare module '../../api/status-problem.ts' {
@@ -47,8 +48,11 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
   replaces: isReplaced,
   table: copyTable,
   metrics: copyMetrics,
-  progress: copyProgress,
   previewed: previewNotes,
+  unforeseen: (status, { databases = [] }) =>
+    databases
+      .filter(({ name }) => !status.databases?.some((it) => it.name === name))
+      .flatMap(partsOfDatabase),
   meanings: {
     'data-unchosen':
       'A new database has no primary, because it is not clear which node has its data.',

@@ -30,6 +30,8 @@ export interface ClusterSide {
 }
 
 const commandMs = 120_000;
+/** `apply --wait` ends by itself once nothing makes progress, and the first copy of a database may take hours. */
+const applyMs = 86_400_000;
 
 /** The cluster as the command line of one of its nodes shows it. */
 export class RemoteCluster implements ClusterSide {
@@ -115,7 +117,7 @@ export class RemoteCluster implements ClusterSide {
   /** Applies a configuration file. Returns what does not run afterwards, in words; undefined: everything does. */
   async apply(text: string): Promise<string | undefined> {
     const command = `printf %s ${quoted(text)} | holdfast apply -f - --wait=60s --json`;
-    const { exitCode, stdout, stderr } = await this.#remote.sh(command, commandMs);
+    const { exitCode, stdout, stderr } = await this.#remote.sh(command, applyMs);
     if (exitCode === 0) return undefined;
     const words = errorWords(stdout) ?? (stderr.trim() || 'holdfast apply has failed');
     if (exitCode === otherExitCodes.unsatisfied) return words;

@@ -6,7 +6,7 @@ import { UpdateWatch } from '../../../cli/waiting/update-watch.ts';
 import { poll } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
-import { copyState, isServing } from '../problems/copy-views.ts';
+import { copyProgress, copyState, isServing } from '../problems/copy-views.ts';
 import { copyProblem } from '../problems/database-problems.ts';
 import { impasseProblem, isTended } from '../problems/impasse-problems.ts';
 
@@ -41,7 +41,8 @@ export async function waitForDatabases(
         .flatMap((copy) => awaitedCopy(database, copy));
     });
   if (awaitedIn(status).length === 0) return false;
-  await waitForCopies(client, waitMs, awaitedIn);
+  const head = status.configVersion === before.configVersion ? '' : 'the change was made, but ';
+  await waitForCopies(client, waitMs, awaitedIn, head);
   return true;
 }
 
@@ -75,18 +76,19 @@ export async function waitForCopies(
   client: Pick<ControlClient, 'status'>,
   waitMs: number,
   awaitedIn: (status: StatusReport) => readonly Unfinished[],
+  head: string = '',
 ): Promise<void> {
   const [watch, seen] = [new UpdateWatch(), new Set<string>()];
   let texts: readonly string[] = [];
   let stuckSinceMs: number | undefined;
   const look = (now: StatusReport | undefined): 'done' | 'progress' | undefined => {
     if (now === undefined) return undefined;
-    watch.see(now);
+    watch.see(now, copyProgress(now));
     const awaited = awaitedIn(now);
     const [obstacle] = awaited.flatMap((it) => it.obstacle ?? []);
     stuckSinceMs = obstacle && (stuckSinceMs ?? now.wallMs);
     if (obstacle && now.wallMs - (stuckSinceMs ?? 0) >= LASTING_MS)
-      throw new UserError('unsatisfied', obstacle.text, obstacle.next);
+      throw new UserError('unsatisfied', head + obstacle.text, obstacle.next);
     texts = awaited.map((it) => it.obstacle?.text ?? it.text);
     if (awaited.length === 0) return 'done';
     const known = seen.size;

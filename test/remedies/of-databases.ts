@@ -1,0 +1,91 @@
+import {
+  alsoReports,
+  copyAt,
+  create,
+  prepare,
+  withDatabase,
+} from '../features/postgresql/database-scene.ts';
+import type { RemedyCase, Scene } from './scene.ts';
+
+async function withRivals(scene: Scene): Promise<void> {
+  await prepare(scene, 'bravo', 'charlie');
+  await scene.type(create);
+  scene.wait(5000);
+}
+
+async function withoutReplicas(scene: Scene): Promise<void> {
+  await withDatabase(scene);
+  await scene.type('node standby alpha --wait', 'node standby bravo --wait');
+  scene.wait(5000);
+}
+
+export const ofDatabases: readonly RemedyCase[] = [
+  {
+    status: 'data-unchosen',
+    cause: withRivals,
+    proposes: 'holdfast resource force-promote pg NODE',
+    fills: { NODE: 'bravo' },
+    answer: 'pg',
+  },
+  {
+    status: 'copy-blocked',
+    cause: async (scene) => {
+      await withRivals(scene);
+      await scene.type('resource force-promote pg bravo --yes');
+    },
+    proposes: 'holdfast resource reinit pg charlie',
+  },
+  {
+    status: 'commits-missing',
+    cause: async (scene) => {
+      await withoutReplicas(scene);
+      scene.host('charlie').powerOff();
+      scene.wait(20_000);
+      await scene.type('node online alpha');
+    },
+    proposes:
+      'start pg on charlie; or, to accept their loss: holdfast resource force-promote pg alpha',
+    answer: 'pg',
+  },
+  { status: 'no-replica', cause: withoutReplicas, proposes: 'holdfast node online alpha' },
+  {
+    status: 'no-replica',
+    cause: async (scene) => {
+      await withDatabase(scene);
+      await scene.type('resource set pg with.without-replica=wait');
+      copyAt(scene, 'charlie').isCut = true;
+    },
+    proposes:
+      'if one copy is enough for now: holdfast resource set pg with.without-replica=continue',
+  },
+  {
+    status: 'restart-pending',
+    cause: async (scene) => {
+      await withDatabase(scene);
+      const copy = copyAt(scene, 'bravo');
+      const { process } = copy;
+      alsoReports(scene, 'bravo', ({ facts }) =>
+        facts && copy.process === process
+          ? { facts: { ...facts, pendingRestart: ['shared_buffers'] } }
+          : {},
+      );
+    },
+    proposes: 'holdfast resource restart pg',
+  },
+  ...(
+    [
+      ['primary-down', { server: 'starting' }],
+      ['copy-trouble', { trouble: 'the disk is full' }],
+    ] as const
+  ).map(
+    ([status, look]): RemedyCase => ({
+      status,
+      cause: async (scene) => {
+        await withDatabase(scene);
+        alsoReports(scene, 'charlie', () => look);
+      },
+      proposes: 'holdfast logs --resource=pg',
+      shows: /pg-server/,
+    }),
+  ),
+];
