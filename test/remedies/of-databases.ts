@@ -40,6 +40,7 @@ export const ofDatabases: readonly RemedyCase[] = [
     cause: async (scene) => {
       await withoutReplicas(scene);
       scene.host('charlie').powerOff();
+      copyAt(scene, 'alpha').replication.ledger.forgivenBefore = Infinity;
       scene.wait(20_000);
       await scene.type('node online alpha');
     },

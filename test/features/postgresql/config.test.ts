@@ -110,6 +110,11 @@ test.each([
   ['promote: { timeout: soon }', '', '4 resources.db.promote.timeout:'],
   ['overlap: allowed', '', '4 resources.db.overlap:'],
   ['on-lease-lost: demote', '', '4 resources.db.on-lease-lost: postgresql cannot'],
+  [
+    '',
+    'rules: [{ ticket: { name: main, resources: [db] } }]',
+    '4 resources.db: cannot depend on a ticket',
+  ],
   ['max: 2', '', '4 resources.db.max: unknown key'],
   ['', 'groups: { all: { members: [web, db] } }', '5 groups.all.members: the database db'],
   ['', 'clones: { all: { of: db } }', '5 clones.all.of: the database db'],

@@ -3,6 +3,7 @@ import type { Place } from '../../../model/config-file/findings.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { allPrimitives, resourceById } from '../../../model/resources/resources.ts';
+import { usersOf } from '../../../model/runs/ticket-users.ts';
 import { partId } from '../model/database.ts';
 
 /** Reports what else would start, stop or judge the servers of a database. */
@@ -21,6 +22,10 @@ export function checkServers(config: ClusterConfig, root: Place): void {
         .add(`${unit} may be the server of the database ${name}`, hint);
     }
     const server = partId(database, 'server');
+    if (config.rules.some((it) => it.kind === 'ticket' && usersOf(config, it.ticket).has(server))) {
+      const message = 'cannot depend on a ticket: it replicates only within one cluster';
+      root.in('resources', name).addKey(message, 'between sites, use ocf:heartbeat:pgsql');
+    }
     if (resourceById(config, server) === undefined || settingsOf(config, server).fit === undefined)
       continue;
     root

@@ -92,7 +92,11 @@ function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: 
     hasData: own?.data === 'some' || own?.counts === true,
     role: node === primary ? 'primary' : 'replica',
     state: own?.state ?? 'unknown',
-    isSynchronous: node !== primary && set.members.includes(node) && set.wanted.includes(node),
+    isSynchronous:
+      primary !== undefined &&
+      node !== primary &&
+      set.members.includes(node) &&
+      set.wanted.includes(node),
     lagBytes: lags?.[node],
     percent: own?.percent,
     isOutdated: server !== undefined && own?.goal !== goalOf(database, set, node).id,
