@@ -56,7 +56,7 @@ export interface FeatureCommands extends Ranked {
     values: ReadonlyMap<string, Buffer>,
     report: (line: string) => void,
   ): Promise<void>;
-  /** Like `waitAfterChange`, for work that resources depend on and that the plan does not show. Resolves with whether there was any. */
+  /** Like `waitAfterChange`, for work that resources depend on and that the plan does not show. Resolves with whether it has waited. */
   waitBeforeResult?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<boolean>;
   /** Waits until the feature works after a change with `--wait`. Rejects with `timeout`. */
   waitAfterChange?(client: Pick<ControlClient, 'status'>, wait: SettledChange): Promise<void>;

@@ -33,6 +33,8 @@ function whole(example: string): string {
   for (const [name, section] of Object.entries(base)) {
     sections[name] = { ...section, ...(said[name] as Section | undefined) };
   }
+  // The agent `postgresql` makes its own clone.
+  if (example.includes('agent: postgresql')) sections.clones = said.clones;
   return stringify(sections);
 }
 

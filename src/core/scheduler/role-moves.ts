@@ -1,6 +1,6 @@
 /*
  * A move of a promotable clone is a switchover: while it is granted, all other nodes are barred from promotion. Each plan judges it
- * anew, so the bars fall as soon as the target cannot take the role.
+ * again, so the bars fall as soon as the target cannot take the role.
  */
 
 import { INFINITY_SCORE } from '../../model/config.ts';

@@ -112,7 +112,7 @@ test.each([
   ['on-lease-lost: demote', '', '4 resources.db.on-lease-lost: postgresql cannot'],
   [
     '',
-    'rules: [{ ticket: { name: main, resources: [db] } }]',
+    'rules: [{ ticket: { name: main, resource: db } }]',
     '4 resources.db: cannot depend on a ticket',
   ],
   ['max: 2', '', '4 resources.db.max: unknown key'],

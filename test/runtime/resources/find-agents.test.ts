@@ -42,7 +42,7 @@ describe('agents of this host', () => {
       pluginDirectories: [join(directory, 'plugins')],
     };
     expect(await findAgents(places)).toEqual([
-      ...['address', 'check', 'container', 'notify', 'process'],
+      ...['address', 'check', 'container', 'notify', 'postgresql', 'process'],
       ...['ocf:heartbeat:IPaddr2', 'ocf:heartbeat:nginx'],
       ...['lsb:old', 'check:check_http', 'systemd:web'],
     ]);

@@ -72,7 +72,7 @@ function acceptedKeys(body: Plain, place: Place): Plain {
   );
 }
 
-/** A server without its `DatabaseConfig` would have nobody to replicate it. */
+/** A server without its `DatabaseConfig` would not be replicated. */
 function refuseOtherUses(file: Plain, root: Place): void {
   for (const section of ['resources', 'templates']) {
     for (const [name, body] of entriesOf(file[section])) {
