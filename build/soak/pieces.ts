@@ -74,6 +74,7 @@ export function allPieces(): readonly Piece[] {
     timedSeeds('screens-of-two', ['--profile=night', '--nodes=2', jobs]),
     ...slices(3, timedSeeds('groups', ['coordination'])),
     timedSeeds('dues', ['tasks', jobs]),
+    timedSeeds('databases', ['--features=databases', jobs]),
     ...['tickets', 'disks'].map(failures),
     bugs,
     clients,
