@@ -1,8 +1,6 @@
 import { keyOf } from '../../../core/store/instance-key.ts';
-import { noteStatus } from '../../../core/store/runs/run-notes.ts';
 import type { State } from '../../../core/store/state.ts';
 import { nodeId, primitiveOf } from '../../../model/ids.ts';
-import { works } from '../../../model/status.ts';
 import { partId } from '../model/database.ts';
 import { type Around, copyOn, servingNode } from '../model/replicas/candidates.ts';
 import { whyUnfit } from '../model/replicas/fitness.ts';
@@ -25,7 +23,6 @@ export function followSets(state: State): void {
       withoutGone(state, known ?? emptySet(resource, state.index), around),
       around,
     );
-    endWithdrawn(state, set, around);
     markUnfit(state, set, around);
     return set;
   });
@@ -52,15 +49,6 @@ function withElection({ index, lastMs }: State, set: ReplicaSet, { status }: Aro
   );
   if (!isOrdered || set.election !== undefined) return set;
   return { ...set, election: { sinceMs: lastMs, seals: {} }, version: index };
-}
-
-/** A copy that has given its order back was never promoted, so the record of its run must not keep others from the role. */
-function endWithdrawn(state: State, { resource }: ReplicaSet, { status }: Around): void {
-  for (const copy of status.instances) {
-    const isReplica =
-      copy.role === 'started' && works(copy) && primitiveOf(copy.instance) === resource;
-    if (isReplica && state.runs.get(keyOf(copy))?.isPromoted) noteStatus(state, copy);
-  }
 }
 
 function markUnfit(state: State, set: ReplicaSet, around: Around): void {

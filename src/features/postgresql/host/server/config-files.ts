@@ -20,9 +20,9 @@ export const PASSWORD_FILE = 'holdfast.pgpass';
 /** Replaces the file `$1` by the input, durably. A new file gets the umask `$2`. */
 const putScript = `cd "$ETC"; umask "$2"; file=$1
 [ ! -L "$file" ] || file=$(readlink -f "$file")
-cat >"$file.new"
-[ "$2" != 027 ] || chmod --reference="$file" "$file.new"
-sync "$file.new"; mv -f "$file.new" "$file"`;
+new=$file.$$; trap 'rm -f "$new"' EXIT; cat >"$new"
+[ "$2" != 027 ] || chmod --reference="$file" "$new"
+sync "$new"; exec mv -f "$new" "$file"`;
 
 const ownScript = `cd "$ETC"; place=$PGDATA/pg_wal/
 until [ -d "$place" ]; do place=\${place%/*}; place=\${place:-/}; done

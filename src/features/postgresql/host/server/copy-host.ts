@@ -105,7 +105,7 @@ export class CopyHost {
     await installation.sh(': >"$PGDATA/standby.signal"');
     await server.files.silence();
     await server.writeBase();
-    await server.allowAccess(undefined);
+    await server.allowAccess(undefined, 0);
     await server.writeRole(
       isProven ? { kind: 'sealed' } : await this.#firstRole(server, lastTerm(label.lineage)),
     );

@@ -148,11 +148,11 @@ export class Server {
   }
 
   /** Lets the agent, the other nodes and the clients log in. */
-  async allowAccess(live: Live | undefined): Promise<void> {
+  async allowAccess(live: Live | undefined, maxAgeMs: number = ACCESS_MS): Promise<void> {
     const peers = this.around.hosts().flatMap(({ addresses }) => addresses.map(({ host }) => host));
     const { clients = [] } = this.around.database() ?? {};
     const access = { text: JSON.stringify([peers, clients]), atMs: performance.now() };
-    if (access.text === this.#access.text && access.atMs - this.#access.atMs < ACCESS_MS) return;
+    if (access.text === this.#access.text && access.atMs - this.#access.atMs < maxAgeMs) return;
     if (await this.files.writeAccess(peers, clients)) {
       await this.reload(live);
       this.session.close();
@@ -192,6 +192,8 @@ export class Server {
   /** Throws unless the source is the primary of that term. */
   async askSource(source: Source): Promise<SourceState & { readonly position: number }> {
     const { installation } = this;
+    // The server may have been created again, without the file.
+    this.#password = undefined;
     const state = await psql<SourceState>(
       installation,
       await this.placeOf(source),

@@ -72,9 +72,12 @@ export function betterThan(
 function canVote(set: ReplicaSet, node: NodeId, around: Around): boolean {
   const report = set.copies[node];
   if (!report?.counts || !isJoined(node, around)) return false;
+  if (report.sealsStopped) return true;
+  // A server that never comes up must not hide the impasse from the administrator.
+  if (set.election?.late) return report.state !== 'stopped' && report.state !== 'starting';
   const isOut =
     around.config.nodes[node]?.standby || statusOn(set, node, around)?.degraded?.isStoppedByHand;
-  return !isOut || report.state !== 'stopped' || report.sealsStopped === true;
+  return !isOut || report.state !== 'stopped';
 }
 
 function founders({ copies }: ReplicaSet, around: Around): Prospect {

@@ -25,7 +25,7 @@ export function lastTerm(lineage: Lineage): number {
   return lineage.at(-1)?.term ?? 0;
 }
 
-/** The terms of which a copy at this position has any record. */
+/** The terms of which a copy at this position has a record. */
 export function reached(lineage: Lineage, position: number): Lineage {
   return lineage.filter(({ start }) => start < position);
 }

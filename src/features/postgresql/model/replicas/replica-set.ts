@@ -95,7 +95,7 @@ export interface ServerFacts {
 export type SetChange =
   | { readonly kind: 'report'; readonly report: CopyReport }
   | { readonly kind: 'seal'; readonly version: number; readonly tip: Tip }
-  /** For the next term. Without a lineage, the data of this node begins the set anew. */
+  /** For the next term. Without a lineage, the data of this node begins the set again. */
   | {
       readonly kind: 'claim';
       readonly version: number;

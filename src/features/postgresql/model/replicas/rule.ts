@@ -5,7 +5,7 @@ import type { NodeId } from '../../../../model/ids.ts';
 import { compareTips, extended, type Lineage, type Tip, tipOf } from './lineage.ts';
 import type { ReplicaSet } from './replica-set.ts';
 
-/** Whether one of these members has any given confirmed commit. The last primary has them all. */
+/** Whether each confirmed commit is on one of these members. The last primary has them all. */
 export function areEnough({ members, primary }: ReplicaSet, voters: readonly NodeId[]): boolean {
   return (
     voters.length >= Math.max(1, members.length - 1) || voters.some((it) => it === primary?.node)
