@@ -349,6 +349,18 @@ trial('a primary that is cut off returns as a replica', async ({ primary, replic
   expect(await copyMark(primary)).toBe(mark);
 });
 
+trial('reinit keeps and replaces a copy with a tablespace', async ({ primary, replica }) => {
+  await db.each((host) => shell(host, 'install -d -o postgres /srv/space'));
+  await sql(primary, "create tablespace space location '/srv/space'");
+  await sql(primary, 'create table spaced tablespace space as select 1');
+  await db.whole();
+  const mark = await copyMark(replica);
+  await db.type(`resource reinit db ${replica.name}`);
+  expect(await copyMark(replica)).not.toBe(mark);
+  expect(await sql(replica, 'table spaced')).toBe('1');
+  expect(await shell(replica, `find ${dataDirectory}.before-*/pg_tblspc -type f`)).not.toBe('');
+});
+
 trial('all nodes are switched off and on', async () => {
   const marks = await db.each(copyMark);
   await db.each((host) => host.powerOff());

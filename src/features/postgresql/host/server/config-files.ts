@@ -21,7 +21,7 @@ export const PASSWORD_FILE = 'holdfast.pgpass';
 const putScript = `cd "$ETC"; umask "$2"; file=$1
 [ ! -L "$file" ] || file=$(readlink -f "$file")
 new=$file.$$; trap 'rm -f "$new"' EXIT; cat >"$new"
-[ "$2" != 027 ] || chmod --reference="$file" "$new"
+[ "$2" != 027 ] || chmod "$(stat -c %a "$file")" "$new"
 sync "$new"; exec mv -f "$new" "$file"`;
 
 const ownScript = `cd "$ETC"; place=$PGDATA/pg_wal/

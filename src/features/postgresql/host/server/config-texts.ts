@@ -30,6 +30,8 @@ const sealedValues: Values = {
   max_standby_streaming_delay: 0,
   max_standby_archive_delay: 0,
   wal_keep_size: '1TB',
+  // Each look for more WAL is a line in the log. A reload ends the wait.
+  wal_retrieve_retry_interval: '1min',
 };
 
 /** The server shows this mark once it has read the file. */

@@ -34,6 +34,8 @@ export class CopySteps {
   readonly #following: Following;
   readonly #unit: UnitSwitch;
   #work: Work | undefined;
+  /** Data is gone, and no look has said so yet. Such a look ends the request of a reinit. */
+  #isCleared = false;
   #retry = { atMs: 0, pauseMs: RETRY_FIRST_MS };
   #error: { readonly text: string; readonly sinceMs: number } | undefined;
   #rejected:
@@ -74,8 +76,16 @@ export class CopySteps {
   async look(): Promise<Look> {
     const { server, examiner } = this;
     const { kind: work, percent } = this.#work ?? {};
-    if (this.isRepairing)
-      return { data: 'none', server: 'stopped', work, percent, trouble: this.trouble };
+    const isGone = this.#isCleared || server.note.isBroken;
+    this.#isCleared = false;
+    if (this.isRepairing || isGone)
+      return {
+        data: isGone ? 'none' : 'unknown',
+        server: 'stopped',
+        work,
+        percent,
+        trouble: this.trouble,
+      };
     const look = await examiner.look(await server.live()).catch(() => examiner.look(undefined));
     if (!isSameData(this.#rejected?.settings, server.around.database()?.settings))
       this.#rejected = undefined;
@@ -147,7 +157,14 @@ export class CopySteps {
 
   #begin(kind: Work['kind'], perform: (progress: Progress) => Promise<void>): void {
     const controller = new AbortController();
-    const work: Work = { kind, signal: controller.signal, abort: () => controller.abort() };
+    const work: Work = {
+      kind,
+      signal: controller.signal,
+      abort: () => controller.abort(),
+      onCleared: () => {
+        this.#isCleared = true;
+      },
+    };
     this.#work = work;
     work.done = perform(work)
       .then(() => {
@@ -159,7 +176,7 @@ export class CopySteps {
           atMs: performance.now() + pauseMs,
           pauseMs: Math.min(RETRY_MAX_MS, 2 * pauseMs),
         };
-        this.#failed(error);
+        if (!work.signal.aborted) this.#failed(error);
       })
       .finally(() => {
         this.#work = undefined;

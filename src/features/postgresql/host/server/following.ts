@@ -67,7 +67,9 @@ export class Following {
     if (live.wait === 'RecoveryPause') return await this.#restart();
     await comesTrue(async () => {
       const now = await server.live();
-      return now === undefined || (await this.#examiner.isSealed(now));
+      if (now === undefined || (await this.#examiner.isSealed(now))) return true;
+      if (now.wait === 'RecoveryRetrieveRetryInterval') await server.reload(now);
+      return false;
     }, SEAL_MS);
   }
 

@@ -10,21 +10,25 @@ export type Repair = Extract<Step, { readonly kind: 'rewind' | 'copy' }>;
 export interface Progress {
   readonly signal: AbortSignal;
   percent?: number;
+  /** The previous data is kept if that was asked for, and is given up from here on. */
+  readonly onCleared: () => void;
 }
 
 /** Saves the WAL from the segment `$1` to `$2` in the directory `$3`, and keeps the last five of those. */
 const saveScript = `umask 077; place=$PGDATA.diverged; mkdir -p "$place/.new"; cd "$PGDATA/pg_wal"
 rm -f "$place"/.new/*
 ls | awk -v from="x$1" -v to="x$2" '/history$/ || (length == 24 && "x" substr($0, 9) >= from && "x" substr($0, 9) <= to)' |
-  xargs cp --sparse=always -t "$place/.new"
+  xargs cp -t "$place/.new"
 cd "$place"; sync .new/*; rm -rf ./*-"\${3#*-}"; mv .new "$3"; sync .
 ls -d [0-9]*T*Z-* | head -n -5 | xargs rm -rf`;
 
-const keepScript = `cd "$PGDATA"
-if mountpoint -q . || [ -L "$PGDATA" ] || [ -L pg_wal ] || [ -n "$(ls pg_tblspc)" ]; then
-  echo "$PGDATA is on several disks or a mount point, and cannot be renamed: save its contents, and empty it" >&2; exit 1
+/** Data on a mount point or on several disks cannot be renamed, so it is copied into one directory. */
+const keepScript = `cd "$PGDATA"; kept=$PGDATA.before-$1
+if ! mountpoint -q . && [ ! -L "$PGDATA" ] && [ ! -L pg_wal ] && [ -z "$(ls pg_tblspc)" ]; then exec mv -T "$PGDATA" "$kept"; fi
+if [ "$(du -skL . | cut -f1)" -ge "$(df -kP "\${PGDATA%/*}/" | awk 'END { print $4 }')" ]; then
+  echo "there is no room for $kept: make room, or empty $PGDATA" >&2; exit 1
 fi
-mv -T "$PGDATA" "$PGDATA.before-$1"`;
+rm -rf "$PGDATA.keeping"; cp -aLT . "$PGDATA.keeping"; sync -f "$PGDATA.keeping"; mv -T "$PGDATA.keeping" "$kept"`;
 
 /** A link from pg_wal to another disk is remembered in the configuration directory until the copy is complete. */
 const copyScript = `umask 077; mkdir -p "$PGDATA"; cd "$PGDATA"; link=$ETC/holdfast.pg_wal
@@ -92,10 +96,11 @@ export async function copy(
   const { hasFiles, identity } = await server.disk();
   const hasData = hasFiles && !note.isBroken;
   const isOwn = server.noteFor(identity).label?.set === step.label.set;
-  if (hasData && step.keeps) await installation.sh(keepScript, [timeText()]);
+  if (hasData && step.keeps) await run(server, keepScript, [timeText()], progress);
   else if (hasData && !isOwn && (await hasUserFiles(installation)))
     throw new Error('it has data that holdfast has not copied');
   await server.amend({ isBroken: true });
+  progress.onCleared();
   const words = [
     await server.placeOf(step.source),
     server.slotOf(step.source.key),
