@@ -70,7 +70,7 @@ async function effectsOf(
   );
   const config = question.config ?? savedConfig(saved);
   const status =
-    question.config !== undefined || steps.some(({ action }) => action === 'stop')
+    question.config?.databases !== undefined || steps.some(({ action }) => action === 'stop')
       ? await client.status()
       : undefined;
   const notes = featureStatuses.flatMap(

@@ -296,7 +296,8 @@ export const terms: Readonly<Record<string, Term>> = {
   },
   stickiness: { means: 'how strongly a resource stays on its node.' },
   switchover: {
-    means: 'a planned change of the promoted copy, such as the primary of a database.',
+    means:
+      'a planned change of the promoted copy, such as the primary of a database. `holdfast resource move` makes one.',
   },
   task: {
     means: 'a command that the cluster runs by a schedule or on request, as cron does on one host.',

@@ -4,6 +4,7 @@ import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { healthLine } from './model/health-line.ts';
 import { watchedServers } from './model/watched-servers.ts';
@@ -36,7 +37,10 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
   const seen = faults.filter(({ node }) => observers.includes(node));
   const cause = (own ?? (seen.length === observers.length ? seen[0] : undefined))?.cause;
   const { checkedBy, declared } = service.server;
-  const health = declared === undefined ? healthLine(exposedPort, service.server) : undefined;
+  // A kind that judges its servers also notices one that hangs.
+  const needsCheck =
+    declared === undefined && !kindOf(service.server.primitive.agent).judgesFitness;
+  const health = needsCheck ? healthLine(exposedPort, service.server) : undefined;
   return { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
 }
 
