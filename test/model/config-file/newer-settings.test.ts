@@ -81,5 +81,7 @@ test('every key and word that the first release did not have says from which lev
     expect(level).toBeLessThanOrEqual(FEATURE_LEVEL);
     return undefined;
   });
-  expect(schemaKeys(withoutLevels).filter((key) => !first.has(key))).toEqual([]);
+  // The first release has accepted any name for a parameter.
+  const keys = schemaKeys(withoutLevels).filter((key) => !key.startsWith('.resources.*.with.'));
+  expect(keys.filter((key) => !first.has(key))).toEqual([]);
 });
