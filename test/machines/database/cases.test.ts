@@ -361,6 +361,17 @@ trial('reinit keeps and replaces a copy with a tablespace', async ({ primary, re
   expect(await shell(replica, `find ${dataDirectory}.before-*/pg_tblspc -type f`)).not.toBe('');
 });
 
+trial(
+  'a primary that does not listen on the address is a critical problem',
+  async ({ primary }) => {
+    await sql(primary, "alter system set listen_addresses = 'localhost'");
+    await restartByHand(primary, 'postgresql');
+    expect(await db.untilProblem(/clients cannot reach/)).toContain('critical');
+    await sql(primary, 'alter system reset listen_addresses');
+    await restartByHand(primary, 'postgresql');
+  },
+);
+
 trial('all nodes are switched off and on', async () => {
   const marks = await db.each(copyMark);
   await db.each((host) => host.powerOff());

@@ -42,6 +42,8 @@ export interface CopyRow {
   readonly percent?: number | undefined;
   /** It has yet to apply `settings`. */
   readonly isOutdated: boolean;
+  /** Its server does not listen on the address of the database. */
+  readonly missesAddress?: boolean | undefined;
   readonly pendingRestart: readonly string[];
   /** The settings and files in which it differs from the primary. */
   readonly differences: readonly string[];
@@ -100,6 +102,7 @@ function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: 
     lagBytes: lags?.[node],
     percent: own?.percent,
     isOutdated: server !== undefined && own?.goal !== goalOf(database, set, node).id,
+    missesAddress: server?.missesAddress,
     pendingRestart: server?.pendingRestart ?? [],
     differences: differences ?? [],
     trouble: own?.trouble,

@@ -36,6 +36,10 @@ function primaryProblem(database: DatabaseReport, status: StatusReport): StatusP
     const text = `${name} accepts no writes: it is promoted on ${primary.node}, but the server there is ${is}`;
     return problem('critical', 'primary-down', name, text, logsOf(database));
   }
+  if (primary.missesAddress) {
+    const text = `clients cannot reach ${name}: listen_addresses on ${primary.node} does not include its address. Remove that setting, and restart the server`;
+    return problem('critical', 'primary-down', name, text);
+  }
   if (copies.some(({ state, isSynchronous }) => isSynchronous && state === 'streaming'))
     return undefined;
   const resting = copies.find(({ node }) => node !== primary.node && status.nodes[node]?.standby);

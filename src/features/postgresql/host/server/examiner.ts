@@ -106,6 +106,10 @@ export class Examiner {
     const { label, isProven, leads, strayedAt } = server.noteFor(identity);
     const facts = await this.facts(isNew ? 0 : FACTS_MS);
     const { port, traits, pendingRestart } = facts;
+    const floating = server.around.database()?.address?.split('/')[0];
+    const covering = ['*', floating?.includes(':') ? '::' : '0.0.0.0', floating];
+    const missesAddress =
+      floating !== undefined && !facts.addresses.some((it) => covering.includes(it));
     return {
       ...{ identity, label, isProven, strayedAt, position },
       data: label === undefined && isPrimary && (await this.#isUnused(identity)) ? 'empty' : 'some',
@@ -118,6 +122,7 @@ export class Examiner {
       // Replicas must have a higher limit before their primary restarts with it.
       facts: {
         port,
+        missesAddress,
         traits,
         pendingRestart,
         limits: highest([facts.limits, isPrimary ? facts.nextLimits : {}]),

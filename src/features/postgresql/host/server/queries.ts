@@ -52,6 +52,7 @@ export const liveQuery: string = `select json_build_object(
   'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')))`;
 
 export interface Facts extends ServerFacts {
+  readonly addresses: readonly string[];
   /** The limits that it will have after a restart. */
   readonly nextLimits: Readonly<Record<string, number>> | null;
   /** A setting of holdfast waits for a restart. */
@@ -75,6 +76,7 @@ export const factsQuery: string = `with files as materialized (select * from pg_
   last as (select distinct on (name) * from files order by name, seqno desc)
 select json_build_object(
   'port', current_setting('port')::int,
+  'addresses', regexp_split_to_array(current_setting('listen_addresses'), '[ ,]+'),
   'limits', (select json_object_agg(name, setting::int) from pg_settings where name = any(${limits})),
   'nextLimits', (select json_object_agg(name, setting::int) from last where name = any(${limits}) and setting ~ '^[0-9]{1,5}$'),
   'traits', (select jsonb_object_agg(name, setting) from pg_settings where name = any(${sqlList(traits)})) || (

@@ -84,6 +84,8 @@ export interface CopyReport {
 
 export interface ServerFacts {
   readonly port: number;
+  /** It does not listen on the floating address. */
+  readonly missesAddress?: boolean;
   /** Settings that must be at least as high on a replica as on its primary. */
   readonly limits: Readonly<Record<string, number>>;
   /** What must be equal on all copies, or clients notice a promotion. */
