@@ -332,3 +332,35 @@ trial('the way over from ocf:heartbeat:pgsql needs no new copy', async (db) => {
   expect((await db.whole()).primary.name).toBe(roles.other.name);
   expect(await db.each(copyMark)).toEqual(marks);
 });
+
+trial('after a restore, replicas with newer data wait for a reinit', async (db) => {
+  await db.form();
+  await db.apply({ settings: { max_connections: 150 } });
+  const { primary, replica, other } = await db.open();
+  await shell(
+    primary,
+    `runuser -u postgres -- pg_basebackup -c fast -N -D ${dataDirectory}.backup`,
+  );
+  await sql(primary, 'create table newer as select 1');
+  await db.whole();
+  await db.applyText('cluster: machines\nresources: {}\n');
+  await db.each((host) =>
+    waitFor('the server is given back', () =>
+      shell(host, '[ -z "$(ls /var/lib/holdfast/postgresql)" ]'),
+    ),
+  );
+  await shell(
+    primary,
+    `rm -r ${dataDirectory}; mv ${dataDirectory}.backup ${dataDirectory}; systemctl start postgresql`,
+  );
+  // The restored server is now further on the same timeline than the replicas.
+  await sql(primary, 'create table filler as select generate_series(1, 200000)');
+  db.writer.forget(await db.writer.lackingOn(primary));
+  await db.apply();
+  for (const host of [replica, other]) {
+    await db.untilCopy(host, 'keeps its data', ({ state }) => state === 'blocked');
+    expect(await sql(host, 'table newer')).toBe('1');
+    await db.type(`resource reinit db ${host.name}`);
+  }
+  expect((await db.whole()).primary.name).toBe(primary.name);
+});

@@ -1,4 +1,5 @@
 import { linesOf } from '../../../../runtime/resources/command.ts';
+import { fileText } from '../../../farms/core/haproxy-file.ts';
 import { ownSettings } from '../../model/database.ts';
 import type { Goal } from '../../model/replicas/protocol.ts';
 import {
@@ -85,10 +86,13 @@ done`;
     await this.#installation.sh(script, [`^\\s*(${ownSettings.join('|')})\\b`, ...files]);
   }
 
-  async remove(): Promise<void> {
+  /** `limits`: a replica would not start with less, so those stay. */
+  async remove(limits: Goal['limits']): Promise<void> {
+    const { limits: raised = {} } = await this.writeBase({ id: 0, settings: {}, limits });
     for (const name of ['pg_ident.conf', 'pg_hba.conf', 'postgresql.conf'])
       await this.#edit(name, []);
     await this.#installation.sh('cd "$ETC"; rm -f "$@"', [baseFile, roleFile, PASSWORD_FILE]);
+    if (Object.keys(raised).length > 0) await this.#put(baseFile, fileText(raised), '022');
   }
 
   async #edit(name: string, first: readonly string[], last?: readonly string[]): Promise<boolean> {

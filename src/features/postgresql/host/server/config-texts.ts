@@ -97,7 +97,7 @@ export function baseText(goal: Goal, own: Values, diskBytes: number): string {
   });
 }
 
-function fileText(values: Values): string {
+export function fileText(values: Values): string {
   const lines = Object.entries(values).map(
     ([name, value]) => `${name} = '${String(value).replaceAll(/['\\]/g, '$&$&')}'`,
   );

@@ -15,6 +15,7 @@ import { comesTrue, Turns } from './waiting.ts';
 /** While no server answers, pg_lsclusters is asked again after this time. */
 const LIST_MS = 15_000;
 const UNIT_MS = 60_000;
+const QUIT_MS = 10_000;
 
 type Perform = () => Promise<OperationResult>;
 
@@ -78,6 +79,7 @@ export class CopyHost {
     if (action === 'adopt' || action === 'release')
       await setRestarts(steps.server.installation, action === 'adopt');
     if (action === 'stop' || action === 'demote') await steps.interrupt();
+    if (action === 'stop') return await stopped(steps, perform);
     if (action !== 'demote') return await perform();
     await this.#turns.take(() => steps.leading.demote(timeoutMs));
     return done('it takes no more commits');
@@ -218,7 +220,7 @@ export class CopyHost {
     const perform: Perform = () =>
       this.#around.onUnit({ ...owning, action, timeoutMs: UNIT_MS, isUnitLimited: true });
     if (action === 'start') await this.#prepare(steps);
-    const { exitCode, reason } = await (action === 'start' ? started(steps, perform) : perform());
+    const { exitCode, reason } = await (action === 'start' ? started : stopped)(steps, perform);
     if (exitCode !== ocf.ok) throw new Error(reason);
   }
 }
@@ -235,4 +237,14 @@ async function started({ server }: CopySteps, perform: Perform): Promise<Operati
   if (label !== undefined && !isProven && (await server.files.fault()) === undefined)
     await server.amend({ isBroken: true });
   return { ...answer, reason: (await startFailure(server.installation)) ?? answer.reason };
+}
+
+/** A postmaster can hang if its shutdown meets the failure of its start, and the unit would wait for an hour. A replica loses nothing by a quit. */
+async function stopped({ server }: CopySteps, perform: Perform): Promise<OperationResult> {
+  if ((await server.live()) !== undefined) return await perform();
+  const quit = async (): Promise<void> => {
+    if ((await server.disk()).isStandby) await server.signal('QUIT');
+  };
+  const timer = setInterval(() => void quit().catch(() => {}), QUIT_MS);
+  return await perform().finally(() => clearInterval(timer));
 }

@@ -5,8 +5,9 @@ import { sourceIn } from './config-texts.ts';
 import { segmentName } from './disk-state.ts';
 import type { Examiner } from './examiner.ts';
 import { output } from './installation.ts';
-import type { Live } from './queries.ts';
+import { type Live, walHashQuery } from './queries.ts';
 import type { Server } from './server.ts';
+import { psql } from './session.ts';
 import { comesTrue } from './waiting.ts';
 
 /** A longer replay continues, and the keeper asks again. */
@@ -35,6 +36,8 @@ interface Attempt {
   /** D8: the position that proves this copy. */
   mark?: number;
   wasRestarted?: boolean;
+  /** The WAL of a copy without a label has been found on the source. */
+  isCompared?: boolean;
   findings: Pick<Look, 'isLost' | 'trouble'>;
 }
 
@@ -91,6 +94,7 @@ export class Following {
         .some(({ term }) => !label.lineage.some((it) => it.term === term));
       if (isAbandoned && (await this.#prune(live))) return await this.#restart();
     }
+    if (!isOfSet && !(live && (await this.#isPrefix(attempt, live)))) return;
     if (live !== undefined) await server.offer(live, undefined);
     if (isOfSet) await server.amend({ label, leads: undefined });
     else if (!live?.role) await server.writeBase();
@@ -111,6 +115,18 @@ export class Following {
     if (isSlow && atMs - attempt.askedAtMs > DOUBT_MS) this.#inquire(attempt, live);
     if (atMs - (attempt.stuckSinceMs ?? atMs) > STUCK_MS && !server.around.isLeftAlone())
       await this.#unstick(attempt, live);
+  }
+
+  /** A primary that was restored from a backup writes other WAL on the same timeline, which PostgreSQL would stream over ours. */
+  async #isPrefix(attempt: Attempt, { position, segmentBytes }: Live): Promise<boolean> {
+    if (attempt.isCompared) return true;
+    const server = this.#server;
+    const query = walHashQuery(position, segmentBytes);
+    await server.askSource(attempt.source);
+    const theirs = await psql(server.installation, await server.placeOf(attempt.source), query);
+    attempt.isCompared = theirs !== null && theirs === (await server.session.ask(query));
+    attempt.findings = { isLost: !attempt.isCompared };
+    return attempt.isCompared;
   }
 
   async #proves(attempt: Attempt, live: Live, label: Label): Promise<boolean> {

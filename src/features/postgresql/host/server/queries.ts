@@ -2,7 +2,7 @@ import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { ownSettings } from '../../model/database.ts';
 import type { Follower } from '../../model/replicas/protocol.ts';
 import type { ServerFacts } from '../../model/replicas/replica-set.ts';
-import { FIRST_USER_OID, limitSettings } from './disk-state.ts';
+import { FIRST_USER_OID, limitSettings, segmentName } from './disk-state.ts';
 import { AGENT_ROLE, REPLICA_ROLE, sqlList } from './session.ts';
 
 const isOurFile = "sourcefile like '%/zz-holdfast-%'";
@@ -144,4 +144,11 @@ export function sourceQuery(slot: string): string {
   'version', current_setting('server_version_num')::int / 10000,
   'position', (select pg_current_wal_flush_lsn() - '0/0' from pg_replication_slots where slot_name = '${slot}' and not pg_is_in_recovery()),
   'oldestSegment', (select min(substr(name, 9) collate "C") from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'))`;
+}
+
+/** A hash of the last WAL file up to a position, on the newest timeline; null without that file. */
+export function walHashQuery(position: number, segmentBytes: number): string {
+  const last = position - 1;
+  return `select to_json(encode(sha256(pg_read_binary_file('pg_wal/' || max(name collate "C"), 0, ${(last % segmentBytes) + 1}, true)), 'hex'))
+  from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{8}${segmentName(last, segmentBytes)}$'`;
 }

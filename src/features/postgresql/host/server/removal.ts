@@ -15,8 +15,8 @@ export async function giveBack(note: Note): Promise<void> {
   const installation = await findInstallation(note.server);
   if (installation === undefined) return;
   await setRestarts(installation, false);
-  await new ConfigFiles(installation).remove();
-  const { identity, pid } = await readDisk(installation);
+  const { identity, pid, limits } = await readDisk(installation);
+  await new ConfigFiles(installation).remove(note.leads ? {} : limits);
   if (identity === undefined || identity !== note.identity) return;
   const words = [note.leads ? 'yes' : '', installation.socketDirectory, String(installation.port)];
   await installation.sh(pid === undefined ? stoppedScript : runningScript, words);
