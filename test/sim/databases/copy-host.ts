@@ -37,6 +37,8 @@ export class CopyHost implements SimulatedPort<StepCall> {
   /** Faults: how fast it receives (0 to 1), a cut of the replication alone, and the usual times of its work. */
   speed = 1;
   isCut = false;
+  /** This operation does not end. */
+  hangsIn: Operation['action'] | undefined;
   reloadMs: number = TICK_MS;
   workMs = 500;
   readonly repairs: ('rewind' | 'copy')[] = [];
@@ -82,6 +84,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
   holdsBack({ agent, action }: Operation): boolean {
     if (agent.kind !== 'postgresql') return false;
     this.followUnit();
+    if (action === this.hangsIn) return true;
     if (action === 'promote') return this.unit?.isPromoted === false;
     return action !== 'monitor' && this.#openSteps > 0;
   }

@@ -373,3 +373,13 @@ it('a storm loses no commit, and ends with all copies', () => {
   expect(result.failure).toBeUndefined();
   expect(result.acknowledged).toBeGreaterThan(0);
 });
+
+it('promotes a copy while the stop of another replica hangs', () => {
+  const [db, a, b, c] = started();
+  c.hangsIn = 'stop';
+  db.configure({ standby: [c.id] });
+  db.until(() => db.set.members.length === 2);
+  db.off(a);
+  db.commits(12_000);
+  expect(db.primary.id).toBe(b.id);
+});

@@ -1,4 +1,5 @@
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { isActive, localAt } from '../facts.ts';
 import { firstsOf, type Link } from '../links.ts';
@@ -126,7 +127,8 @@ class WaitFinder {
           ...earlier.filter(
             (draft) =>
               !isOtherCopy(this.#input.situation, draft, later) &&
-              !this.#isDoubtfulStart(draft, later),
+              !this.#isDoubtfulStart(draft, later) &&
+              !this.#isBusyReplica(draft, later),
           ),
         );
       }
@@ -152,6 +154,19 @@ class WaitFinder {
         (failure) => failure.instance === earlier.instance && failure.node === earlier.node,
       )
     );
+  }
+
+  /** A kind that compares its copies itself needs no scores from them, and a replica that hangs must not keep it from a primary. */
+  #isBusyReplica(earlier: Draft, later: Draft): boolean {
+    if (later.action !== 'promote' || !earlier.inFlight || earlier.node === later.node)
+      return false;
+    if (earlier.action === 'probe' || primitiveOf(earlier.instance) !== primitiveOf(later.instance))
+      return false;
+    const { situation } = this.#input;
+    const instance = situation.instances.find((item) => item.id === earlier.instance);
+    const node = situation.nodes.find(({ id }) => id === earlier.node);
+    if (instance === undefined || node === undefined || mayBePromoted(instance, node)) return false;
+    return kindOf(partOf(situation, instance).primitive.agent).judgesFitness === true;
   }
 
   /** Removes waits that follow from other waits (a transitive reduction). */
