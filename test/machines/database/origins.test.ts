@@ -364,3 +364,16 @@ trial('after a restore, replicas with newer data wait for a reinit', async (db) 
   }
   expect((await db.whole()).primary.name).toBe(primary.name);
 });
+
+trial(
+  'a named server is created only as a copy, so a typo gives no empty database',
+  async (db, { beta }) => {
+    await db.form();
+    await db.each((host) => shell(host, `pg_dropcluster --stop ${version} main`));
+    await db.apply({ cluster: `${version}/shop` });
+    await db.untilProblem(/no node has its data directory/);
+    expect(await db.each((host) => shell(host, 'pg_lsclusters -h'))).toEqual(['', '', '']);
+    await shell(beta, `pg_createcluster ${version} shop -- --no-sync`);
+    expect((await db.open()).primary.name).toBe(beta.name);
+  },
+);

@@ -60,6 +60,7 @@ export function offerOf(view: View, key: number): Offer {
   const { set, self } = view;
   const isServed = (node: NodeId): boolean =>
     set.replaced?.includes(node) === true ||
+    set.copies[node]?.state === 'copying' ||
     (set.copies[node]?.state !== 'blocked' &&
       (set.copies[node]?.counts || !!copyOn(set, node, view)));
   return { key, nodes: hostsOf(view).filter((node) => node !== self && isServed(node)) };

@@ -65,7 +65,7 @@ export function impasseProblem(
     }
     case 'no-origin': {
       if (nodes.length === 0) {
-        const text = `${head}: no node has a data directory. Create one with pg_createcluster`;
+        const text = `${head}: no node has its data directory. Compare \`cluster\` with pg_lsclusters, or create the server on one node with pg_createcluster`;
         return problem('critical', 'data-unchosen', name, text);
       }
       const text = `${head}: the data on ${listText(nodes)} is that of a replica, and its primary may still run elsewhere`;

@@ -1,10 +1,10 @@
 import { linesOf } from '../../../../runtime/resources/command.ts';
-import { fileText } from '../../../farms/core/haproxy-file.ts';
 import { ownSettings } from '../../model/database.ts';
 import type { Goal } from '../../model/replicas/protocol.ts';
 import {
   accessLines,
   baseText,
+  fileText,
   type Role,
   raisedLimits,
   roleText,

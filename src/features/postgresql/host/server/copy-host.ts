@@ -1,7 +1,7 @@
 import type { Operation, OperationResult } from '../../../../model/operation.ts';
 import { ocf, result } from '../../../../runtime/resources/result.ts';
 import { lastTerm } from '../../model/replicas/lineage.ts';
-import type { Look, Step } from '../../model/replicas/protocol.ts';
+import type { Look, Source, Step } from '../../model/replicas/protocol.ts';
 import type { Role } from './config-texts.ts';
 import { CopySteps } from './copy-steps.ts';
 import { createInstallation, findInstallation } from './installation.ts';
@@ -46,6 +46,7 @@ export class CopyHost {
     return this.#turns.take(async () => {
       const isUp = this.#look?.server === 'primary' || this.#look?.server === 'replica';
       const look = await this.#find(isUp ? Infinity : LIST_MS)
+        .then((steps) => steps ?? (step.kind === 'copy' ? this.#createFor(step.source) : undefined))
         .then((steps) => steps?.take(step))
         .catch(
           (error: Error): Look => ({ data: 'unknown', server: 'stopped', trouble: error.message }),
@@ -73,6 +74,13 @@ export class CopyHost {
     if (operation.exclusive) this.#owning = operation;
     if (action === 'start') return await this.#start(perform);
     const steps = await this.#find(Infinity).catch(() => undefined);
+    if (
+      steps === undefined &&
+      action === 'monitor' &&
+      this.#look?.data === 'none' &&
+      this.#around.isOwned()
+    )
+      return done('it waits for a copy of the primary');
     if (steps === undefined) return await perform();
     if (action === 'monitor') return await this.#monitor(steps, operation, perform);
     if (action === 'promote') return await this.#awaitPromotion(steps, timeoutMs);
@@ -87,7 +95,9 @@ export class CopyHost {
 
   async #start(perform: Perform): Promise<OperationResult> {
     const steps = await this.#turns.take(async () => {
-      if ((await this.#find(LIST_MS)) === undefined) await createInstallation(this.#server);
+      // A name may have a typo, and clients must not get an empty database for that. A named server is only created as a copy.
+      if ((await this.#find(LIST_MS)) === undefined && this.#server === undefined)
+        await createInstallation(undefined);
       const found = await this.#find(this.#steps ? LIST_MS : 0);
       if (found === undefined || (await hasNoData(found))) return undefined;
       await this.#prepare(found);
@@ -175,6 +185,13 @@ export class CopyHost {
     throw new Error(
       steps.trouble ?? `PostgreSQL was not promoted; see ${steps.server.installation.logFile}`,
     );
+  }
+
+  async #createFor({ node }: Source): Promise<CopySteps | undefined> {
+    await createInstallation(this.#server, this.#around.set()?.copies[node]?.server?.port);
+    const steps = await this.#find(0);
+    await steps?.server.amend({ isBroken: true });
+    return steps;
   }
 
   #find(maxAgeMs: number): Promise<CopySteps | undefined> {

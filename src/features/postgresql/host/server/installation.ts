@@ -115,11 +115,11 @@ export async function findInstallation(
 }
 
 /** Creates an empty server, as the package does unless it is configured not to. */
-export async function createInstallation(name: string | undefined): Promise<void> {
+export async function createInstallation(name: string | undefined, port?: number): Promise<void> {
   const newest = 'ls -v /usr/lib/postgresql/*/bin/initdb | tail -n 1 | cut -d/ -f5';
   const [version = '', cluster = 'main'] = (
     name ?? (await output(['sh', '-c', newest])).trim()
   ).split('/');
   if (version === '') throw new Error('no PostgreSQL server is installed: apt install postgresql');
-  await output(['pg_createcluster', version, cluster]);
+  await output(['pg_createcluster', ...(port ? ['-p', String(port)] : []), version, cluster]);
 }

@@ -136,6 +136,7 @@ export interface SourceState {
   /** Null: it is not the primary of the expected term. */
   readonly position: number | null;
   readonly oldestSegment: string;
+  readonly tablespaces: readonly string[];
 }
 
 export function sourceQuery(slot: string): string {
@@ -143,6 +144,7 @@ export function sourceQuery(slot: string): string {
   'identity', (select system_identifier::text from pg_control_system()),
   'version', current_setting('server_version_num')::int / 10000,
   'position', (select pg_current_wal_flush_lsn() - '0/0' from pg_replication_slots where slot_name = '${slot}' and not pg_is_in_recovery()),
+  'tablespaces', array(select place from pg_tablespace, pg_tablespace_location(oid) place where place like '/%'),
   'oldestSegment', (select min(substr(name, 9) collate "C") from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'))`;
 }
 

@@ -30,12 +30,14 @@ if [ "$(du -skL . | cut -f1)" -ge "$(df -kP "\${PGDATA%/*}/" | awk 'END { print 
 fi
 rm -rf "$PGDATA.keeping"; cp -aLT . "$PGDATA.keeping"; sync -f "$PGDATA.keeping"; mv -T "$PGDATA.keeping" "$kept"`;
 
-/** A link from pg_wal to another disk is remembered in the configuration directory until the copy is complete. */
+/** Until the copy is complete, links in the configuration directory remember where it writes WAL and tablespaces, for the next attempt. */
 const copyScript = `umask 077; mkdir -p "$PGDATA"; cd "$PGDATA"; link=$ETC/holdfast.pg_wal
 [ ! -L pg_wal ] || ln -sfn "$(readlink -f pg_wal)" "$link"
-rm -rf pg_tblspc/*/PG_"$3"_*
+source=$1 slot=$2 version=$3; shift 3
+rm -rf pg_tblspc/*/PG_"$version"_* "$ETC"/holdfast.space-*/PG_"$version"_*
 find . -mindepth 1 -delete
-set -- -d "$1" -S "$2"
+for space; do [ -n "$(ls -A "$space" 2>/dev/null)" ] || ln -sfn "$space" "$ETC/holdfast.space-$((count += 1))"; done
+set -- -d "$source" -S "$slot"
 [ ! -L "$link" ] || { find "$link/" -mindepth 1 -delete; set -- "$@" --waldir="$(readlink "$link")"; }
 exec pg_basebackup -D "$PGDATA" -w -c fast -X stream --no-manifest --progress "$@"`;
 
@@ -105,6 +107,7 @@ export async function copy(
     await server.placeOf(step.source),
     server.slotOf(step.source.key),
     String(installation.version),
+    ...(await server.askSource(step.source)).tablespaces,
   ];
   await run(server, copyScript, words, progress);
 }
@@ -117,7 +120,7 @@ export async function complete(
 ): Promise<void> {
   await server.askSource(source);
   await server.installation.sh(
-    'rm -f "$ETC/holdfast.pg_wal"; cd "$PGDATA"; chmod go-w,o-rx .; : >standby.signal; sync .',
+    'rm -f "$ETC/holdfast.pg_wal" "$ETC"/holdfast.space-*; cd "$PGDATA"; chmod go-w,o-rx .; : >standby.signal; sync .',
   );
   await server.amend({
     identity,
