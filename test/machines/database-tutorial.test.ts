@@ -34,9 +34,13 @@ async function untilCommit(): Promise<void> {
 }
 
 test('one command gives a primary and two replicas', async () => {
-  await page.next('resource create', { shown: /^(?!db:)\w/ });
-  await page.untilCalm();
-  await page.next('holdfast status', { shown: /^DATABASE|^db +\w+ +(?:primary|replica)/ });
+  await page.next('resource create', { shown: /is created/ });
+  await page.untilCalm(({ databases }) => {
+    const primary = databases?.[0]?.primary ?? expect.fail();
+    const players = [primary, ...exampleHosts.filter((name) => name !== primary)];
+    page.cast = new Map(exampleHosts.map((role, index) => [role, players[index] ?? role]));
+  });
+  await page.next('holdfast status', { shown: /^db +\w+ +primary/ });
   for (const words of ['create user', 'export PGHOST', 'create table']) await page.next(words);
   writer = page.next('>confirmed');
   await page.until('client', 'ls', 'confirmed');
@@ -59,7 +63,9 @@ test('a hiccup ends no process', async () => {
 
 test('a move is a switchover', async () => {
   await page.next('resource move', { shown: /^(?!db:)\w/ });
-  await page.untilCalm(({ databases }) => expect(databases?.[0]?.primary).toBe('bravo'));
+  await page.untilCalm(({ databases }) =>
+    expect(databases?.[0]?.primary).toBe(page.host('bravo').name),
+  );
 });
 
 test('a power-off of the primary loses no confirmed commit', async () => {
@@ -74,7 +80,7 @@ test('a power-off of the primary loses no confirmed commit', async () => {
 test('the previous primary returns as a replica', async () => {
   await page.host('bravo').powerOn();
   await page.untilCalm(({ databases }) =>
-    expect(databases?.[0]?.copies[1]?.state).toBe('streaming'),
+    expect(databases?.[0]?.copies.filter((it) => it.state === 'streaming')).toHaveLength(2),
   );
   await page.next('pg_stat_wal_receiver');
   const count = "psql -At shop -c 'select count(*) from orders'";
