@@ -21,12 +21,12 @@ test('each test file that .ci/run leaves out is a piece, which its own change an
   const files = [...leftToSoak, ...find('test/{machines,kernels}/**/*.test.ts')].filter(
     (file) => !machinesInCi.includes(file) && file !== sapHanaTest,
   );
-  // A twin imports the file, and runs it with IPv6.
+  // A twin imports the file, and runs it with IPv6 or on another Debian release.
   const twinsOf = (file: string) =>
-    find('test/e2e/ipv6/*.test.ts').filter((twin) =>
-      readFileSync(join(projectRoot, twin), 'utf8').includes(
-        `import('${relative(dirname(twin), file)}')`,
-      ),
+    find('test/{e2e/ipv6/,machines/database/trixie-}*.test.ts').filter((twin) =>
+      readFileSync(join(projectRoot, twin), 'utf8')
+        .replace("import('./", "import('")
+        .includes(`import('${relative(dirname(twin), file)}')`),
     );
   expect(files.map((file) => new Set(covering(file)))).toEqual(
     files.map((file) => new Set([file, ...twinsOf(file)])),
