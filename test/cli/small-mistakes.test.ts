@@ -26,13 +26,13 @@ function withFile(words: string, resources: string): Promise<CommandEnd> {
 
 const twice = '  job: { agent: "systemd:job" }\n  twin: { agent: "systemd:job.service" }\n';
 
-test('the move of a database names the way to a switchover', async () => {
+test('a switchover that no copy can make is refused with the reason', async () => {
   const text =
     '  db: { agent: "ocf:pacemaker:Stateful" }\nclones:\n  database: { of: db, promotable: true }\n';
   expect((await withFile('apply', text)).exitCode).toBe(0);
   served.cluster.run(5000);
   for (const line of ['resource move database', 'resource move database bravo'])
-    expect((await run(line)).error).toContain('holdfast node standby NODE');
+    expect((await run(line)).error).toContain('the agent has set no promotion score');
 });
 
 test('a second resource for a unit is refused', async () => {

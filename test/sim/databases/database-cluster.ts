@@ -189,7 +189,9 @@ export class DatabaseCluster {
     if (isChosen && lastTerm(lineage) !== lastTerm(before.lineage))
       this.replication.ledger.forgivenBefore = lastTerm(lineage);
     if (setText(before) !== setText(this.set)) simulation.tell(setText(this.set));
-    const nodes = state.members().map(({ node, addresses }) => ({ node, addresses }));
+    const nodes = state
+      .members()
+      .map(({ node, number, addresses }) => ({ node, number, addresses }));
     for (const it of simulation.hosts) {
       const isMember = state.member(it.id) !== undefined;
       if (isMember === simulation.members.includes(it)) continue;
