@@ -9,6 +9,7 @@ import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
 import { clientsOfAuthority } from '../../model/security/authority.ts';
 import { quoted } from '../../model/text/shell-words.ts';
+import { linesOf } from '../../runtime/resources/command.ts';
 import type { RemoteHost } from './remote-host.ts';
 
 /** The requests to a running cluster while nodes are added, sent through one of its nodes. */
@@ -115,9 +116,11 @@ export class RemoteCluster implements ClusterSide {
   }
 
   /** Applies a configuration file. Returns what does not run afterwards, in words; undefined: everything does. */
-  async apply(text: string): Promise<string | undefined> {
+  async apply(text: string, onProgress: (line: string) => void): Promise<string | undefined> {
     const command = `printf %s ${quoted(text)} | holdfast apply -f - --wait=60s --json`;
-    const { exitCode, stdout, stderr } = await this.#remote.sh(command, applyMs);
+    const { exitCode, stdout, stderr } = await this.#remote.sh(command, applyMs, (piece) => {
+      for (const line of linesOf(piece)) onProgress(line);
+    });
     if (exitCode === 0) return undefined;
     const words = errorWords(stdout) ?? (stderr.trim() || 'holdfast apply has failed');
     if (exitCode === otherExitCodes.unsatisfied) return words;

@@ -363,7 +363,9 @@ async function applied(
     if (isNeeded) {
       say({ host: side.host, state: 'doing', text: 'applying the configuration' });
       // The cluster is complete also if a service still needs work, such as its data.
-      const trouble = await side.apply(config.text);
+      const trouble = await side.apply(config.text, (line) =>
+        say({ host: side.host, state: 'doing', text: line }),
+      );
       const text = `applied the configuration${trouble === undefined ? '' : `; ${trouble}`}`;
       say({ host: side.host, state: 'done', text });
     }

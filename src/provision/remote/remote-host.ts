@@ -73,15 +73,23 @@ export class RemoteHost {
   }
 
   /** Runs a script of sh(1) as root. It is never seen in the list of processes: secrets may be in it. */
-  async sh(script: string, timeoutMs: number = shortMs): Promise<RemoteResult> {
+  async sh(
+    script: string,
+    timeoutMs: number = shortMs,
+    onStderr?: (text: string) => void,
+  ): Promise<RemoteResult> {
     refuseInDryRun(`change ${this.host}`);
-    return await this.read(script, timeoutMs);
+    return await this.read(script, timeoutMs, onStderr);
   }
 
   /** `sh` for a script that changes nothing, so it also runs under `--dry-run`. */
-  async read(script: string, timeoutMs: number = shortMs): Promise<RemoteResult> {
+  async read(
+    script: string,
+    timeoutMs: number = shortMs,
+    onStderr?: (text: string) => void,
+  ): Promise<RemoteResult> {
     const whole = `echo ${mark}\n${words}${script}`;
-    const result = await runRemote(this.#connection, this.#shell, whole, timeoutMs);
+    const result = await runRemote(this.#connection, this.#shell, whole, timeoutMs, onStderr);
     return { ...result, stdout: ownWords(result.stdout) };
   }
 

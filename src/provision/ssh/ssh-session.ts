@@ -50,6 +50,7 @@ export async function runRemote(
   command: string,
   input: string | Readable,
   timeoutMs: number,
+  onStderr?: (text: string) => void,
 ): Promise<RemoteResult> {
   const output = { stdout: '', stderr: '' };
   const { stdin, ended, abort } = await session.start(command, (started) => {
@@ -57,6 +58,7 @@ export async function runRemote(
       started[name].setEncoding('utf8');
       started[name].on('data', (text: string) => {
         if (output[name].length < outputMax) output[name] += text;
+        if (name === 'stderr') onStderr?.(text);
       });
     }
   });
