@@ -9,6 +9,7 @@ import type { PlannedAction } from '../../model/plan.ts';
 import { UserError } from '../user-error.ts';
 
 export const POLL_MS = 100;
+const POLL_MAX_MS = 500;
 /** Time for other nodes to hear that this one leaves, if none of them needs it. */
 const ALONE_MS = 3000;
 
@@ -53,11 +54,14 @@ export async function poll<T>(
 ): Promise<T> {
   const endsAt = performance.now() + timeoutMs;
   for (;;) {
+    const askedAt = performance.now();
     const status = await client.status().catch(ignorePassing);
+    // A busy agent is asked less often.
+    const pauseMs = Math.min(POLL_MAX_MS, POLL_MS + 4 * (performance.now() - askedAt));
     const result = look(status);
     if (result !== undefined) return result;
     if (performance.now() >= endsAt) throw late(status);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }
 

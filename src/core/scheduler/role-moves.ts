@@ -49,6 +49,7 @@ export function whyNoSwitchover(
     return { rule: 'moved-by-hand', resource: last.resource, to: last.to };
   const unready = whyUnready(move);
   if (unready !== undefined) return unready;
+  if (localsOn(unit, move.node).some(({ order }) => order?.action === 'promote')) return undefined;
   const now = ask(snapshot, [move]);
   const refusal = whyNotPromoted(move, now);
   const isWaiting = situation.nodes.some(

@@ -12,6 +12,8 @@ import type { State } from './state.ts';
 export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
   readonly kind: Own['kind'];
   apply(state: State, command: Own): Outcome;
+  /** Its entries mostly report how open orders proceed, so several of them share a plan. */
+  readonly reportsProgress?: true;
   /** Runs after each entry of the core. It must change nothing in a cluster that does not use the feature. */
   follow?(state: State): void;
   /** Its fields of the facts, for the scheduler and the screens. */
@@ -32,4 +34,8 @@ export function followFeatures(state: State): void {
 
 export function factsOfFeatures(state: State): Partial<ClusterStatus> {
   return Object.assign({}, ...stores.map((store) => store.facts?.(state)));
+}
+
+export function reportsProgress(kind: string): boolean {
+  return stores.some((store) => store.kind === kind && store.reportsProgress);
 }

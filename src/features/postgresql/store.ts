@@ -11,6 +11,7 @@ declare module '../../core/store/state.ts' {
 
 export const featureStore: FeatureStore<SetCommand & { readonly atMs: number }> = {
   kind: 'replica-set',
+  reportsProgress: true,
   apply: changeSet,
   follow: followSets,
   facts: ({ replicaSets }) => (replicaSets === undefined ? {} : { replicaSets }),

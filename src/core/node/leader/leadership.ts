@@ -9,6 +9,7 @@ import { SAVED_FORMAT } from '../../../model/saved-state.ts';
 import type { RaftConfiguration } from '../../raft/entry.ts';
 import { FED_HEARTBEAT_MS } from '../../raft/feeding.ts';
 import type { PeerStatus, RaftStatus } from '../../raft/status.ts';
+import { reportsProgress } from '../../store/feature-store.ts';
 import { nextOrders } from '../../transition/next-orders.ts';
 import { canVote, isBehind, isLarge, later, type NodeContext, type Unstamped } from '../context.ts';
 import { savedState } from '../log/saved-state.ts';
@@ -294,6 +295,7 @@ function quickOf({ state: { config } }: NodeContext): (instance: InstanceId) => 
 
 /** When many nodes start, a plan after each of their entries would keep the leader from all other work. */
 function isOneOfMany({ kind }: Command, context: NodeContext): boolean {
+  if (reportsProgress(kind)) return context.state.orderCount > 0;
   if (!isLarge(context)) return false;
   return kind === 'join' || (kind === 'result' && context.state.orderCount >= BUSY_ORDERS);
 }

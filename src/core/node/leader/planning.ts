@@ -16,6 +16,23 @@ export interface Planned {
   readonly lastNodes: readonly LastNode[];
 }
 
+/** A plan of an unchanged state is shown for this long. */
+const REUSE_MS = 500;
+
+const lastPlans = new WeakMap<
+  ClusterState,
+  { readonly index: number; readonly atMs: number; readonly planned: Planned }
+>();
+
+/** For screens. A command with `--wait` asks ten times a second, and must not slow the work that it waits for. */
+export function recentPlan(context: NodeContext): Planned | undefined {
+  const { state, wallMs } = context;
+  const last = lastPlans.get(state);
+  if (last?.index !== state.index || wallMs < last.atMs) return planNow(context);
+  const untilMs = Math.min(last.atMs + REUSE_MS, last.planned.plan.recheckAtMs ?? Infinity);
+  return wallMs < untilMs ? last.planned : planNow(context);
+}
+
 /** The scheduler's plan for the applied state. Any node can ask for it; only the leader acts on it. */
 export function planNow(context: NodeContext): Planned | undefined {
   const input = snapshotNow(context);
@@ -25,11 +42,13 @@ export function planNow(context: NodeContext): Planned | undefined {
   const { awaitingAdoption, disarmed } = context.state;
   const isArming = awaitingAdoption.size > 0 || disarmed?.phase === 'ending';
   const isReleasing = pendingReleases(input.status).length > 0;
-  return {
+  const planned = {
     plan,
     settled: isSettled(plan) && !isArming && !isReleasing,
     lastNodes: new Guard(considered).lastNodes(),
   };
+  lastPlans.set(context.state, { index: context.state.index, atMs: context.wallMs, planned });
+  return planned;
 }
 
 /**

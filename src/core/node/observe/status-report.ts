@@ -21,7 +21,7 @@ import { RETURN_MS } from '../alone/interim-plan.ts';
 import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
 import { mayStop } from '../leader/leave-check.ts';
-import { planNow } from '../leader/planning.ts';
+import { recentPlan } from '../leader/planning.ts';
 import { lastVoters } from '../log/voters-reached.ts';
 import { isWitness } from '../witness-role.ts';
 import { patientNodes } from '../work/own-patience.ts';
@@ -64,7 +64,7 @@ export function statusReport(
   }: OwnKnowledge,
 ): StatusReport {
   const { state, view } = context;
-  const planned = planNow(context);
+  const planned = recentPlan(context);
   const options = state.actingConfig?.options ?? defaultOptions;
   const patience = patientNodes(state).filter(({ ms }) => ms > options.detectMinMs);
   const metrics = [...state.sections.all].flatMap(

@@ -68,6 +68,7 @@ export class Following {
     if (live === undefined) return;
     await server.offer(live, offer);
     if (live.wait === 'RecoveryPause') return await this.#restart();
+    if (await this.#examiner.isSealed(live)) return;
     await comesTrue(async () => {
       const now = await server.live();
       if (now === undefined || (await this.#examiner.isSealed(now))) return true;
