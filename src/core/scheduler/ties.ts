@@ -9,6 +9,8 @@ export interface Tie {
   readonly score: number;
   /** It is about the promoted copy of the primary. */
   readonly isWithPromoted: boolean;
+  /** The rule lets the dependent move the primary. */
+  readonly hasInfluence: boolean;
   readonly reason: Reason;
 }
 
@@ -30,7 +32,16 @@ export function readTies(situation: Situation): Ties {
     const { id, score } = rule;
     const names = { dependent: rule.dependent, primary: rule.primary };
     const reason: Reason = { rule: 'colocation', id, ...names, score };
-    return [{ dependent, primary, score, isWithPromoted: rule.primaryRole === 'promoted', reason }];
+    return [
+      {
+        dependent,
+        primary,
+        score,
+        isWithPromoted: rule.primaryRole === 'promoted',
+        hasInfluence: rule.influence !== false,
+        reason,
+      },
+    ];
   });
   return {
     all,

@@ -24,6 +24,7 @@ export type FaultKind =
   | 'behind'
   | 'cannot-start'
   | 'update'
+  | 'failed-dependent'
   | 'unsteady'
   | 'past-no-answer'
   | 'bad-files'
@@ -72,6 +73,11 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
     text: 'the node lacks a unit, program, image or port for it, its `files.test` fails, or its last start before a `soft-standby` has failed',
   },
   update: { prevents: 'service', drivesAway: true, text: 'its copy has its turn in an update' },
+  'failed-dependent': {
+    prevents: 'nothing',
+    drivesAway: true,
+    text: 'a resource that must run beside its promoted copy has failed there too often',
+  },
   unsteady: {
     prevents: 'nothing',
     drivesAway: false,

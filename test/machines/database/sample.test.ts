@@ -6,7 +6,7 @@ test('a database keeps its commits through a switchover, a crash, and a power-of
   withDatabase(await bootLab(), async (db) => {
     await db.form();
     await db.apply();
-    const { primary: slow, replica: next } = await db.open();
+    const { primary: slow, replica: next, other: fast } = await db.open();
     const marks = await db.each(copyMark);
     await db.type(`resource move db ${next.name} --wait`);
     expect((await db.whole()).primary.name).toBe(next.name);
@@ -17,8 +17,7 @@ test('a database keeps its commits through a switchover, a crash, and a power-of
     await db.writer.next(20);
     expect(await db.writer.lackingOn(slow)).not.toEqual([]);
     await next.powerOff();
-    // The slow replica may be promoted too, after it has fetched the rest from the other one.
-    expect(await db.writer.lackingOn(await db.serving())).toEqual([]);
+    expect((await db.serving()).name).toBe(fast.name);
     await db.heal();
     await db.whole();
     expect(await db.each(copyMark)).toEqual(marks);

@@ -36,6 +36,8 @@ export interface DatabaseFile {
   witness?: NodeId | undefined;
   /** A rule prefers this node for the primary. */
   preferred?: NodeId | undefined;
+  /** The resource `app` runs beside the primary. */
+  hasApp?: boolean;
 }
 
 export interface DatabaseShape
@@ -214,7 +216,8 @@ export class DatabaseCluster {
   }
 
   #config(nodes: readonly NodeId[]): ClusterConfig {
-    const { withoutReplica, settings, maintenance, standby, witness, preferred } = this.file;
+    const { withoutReplica, settings, maintenance, standby, witness, preferred, hasApp } =
+      this.file;
     const parameters = {
       address: '10.0.0.150/24',
       readers: '10.0.0.151/24',
@@ -231,10 +234,16 @@ export class DatabaseCluster {
             it === witness ? { role: 'witness' } : { standby: standby.includes(it) },
           ]),
         ),
-        resources: { pg: { agent: 'postgresql', with: parameters, patience: this.file.patience } },
-        rules: nodes
-          .filter((it) => it === preferred)
-          .map((node) => ({ prefer: { resource: 'promoted pg', node, score: 5000 } })),
+        resources: {
+          pg: { agent: 'postgresql', with: parameters, patience: this.file.patience },
+          ...(hasApp && { app: { agent: 'systemd:app' } }),
+        },
+        rules: [
+          ...(hasApp ? [{ together: { dependent: 'app', with: 'promoted pg' } }] : []),
+          ...nodes
+            .filter((it) => it === preferred)
+            .map((node) => ({ prefer: { resource: 'promoted pg', node, score: 5000 } })),
+        ],
       }),
     );
     assert(read.kind !== 'invalid', JSON.stringify(read));

@@ -1,5 +1,7 @@
+import { INFINITY_SCORE } from '../../../model/config.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { fitResources, unfitText } from '../../../model/resources/fitness.ts';
+import { switchesOver } from '../../../model/resources/switchover.ts';
 import type { Situation } from '../situation.ts';
 import type { Ties } from '../ties.ts';
 import { addressUnits, movesInstantly, unitOf } from '../updates/switchovers.ts';
@@ -47,5 +49,27 @@ export function updateFaults(situation: Situation, ties: Ties): readonly Fault[]
       const effect = isSwitched ? 'avoids' : 'none';
       return units.map((unit): Fault => ({ kind: 'update', unit, node, reason, effect }));
     });
+  });
+}
+
+/** The policy only lowers the score of such a node, and the stickiness of a second dependent would keep the role there. */
+export function followerFaults({ limits, spans, facts }: Situation, ties: Ties): readonly Fault[] {
+  return limits.flatMap(({ kind, primitive, node, reason }) => {
+    const span = kind === 'ban' ? spans.get(primitive) : undefined;
+    const part = span?.unit.parts[span.from];
+    if (part === undefined || span?.unit.clone || part.intended || !part.settings.critical)
+      return [];
+    return (ties.ofDependent.get(part.unit) ?? [])
+      .filter((tie) => tie.isWithPromoted && tie.score >= INFINITY_SCORE && tie.hasInfluence)
+      .filter(({ primary }) => switchesOver(primary.unit.clone, facts.level))
+      .map(
+        ({ primary: { unit } }): Fault => ({
+          kind: 'failed-dependent',
+          unit,
+          node,
+          reason,
+          effect: 'avoids',
+        }),
+      );
   });
 }

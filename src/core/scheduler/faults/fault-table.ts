@@ -8,7 +8,7 @@ import type { Situation } from '../situation.ts';
 import { type Ties, tiedUnits } from '../ties.ts';
 import type { Unit } from '../units.ts';
 import { connectionFaults } from './connection-faults.ts';
-import { fitFaults, manualStopFaults, updateFaults } from './copy-faults.ts';
+import { fitFaults, followerFaults, manualStopFaults, updateFaults } from './copy-faults.ts';
 import { type Fault, holdersOf, promotedOn } from './fault.ts';
 import { healthFaults } from './health-faults.ts';
 import { failureFaults, nodeFaults, unsteadyFaults, untriedFaults } from './node-faults.ts';
@@ -32,6 +32,7 @@ export class FaultTable {
     this.soft = soft;
     const reported = [
       ...failureFaults(situation),
+      ...followerFaults(situation, ties),
       ...connectionFaults(situation),
       ...manualStopFaults(situation, ties),
       ...warmFaults(situation),

@@ -263,13 +263,32 @@ function wishedPlaces(source: StatusSource): readonly BanInput[] {
   return places;
 }
 
-function wishFor({ held }: StatusSource, part: Part, instance: Instance, node: number): number {
+function wishFor(
+  { held, situation }: StatusSource,
+  part: Part,
+  instance: Instance,
+  node: number,
+): number {
   if (held.has(part.unit)) return HOLD_SCORE;
   if (countsForItself(instance, node)) return 0;
-  if (instance.home === undefined) return part.stickiness;
+  if (instance.home === undefined)
+    return placesOf(instance).length === 0 && followsPromoted(situation, part)
+      ? 0
+      : part.stickiness;
   // A preference for a copy applies to the whole clone, so all of them together must count less than a running copy.
   const isComing = instance.locals[node]?.order?.action === 'start';
   return Math.min(1, part.stickiness) * (isComing ? 0.002 : 0.001);
+}
+
+/** The last node of such a resource must not outweigh the promotion scores, which say where the newest data is. */
+function followsPromoted({ rules, spans }: Situation, { unit }: Part): boolean {
+  return rules.some(
+    (rule) =>
+      rule.kind === 'colocation' &&
+      rule.primaryRole === 'promoted' &&
+      rule.score >= INFINITY_SCORE &&
+      spans.get(rule.dependent)?.unit.index === unit,
+  );
 }
 
 /** Whether it runs only there: then the policy itself adds the stickiness. */

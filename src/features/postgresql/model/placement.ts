@@ -50,9 +50,11 @@ export function promotionScores(
   const scoreOf = (set: ReplicaSet): number => {
     const tip = set.election?.seals[node];
     const running = set.members.filter((it) => copyOn(set, it, snapshot));
-    if (hasRole(set, node, snapshot)) return 4;
-    if (tip === undefined) return running.includes(node) ? 2 : 1;
-    return betterThan(set, tip, running).length === 0 ? 3 : 2;
+    if (hasRole(set, node, snapshot)) return 5;
+    if (tip !== undefined && betterThan(set, tip, running).length > 0) return 2;
+    if (!running.includes(node)) return 1;
+    if (set.primary?.node === node) return 4;
+    return tip === undefined ? 2 : 3;
   };
   const sets = snapshot.status.replicaSets ?? [];
   return Object.fromEntries(
