@@ -28,6 +28,8 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
     config: ClusterConfig,
     steps: readonly Step[],
   ): readonly string[];
+  /** Whether it adds to a dry run of this configuration even if nothing stops. */
+  isPreviewed?(config: ClusterConfig): boolean;
   /** The resources of that configuration whose start depends on reports that a dry run cannot foresee. */
   unforeseen?(status: StatusReport, config: ClusterConfig): readonly string[];
   /** What could be better, and is no problem. Only `doctor` shows it. */

@@ -244,6 +244,8 @@ export interface Unfit {
   readonly reason?: string;
   /** The copy's data is old: clients would see the past, and a promotion would lose what it lacks. */
   readonly isBehind?: true;
+  /** It is fetching its data from another copy. A restart of either would undo that work. */
+  readonly isRepairing?: true | undefined;
   readonly sinceMs: number;
   /** Index of the log entry: of several copies, the one that was fit until last has the highest. */
   readonly index: number;

@@ -70,7 +70,8 @@ async function effectsOf(
   );
   const config = question.config ?? savedConfig(saved);
   const status =
-    question.config?.databases !== undefined || steps.some(({ action }) => action === 'stop')
+    featureStatuses.some((it) => question.config && it.isPreviewed?.(question.config)) ||
+    steps.some(({ action }) => action === 'stop')
       ? await client.status()
       : undefined;
   const notes = featureStatuses.flatMap(

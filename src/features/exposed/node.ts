@@ -39,7 +39,7 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
   const { checkedBy, declared } = service.server;
   // A kind that judges its servers also notices one that hangs.
   const needsCheck =
-    declared === undefined && !kindOf(service.server.primitive.agent).judgesFitness;
+    declared === undefined && !kindOf(service.server.primitive.agent).watchesCopies;
   const health = needsCheck ? healthLine(exposedPort, service.server) : undefined;
   return { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
 }

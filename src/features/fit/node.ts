@@ -76,7 +76,7 @@ class FitWork implements NodePart {
     for (const { instance, node, assignment, unfit } of state.facts().instances) {
       if (node !== self || unfit === undefined || assignment === undefined) continue;
       const agent = state.definition(instance, self)?.agent;
-      if (resources.has(primitiveOf(instance)) || (agent && kindOf(agent).judgesFitness)) continue;
+      if (resources.has(primitiveOf(instance)) || (agent && kindOf(agent).watchesCopies)) continue;
       this.#reports.fitness({ instance, assignment, unfit: undefined }, incarnation, context);
     }
   }

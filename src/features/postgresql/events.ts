@@ -10,6 +10,7 @@ declare module '../../model/event.ts' {
 type DatabaseHappening = { readonly resource: ResourceId; readonly node: NodeId } & (
   | { readonly kind: 'replicas-changed'; readonly replicas: readonly NodeId[] }
   | { readonly kind: 'loss-accepted' }
+  | { readonly kind: 'primary-restarted' }
   | { readonly kind: 'copy-repaired'; readonly way: 'rewinding' | 'copying' }
 );
 
@@ -20,6 +21,8 @@ export const eventTexts: EventTexts<DatabaseHappening> = {
       : `commits of ${resource} on ${node} wait for ${replicas.join(' or ')}`,
   'loss-accepted': ({ resource, node }) =>
     `${resource} continues with the data of ${node}, as an administrator has decided`,
+  'primary-restarted': ({ resource, node }) =>
+    `the primary of ${resource} has restarted on ${node}`,
   'copy-repaired': ({ resource, node, way }) =>
     way === 'copying'
       ? `${node} begins a full copy of ${resource}`

@@ -27,7 +27,7 @@ export const resourceKind: ResourceKind<AgentSpecs['postgresql']> = {
   needs: () => [{ kind: 'unit', what: 'postgresql.service' }],
   installed: () => ({ what: 'systemd:postgresql', unit: 'postgresql.service' }),
   writesSharedData: () => true,
-  judgesFitness: true,
+  watchesCopies: true,
   needsCluster: "is a replicated database, and only the cluster's log knows which copy is current",
   parameters: databaseParameters,
   unit,

@@ -48,6 +48,7 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
   replaces: isReplaced,
   table: copyTable,
   metrics: copyMetrics,
+  isPreviewed: ({ databases }) => databases !== undefined,
   previewed: previewNotes,
   unforeseen: (status, { databases = [] }) =>
     databases

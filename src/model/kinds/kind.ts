@@ -65,8 +65,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly isInstant?: true;
   /** It can be promoted and demoted. */
   readonly hasRoles?: true;
-  /** Its feature decides which copies are fit, in place of the setting `fit`. */
-  readonly judgesFitness?: true;
+  /** Its feature asks each copy for its state all the time, so it needs no `fit`, no `health`, and no promotion scores from a start. */
+  readonly watchesCopies?: true;
   /** Why `run-here` must not run it, as the end of a sentence that begins with its name. */
   readonly needsCluster?: string;
   /** Its start may set attributes of the node. */

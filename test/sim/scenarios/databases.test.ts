@@ -214,6 +214,33 @@ describe('a failover', () => {
     expect([a.repairs, db.ledger.loneCommits]).toEqual([['rewind'], loneCommits]);
   });
 
+  it('promotes the complete replica, although the slow one had the address before', () => {
+    const [db, a, b, c] = started();
+    db.send('move', { resource: 'pg', to: b.id });
+    db.until(() => db.primary === b);
+    db.whole();
+    a.speed = 0;
+    db.commits();
+    db.off(b);
+    a.speed = 1;
+    db.until(() => db.primary);
+    expect(db.primary.id).toBe(c.id);
+  });
+
+  it('follows when a resource beside the primary keeps failing there', () => {
+    const [db, a] = started({ hasApp: true });
+    db.until(
+      () => {
+        db.simulation.world.endByHand(a.index, 'app');
+        return (db.primary ?? a) !== a;
+      },
+      60_000,
+      500,
+    );
+    const [next] = db.whole();
+    expect(db.simulation.world.isActive(next.index, 'app')).toBe(true);
+  });
+
   it('follows only after an isolated primary has stopped', () => {
     const [db, a] = started();
     new Faults(db.simulation).isolate(a.index);
@@ -312,6 +339,21 @@ describe('daily work', () => {
     db.run(15_000);
     db.commits(2000);
     expect(db.set.lineage).toHaveLength(2);
+  });
+
+  it('a restart neither interrupts a full copy nor takes the last replica', () => {
+    const [db, , b] = started();
+    const { loneCommits } = db.ledger;
+    b.workMs = 20_000;
+    b.repairs.length = 0;
+    db.choose('replace', b);
+    db.until(() => db.set.copies[b.id].state === 'copying');
+    db.send('restart', { resource: 'pg' });
+    db.run(3000);
+    b.workMs = 500;
+    db.until(() => !newestState(db.simulation).facts().updates?.length, 90_000, 1000);
+    db.whole();
+    expect([b.repairs, db.ledger.loneCommits]).toEqual([['copy'], loneCommits]);
   });
 
   it('a promotion by hand in maintenance gets a term afterwards', () => {

@@ -166,7 +166,7 @@ class WaitFinder {
     const instance = situation.instances.find((item) => item.id === earlier.instance);
     const node = situation.nodes.find(({ id }) => id === earlier.node);
     if (instance === undefined || node === undefined || mayBePromoted(instance, node)) return false;
-    return kindOf(partOf(situation, instance).primitive.agent).judgesFitness === true;
+    return kindOf(partOf(situation, instance).primitive.agent).watchesCopies === true;
   }
 
   /** Removes waits that follow from other waits (a transitive reduction). */

@@ -2,7 +2,7 @@ import { unansweringCopies } from '../../../model/health/health-status.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import type { PlannedAction } from '../../../model/plan.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { copyKey } from '../../../model/resources/fitness.ts';
+import { copyKey, unfitText } from '../../../model/resources/fitness.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
 import { reportOf } from '../../../model/updates/preparation.ts';
 import {
@@ -138,6 +138,16 @@ export function preparationWait(
   const report = reportOf(preparation, node);
   if (report === undefined) return isForecast ? undefined : { kind: 'preparing', node };
   return report.lack && { kind: 'unprepared', lack: { ...report.lack, node } };
+}
+
+/** No copy gets a turn while one is fetching its data. */
+export function repairWait(copies: readonly UpdateCopy[]): UpdateWait | undefined {
+  const found = copies
+    .flatMap((it) => (it.runs && !it.hold ? it.active : []))
+    .find(({ unfit }) => unfit?.isRepairing);
+  if (found?.unfit === undefined) return undefined;
+  const { instance, node, unfit } = found;
+  return { kind: 'held', reason: { rule: 'unfit', instance, node, text: unfitText(unfit) } };
 }
 
 export function endsByItself({ kind }: UpdateWait): boolean {

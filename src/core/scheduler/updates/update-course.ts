@@ -37,6 +37,7 @@ import {
   isHolder,
   isReload,
   preparationWait,
+  repairWait,
   type UpdateCopy,
 } from './update-copies.ts';
 
@@ -261,6 +262,11 @@ export class UpdateCourse {
         (copy.serves || !skipped.includes(copy.number)),
     );
     if (due.length === 0) return this.#end();
+    const repair = repairWait(copies);
+    if (repair !== undefined) {
+      this.#wait = repair;
+      return;
+    }
     const copiesMax =
       isForecast && passed.length >= FORECAST_TURNS ? copies.length : rule.copiesMax;
     const taken = new Set(turns.map(({ copy }) => copy));

@@ -69,6 +69,14 @@ export async function replaceCopy(
     const set = facts.replicaSets?.find((it) => it.resource === partId(now, 'server'));
     if (set?.replaced?.includes(node))
       return [{ text: `${name} on ${node}: ${copyState(copy)}`, obstacle: copyProblem(now, copy) }];
+    if (set?.declined?.node === node) {
+      const message = `${name} on ${node} is unchanged, because its present data cannot be kept: ${set.declined.reason}`;
+      throw new UserError(
+        'unsafe',
+        message,
+        'make room; or stop that server, empty its data directory, and run this again',
+      );
+    }
     // A copy that has failed, or whose node is on standby, gets the data and stays stopped.
     const isCopied = copy.hasData && copy.state !== 'copying';
     return !copy.isStarted && isCopied ? [] : awaitedCopy(now, { ...copy, isOutdated: false });

@@ -14,7 +14,7 @@ export function checkServers(config: ClusterConfig, root: Place): void {
       // `postgresql.service` and the init script act on all servers of a host.
       const [unit, instance] =
         /^postgresql(?:@(.+?))?(?:\.service)?$/.exec(kindOf(agent).service?.(agent) ?? '') ?? [];
-      if (unit === undefined || kindOf(agent).judgesFitness) continue;
+      if (unit === undefined || kindOf(agent).watchesCopies) continue;
       if (instance && cluster && instance !== cluster.replace('/', '-')) continue;
       const hint = `remove ${id}; for a second server, use systemd:postgresql@VERSION-NAME and give ${name} its own \`cluster\``;
       root

@@ -115,6 +115,8 @@ export class Keeper {
     if (primary === self) return this.#lead(view, look, now);
     const step = replicaStep(view, look, primary);
     if (typeof step === 'string') return step;
+    if (step.kind === 'copy' && step.keeps && look.refusal !== undefined)
+      return { step, change: { kind: 'decline', version: set.version, reason: look.refusal } };
     const follows = step.kind === 'follow' && isSameData(step.source, look.source);
     return { step: (follows ? configureStep(view, look) : undefined) ?? step };
   }

@@ -40,7 +40,7 @@ export function viewOf(
     own: copyOn(set, self, { status }),
     order: status.orders.find((it) => it.node === self && isOwn(it) && it.action !== 'probe'),
     primary: mayWrite ? holder : undefined,
-    isLeftAlone: isLeftAlone(state.config, instanceId(set.resource), self),
+    isLeftAlone: isLeftAlone(state.actingConfig, instanceId(set.resource), self),
   };
 }
 

@@ -104,7 +104,7 @@ export class Databases {
         state()
           .instancesOn(self)
           .some((it) => isOwn(it) && isIntact(it)),
-      isLeftAlone: () => isLeftAlone(state().config, instanceId(resource), self),
+      isLeftAlone: () => isLeftAlone(state().actingConfig, instanceId(resource), self),
       password: (creates) => this.#password(secretName({ name: databaseName(resource) }), creates),
       onUnit: (operation) => resources.units.perform(operation, unitOf(operation.agent) ?? ''),
     };

@@ -3,8 +3,10 @@ import { isOutdated } from '../../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../../api/status-problem.ts';
 import { instanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import type { InstanceStatus } from '../../../model/status.ts';
+import { partId } from '../model/database.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
-import { impasseProblem } from './impasse-problems.ts';
+import { impasseProblem, isTended } from './impasse-problems.ts';
 
 /** The databases of which this node knows the present state. */
 export function currentDatabases(status: StatusReport): readonly DatabaseReport[] {
@@ -21,6 +23,11 @@ export function databaseProblems(
   return [
     impasseProblem(database, status) ?? primaryProblem(database, status) ?? [],
     ...database.copies.map((copy) => (copy.isStarted ? (copyProblem(database, copy) ?? []) : [])),
+    ...wipedCopies(database, status).map(({ node }) => {
+      const { name } = database;
+      const text = `${name} on ${node} was stopped by hand, and has no data to start with`;
+      return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
+    }),
     ...differenceProblems(database),
     restartProblem(database) ?? [],
   ].flat();
@@ -61,13 +68,7 @@ export function copyProblem(
   const { name } = database;
   if (state === 'blocked') {
     const text = `${name} on ${node} cannot become a replica: ${trouble}. A new copy keeps its present data in a directory beside it`;
-    return problem(
-      'warning',
-      'copy-blocked',
-      name,
-      text,
-      `holdfast resource reinit ${name} ${node}`,
-    );
+    return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
   }
   if (trouble === undefined) return undefined;
   const text = `${name} on ${node}${isOutdated ? ' has not applied its settings' : ''}: ${trouble}`;
@@ -77,7 +78,11 @@ export function copyProblem(
 /** While new settings go from copy to copy, the copies differ on purpose. */
 function differenceProblems({ name, primary, copies }: DatabaseReport): readonly StatusProblem[] {
   if (copies.some((it) => it.isOutdated)) return [];
+  // Equal values would not help for a setting that is a trouble in itself.
+  const isNamed = (setting: string): boolean =>
+    copies.some((it) => it.trouble?.startsWith(`${setting} is `));
   return copies
+    .map((copy) => ({ ...copy, differences: copy.differences.filter((it) => !isNamed(it)) }))
     .filter(({ differences }) => differences.length > 0)
     .map(({ node, differences }) => {
       const text = `${name} on ${node} differs from the primary on ${primary} in ${listText(differences)}, so clients may fail after a failover. Make them equal on both nodes`;
@@ -91,6 +96,26 @@ function restartProblem({ name, copies }: DatabaseReport): StatusProblem | undef
   const settings = [...new Set(due.flatMap(({ pendingRestart }) => pendingRestart))];
   const text = `${name} needs a restart on ${listText(due.map(({ node }) => node))} to apply ${listText(settings)}`;
   return problem('warning', 'restart-pending', name, text, `holdfast resource restart ${name}`);
+}
+
+/** The replicas that systemctl cannot start again. */
+function wipedCopies(database: DatabaseReport, status: StatusReport): readonly InstanceStatus[] {
+  if (database.primary === undefined || !isTended(database.name, status)) return [];
+  const { replicaSets, instances } = status.facts;
+  const set = replicaSets?.find((it) => it.resource === partId(database, 'server'));
+  return instances.filter(({ instance, node, degraded }) => {
+    const { data, state } = set?.copies[node] ?? {};
+    return (
+      degraded?.isStoppedByHand &&
+      primitiveOf(instance) === set?.resource &&
+      data === 'none' &&
+      state === 'stopped'
+    );
+  });
+}
+
+function reinitOf(name: string, node: string): string {
+  return `holdfast resource reinit ${name} ${node}`;
 }
 
 function logsOf({ name }: DatabaseReport): string {
@@ -108,6 +133,8 @@ export function isReplaced({ code, about = '' }: StatusProblem, status: StatusRe
       (code === 'resource-not-running' && isExclusive(instanceId(about)))
     )
       return impasseProblem(database, status) !== undefined;
+    if (code === 'stopped-by-hand')
+      return wipedCopies(database, status).some((it) => it.instance === about);
     if (code !== 'resource-unfit') return false;
     const node = status.facts.instances.find((it) => it.instance === about && it.unfit)?.node;
     return database.copies.some(

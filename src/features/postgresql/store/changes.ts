@@ -6,7 +6,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import { databaseName, databaseOf } from '../model/database.ts';
 import { type Around, copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
-import { tipOf } from '../model/replicas/lineage.ts';
+import { lastTerm, tipOf } from '../model/replicas/lineage.ts';
 import type {
   CopyReport,
   ReplicaSet,
@@ -66,6 +66,13 @@ function changed(
     }
     case 'settle':
       return leads ? settled(set, state.index) : set;
+    case 'decline':
+      if (!set.replaced?.includes(node)) return set;
+      return {
+        ...set,
+        replaced: set.replaced.filter((it) => it !== node),
+        declined: { node, reason: change.reason },
+      };
     case 'force':
       if (serving !== undefined) return `${name} needs no force: its primary is ${serving}`;
       if (!set.copies[node]?.identity) return `${node} has no data of ${name}`;
@@ -75,7 +82,11 @@ function changed(
     case 'replace':
       if (serving === undefined) return `${name} has no primary that ${node} could copy`;
       if (serving === node) return `${node} is the primary of ${name}`;
-      return { ...set, replaced: sortedTexts(new Set([...(set.replaced ?? []), node])) };
+      return {
+        ...set,
+        declined: undefined,
+        replaced: sortedTexts(new Set([...(set.replaced ?? []), node])),
+      };
   }
 }
 
@@ -88,6 +99,12 @@ function reported(state: State, set: ReplicaSet, node: NodeId, report: CopyRepor
       node,
       way,
     });
+  if (hasRestarted(set, node, report) && servingNode(set, aroundOf(state)) === node)
+    record(state, state.lastMs, {
+      kind: 'primary-restarted',
+      resource: databaseName(set.resource),
+      node,
+    });
   const isFounded = report.counts && set.primary?.node === node;
   const replaced = set.replaced?.filter((it) => it !== node || report.data !== 'none');
   return {
@@ -97,6 +114,16 @@ function reported(state: State, set: ReplicaSet, node: NodeId, report: CopyRepor
     copies: { ...set.copies, [node]: report },
     replaced: replaced?.length ? replaced : undefined,
   };
+}
+
+/** Whether a server has started again within the present term. */
+function hasRestarted({ copies, lineage }: ReplicaSet, node: NodeId, report: CopyReport): boolean {
+  const { term, server } = copies[node] ?? {};
+  return (
+    term === lastTerm(lineage) &&
+    server?.startedAt !== undefined &&
+    server.startedAt !== report.server?.startedAt
+  );
 }
 
 /** D1: only a node with an order to promote gets a term, or one whose promotion by hand the cluster has adopted. */

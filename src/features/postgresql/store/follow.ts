@@ -3,7 +3,7 @@ import type { State } from '../../../core/store/state.ts';
 import { nodeId, primitiveOf } from '../../../model/ids.ts';
 import { partId } from '../model/database.ts';
 import { type Around, copyOn, servingNode } from '../model/replicas/candidates.ts';
-import { whyUnfit } from '../model/replicas/fitness.ts';
+import { isBeingRepaired, whyUnfit } from '../model/replicas/fitness.ts';
 import { emptySet, type ReplicaSet } from '../model/replicas/replica-set.ts';
 import { aroundOf } from './changes.ts';
 
@@ -60,11 +60,14 @@ function markUnfit(state: State, set: ReplicaSet, around: Around): void {
     if (primary === undefined && status.role !== 'promoted' && set.copies[status.node]?.counts)
       continue;
     const reason = status.role === 'promoted' ? undefined : whyUnfit(set, status.node, primary);
-    if (reason === undefined ? before === undefined : reason === before?.reason) continue;
+    const isRepairing =
+      (primary !== undefined && isBeingRepaired(set.copies[status.node])) || undefined;
+    const isSame = reason === before?.reason && isRepairing === before?.isRepairing;
+    if (reason === undefined ? before === undefined : isSame) continue;
     const since = { sinceMs: state.lastMs, index: state.index, ...before };
     state.instances.set(
       keyOf(status),
-      reason === undefined ? rest : { ...rest, unfit: { ...since, reason } },
+      reason === undefined ? rest : { ...rest, unfit: { ...since, reason, isRepairing } },
     );
   }
 }

@@ -1,10 +1,11 @@
 import type { Operation, OperationResult } from '../../../../model/operation.ts';
+import { listText } from '../../../../model/reason-text.ts';
 import { ocf, result } from '../../../../runtime/resources/result.ts';
 import { lastTerm } from '../../model/replicas/lineage.ts';
 import type { Look, Source, Step } from '../../model/replicas/protocol.ts';
 import type { Role } from './config-texts.ts';
 import { CopySteps } from './copy-steps.ts';
-import { createInstallation, findInstallation } from './installation.ts';
+import { createInstallation, findInstallation, otherServers } from './installation.ts';
 import { NoteFiles } from './note-file.ts';
 import { forgetStarts, setRestarts } from './restarts.ts';
 import { Server } from './server.ts';
@@ -33,6 +34,7 @@ export class CopyHost {
   #found: { readonly steps: Promise<CopySteps | undefined>; readonly atMs: number } | undefined;
   #steps: CopySteps | undefined;
   #look: Look | undefined;
+  #others: { readonly names: readonly string[]; readonly atMs: number } = { names: [], atMs: 0 };
   /** The last operation on the owned copy, which names its gate. */
   #owning: Operation | undefined;
 
@@ -52,7 +54,10 @@ export class CopyHost {
           (error: Error): Look => ({ data: 'unknown', server: 'stopped', trouble: error.message }),
         );
       this.#look = look ?? { data: 'none', server: 'stopped' };
-      return this.#look;
+      return {
+        ...this.#look,
+        trouble: this.#look.trouble ?? (isUp ? await this.#sharedUnit() : undefined),
+      };
     });
   }
 
@@ -185,6 +190,16 @@ export class CopyHost {
     throw new Error(
       steps.trouble ?? `PostgreSQL was not promoted; see ${steps.server.installation.logFile}`,
     );
+  }
+
+  /** Without `cluster`, the unit of the resource is that of all servers. */
+  async #sharedUnit(): Promise<string | undefined> {
+    const [installation, atMs] = [this.#steps?.server.installation, performance.now()];
+    if (this.#server !== undefined || installation === undefined) return undefined;
+    if (atMs - this.#others.atMs > LIST_MS)
+      this.#others = { names: await otherServers(installation).catch(() => []), atMs };
+    if (this.#others.names.length === 0) return undefined;
+    return `${listText(this.#others.names)} is stopped and paused with it, until the resource has \`cluster: ${installation.name}\``;
   }
 
   async #createFor({ node }: Source): Promise<CopySteps | undefined> {

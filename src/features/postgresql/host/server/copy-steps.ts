@@ -6,7 +6,15 @@ import { Examiner } from './examiner.ts';
 import { Following } from './following.ts';
 import { Leading } from './leading.ts';
 import type { Live } from './queries.ts';
-import { checkSource, complete, copy, type Progress, type Repair, rewind } from './repairs.ts';
+import {
+  checkSource,
+  complete,
+  copy,
+  type Progress,
+  type Repair,
+  rewind,
+  whyNotKept,
+} from './repairs.ts';
 import type { Server } from './server.ts';
 
 /** Steps fail for a moment at each change of the primary, so only an error that lasts is reported. */
@@ -66,6 +74,11 @@ export class CopySteps {
   }
 
   async take(step: Step): Promise<Look> {
+    const keeps = this.#work === undefined && step.kind === 'copy' && step.keeps;
+    const refusal = keeps
+      ? await whyNotKept(this.server).catch(({ message }: Error) => message)
+      : undefined;
+    if (refusal !== undefined) return { ...(await this.look()), refusal };
     if (this.#work === undefined && step.kind !== 'look')
       await this.#perform(step, await this.server.live()).catch((error: Error) =>
         this.#failed(error),

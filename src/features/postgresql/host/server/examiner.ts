@@ -122,6 +122,7 @@ export class Examiner {
       // Replicas must have a higher limit before their primary restarts with it.
       facts: {
         port,
+        startedAt,
         missesAddress,
         traits,
         pendingRestart,

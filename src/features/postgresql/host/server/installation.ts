@@ -123,3 +123,9 @@ export async function createInstallation(name: string | undefined, port?: number
   if (version === '') throw new Error('no PostgreSQL server is installed: apt install postgresql');
   await output(['pg_createcluster', ...(port ? ['-p', String(port)] : []), version, cluster]);
 }
+
+/** The other servers that `postgresql.service` starts and stops. */
+export async function otherServers(installation: Installation): Promise<readonly string[]> {
+  const script = 'cd "$ETC/../.."; exec dirname */*/postgresql.conf';
+  return linesOf(await installation.sh(script)).filter((it) => it !== installation.name);
+}

@@ -25,10 +25,13 @@ ls -d [0-9]*T*Z-* | head -n -5 | xargs rm -rf`;
 /** Data on a mount point or on several disks cannot be renamed, so it is copied into one directory. */
 const keepScript = `cd "$PGDATA"; kept=$PGDATA.before-$1
 if ! mountpoint -q . && [ ! -L "$PGDATA" ] && [ ! -L pg_wal ] && [ -z "$(ls pg_tblspc)" ]; then exec mv -T "$PGDATA" "$kept"; fi
-if [ "$(du -skL . | cut -f1)" -ge "$(df -kP "\${PGDATA%/*}/" | awk 'END { print $4 }')" ]; then
-  echo "there is no room for $kept: make room, or empty $PGDATA" >&2; exit 1
-fi
 rm -rf "$PGDATA.keeping"; cp -aLT . "$PGDATA.keeping"; sync -f "$PGDATA.keeping"; mv -T "$PGDATA.keeping" "$kept"`;
+
+/** The new copy is assumed to be as large as the present one. */
+const roomScript = `place=\${PGDATA%/*}/
+[ -w "$place" ] || { echo "the owner of the server cannot write to $place"; exit; }
+needed=$(du -skL "$PGDATA" 2>/dev/null | cut -f1) free=$(df -kP "$place" | awk 'END { print $4 }')
+[ "$needed" -lt "$free" ] || echo "that needs $((needed / 1024)) MiB in $place, and $((free / 1024)) MiB are free"`;
 
 /** Until the copy is complete, links in the configuration directory remember where it writes WAL and tablespaces, for the next attempt. */
 const copyScript = `umask 077; mkdir -p "$PGDATA"; cd "$PGDATA"; link=$ETC/holdfast.pg_wal
@@ -40,6 +43,12 @@ for space; do [ -n "$(ls -A "$space" 2>/dev/null)" ] || ln -sfn "$space" "$ETC/h
 set -- -d "$source" -S "$slot"
 [ ! -L "$link" ] || { find "$link/" -mindepth 1 -delete; set -- "$@" --waldir="$(readlink "$link")"; }
 exec pg_basebackup -D "$PGDATA" -w -c fast -X stream --no-manifest --progress "$@"`;
+
+/** Why the present data cannot be kept beside a new copy. */
+export async function whyNotKept(server: Server): Promise<string | undefined> {
+  if (server.note.isBroken || !(await server.disk()).hasFiles) return undefined;
+  return (await server.installation.sh(roomScript)).trim() || undefined;
+}
 
 /** Throws while nothing is changed yet, unless the source can give what the repair needs. Returns its system identifier. */
 export async function checkSource(server: Server, { kind, source }: Repair): Promise<string> {

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../model/ids.ts';
 import { bytesText } from '../../../../model/text/amount.ts';
-import type { CopyState, ReplicaSet } from './replica-set.ts';
+import type { CopyReport, CopyState, ReplicaSet } from './replica-set.ts';
 
 /** A replica that has more than this to apply gets no readers. */
 export const LAG_MAX_BYTES: number = 16 << 20;
@@ -28,4 +28,10 @@ export function whyUnfit(
   if (reasons[state] !== undefined) return reasons[state];
   if (!counts) return 'it is catching up';
   return lag > LAG_MAX_BYTES ? `it is ${bytesText(lag)} behind` : undefined;
+}
+
+/** Whether a replica is being copied or rewound, or is catching up after that. */
+export function isBeingRepaired(report: CopyReport | undefined): boolean {
+  if (report === undefined || report.trouble !== undefined) return false;
+  return !report.counts && report.state !== 'stopped';
 }

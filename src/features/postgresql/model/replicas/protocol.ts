@@ -101,6 +101,8 @@ export interface Look {
   /** The `id` of the last goal that it has reached, and of one that it has rejected. */
   readonly goal?: number | undefined;
   readonly rejectedGoal?: number | undefined;
+  /** Only in the answer to a `copy` with `keeps`: why the present data cannot be kept. Nothing was changed. */
+  readonly refusal?: string | undefined;
   readonly facts?: ServerFacts | undefined;
   readonly trouble?: string | undefined;
 }

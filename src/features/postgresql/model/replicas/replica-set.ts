@@ -26,6 +26,8 @@ export interface ReplicaSet {
   readonly forced?: NodeId | undefined;
   /** A person has allowed the data of these nodes to be replaced. */
   readonly replaced?: readonly NodeId[] | undefined;
+  /** Why a node has not carried out the last such request. */
+  readonly declined?: { readonly node: NodeId; readonly reason: string } | undefined;
   /** The last report of each node, which stays while the node is away. */
   readonly copies: Readonly<Record<string, CopyReport>>;
 }
@@ -84,6 +86,7 @@ export interface CopyReport {
 
 export interface ServerFacts {
   readonly port: number;
+  readonly startedAt?: string;
   /** It does not listen on the floating address. */
   readonly missesAddress?: boolean;
   /** Settings that must be at least as high on a replica as on its primary. */
@@ -106,6 +109,7 @@ export type SetChange =
     }
   | { readonly kind: 'regroup'; readonly version: number; readonly wanted: readonly NodeId[] }
   | { readonly kind: 'settle' | 'late'; readonly version: number }
+  | { readonly kind: 'decline'; readonly version: number; readonly reason: string }
   /** The decisions of a person. */
   | { readonly kind: 'force' | 'replace' };
 
