@@ -50,7 +50,7 @@ export class Database {
     await formCluster({ hosts }, witness?.name);
     await waitFor(
       'all nodes vote',
-      async () => (await this.status()).status.raft.voters.length === hosts.length,
+      async () => (await this.#facts()).raft.voters.length === hosts.length,
     );
   }
 
@@ -110,8 +110,14 @@ export class Database {
     return JSON.parse(await this.type('status --json'));
   }
 
+  /** Tests ask for this all the time, and the API needs a tenth of the command's CPU time. */
+  async #facts(): Promise<StatusReport> {
+    const curl = 'curl -sSf --unix-socket /run/holdfast/agent.sock http://localhost/v1/status';
+    return JSON.parse(await shell(this.#running, curl)).status;
+  }
+
   async report(): Promise<DatabaseReport> {
-    const report = (await this.status()).status.databases?.[0];
+    const report = (await this.#facts()).databases?.[0];
     ok(report, 'status has no database');
     return report;
   }
@@ -154,7 +160,7 @@ export class Database {
   /** holdfast and PostgreSQL must agree that commits wait for any of the replicas. */
   #replicated(): Promise<Roles> {
     return waitFor(`${this.nodes.length} copies work`, async () => {
-      const { databases, settled } = (await this.status()).status;
+      const { databases, settled } = await this.#facts();
       const report = databases?.[0];
       const said = JSON.stringify(report) ?? 'status has no database';
       ok(report?.primary && report.copies.length === this.nodes.length, said);
