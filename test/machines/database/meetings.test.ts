@@ -137,6 +137,13 @@ trial(
   },
 );
 
+trial('no copy fails when the running server gets its name', async () => {
+  const { last } = JSON.parse(await db.type('events --lines 1 --json'));
+  await db.type(`resource set db with.cluster=${version}/main --yes --wait=3min`);
+  await db.whole();
+  expect(await db.type(`events --after ${last}`)).not.toMatch(/failed|died/);
+});
+
 trial('two databases switch over apart, and fail over together', async () => {
   const address6 = 'fd77::151';
   const untilShopWhole = () =>
@@ -151,11 +158,7 @@ trial('two databases switch over apart, and fail over together', async () => {
     with: { cluster: `${version}/${name}`, address: ip },
   });
 
-  const namingMs = await db.writer.gapMs(async () => {
-    await db.type(`resource set db with.cluster=${version}/main --yes --wait`);
-    await db.whole();
-  });
-  console.log(`naming the server: ${namingMs} ms without a commit`);
+  await db.apply({ cluster: `${version}/main` });
   const { primary, replica, other } = await db.whole();
   await undisturbed(async () => {
     await shell(primary, `pg_createcluster -p ${secondPort} ${version} shop -- --no-sync`);
