@@ -1,7 +1,9 @@
 import { unreachable } from '../../base/assert.ts';
 import * as registry from '../../features/stores.ts';
 import type { FeatureCommand } from '../../model/command.ts';
-import type { Outcome } from '../../model/outcome.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import type { Objection, Outcome } from '../../model/outcome.ts';
+import type { RunRecord } from '../../model/runs/run-record.ts';
 import type { ClusterStatus } from '../../model/status.ts';
 import type { State } from './state.ts';
 
@@ -16,8 +18,15 @@ export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
   readonly reportsProgress?: true;
   /** Runs after each entry of the core. It must change nothing in a cluster that does not use the feature. */
   follow?(state: State): void;
+  /** Why this configuration cannot follow the present one now. */
+  objection?(state: Running, next: ClusterConfig): Objection | undefined;
   /** Its fields of the facts, for the scheduler and the screens. */
   facts?(state: State): Partial<ClusterStatus>;
+}
+
+export interface Running {
+  readonly config: ClusterConfig | undefined;
+  readonly runs: readonly RunRecord[];
 }
 
 const stores: readonly FeatureStore[] = Object.values(registry);
@@ -38,4 +47,8 @@ export function factsOfFeatures(state: State): Partial<ClusterStatus> {
 
 export function reportsProgress(kind: string): boolean {
   return stores.some((store) => store.kind === kind && store.reportsProgress);
+}
+
+export function objectionOfFeatures(state: Running, next: ClusterConfig): Objection | undefined {
+  return stores.flatMap((store) => store.objection?.(state, next) ?? [])[0];
 }

@@ -9,6 +9,7 @@ import type { Objection } from '../../model/outcome.ts';
 import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { objectionOfFeatures } from './feature-store.ts';
 import { againstLowering } from './lower-level.ts';
 
 type Checked =
@@ -24,7 +25,9 @@ export function objectionTo(state: ClusterState, command: Checked): Objection | 
   if (command.kind === 'remove-node') return againstRemoval(state, config, command.node);
   if (command.kind === 'lower-level') return againstLowering(state, command.level);
   if (command.kind === 'disarm') return sections.needLease(config);
-  if (command.kind !== 'configure' || disarmed === undefined) return undefined;
+  if (command.kind !== 'configure') return undefined;
+  const objection = objectionOfFeatures(state, command.config);
+  if (objection !== undefined || disarmed === undefined) return objection;
   const need = sections.needLease(config) ? undefined : sections.needLease(command.config);
   const end = disarmed.manager === undefined ? 'maintenance off' : 'adopt finish';
   return need && { text: `the cluster is disarmed: ${need.text}`, hint: `first: holdfast ${end}` };

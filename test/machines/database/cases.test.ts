@@ -352,7 +352,7 @@ trial('a primary that is cut off returns as a replica', async ({ primary, replic
   expect(await copyMark(primary)).toBe(mark);
 });
 
-trial('advice: a replica that was stopped and wiped gets a new copy', async ({ replica }) => {
+trial('a replica that was stopped and wiped gets a new copy', async ({ replica }) => {
   await shell(replica, 'systemctl stop postgresql');
   await untilStopped(replica);
   await shell(replica, `find ${dataDirectory} -mindepth 1 -delete`);
@@ -361,7 +361,7 @@ trial('advice: a replica that was stopped and wiped gets a new copy', async ({ r
   await shell(replica, next);
 });
 
-trial('advice: a reinit that cannot keep the data changes nothing', async ({ replica }) => {
+trial('a reinit that cannot keep the data changes nothing', async ({ replica }) => {
   const since = await startTime(replica);
   await shell(replica, `chmod u-w ${dataDirectory}/..`);
   await expect(db.type(`resource reinit db ${replica.name}`)).rejects.toThrow('is unchanged');
@@ -369,19 +369,6 @@ trial('advice: a reinit that cannot keep the data changes nothing', async ({ rep
   await db.writer.next(200);
   expect(await startTime(replica)).toBe(since);
 });
-
-trial(
-  'advice: a second server is reported until the resource names its own',
-  async ({ replica }) => {
-    await shell(replica, `pg_createcluster --locale C.UTF-8 ${version} blog -- --no-sync`);
-    await db.untilProblem(/blog is stopped and paused with it/);
-    await db.type(`resource set db with.cluster=${version}/main --yes --wait=3min`);
-    await db.whole();
-    expect(await db.type('status')).not.toContain('blog');
-    await shell(replica, `pg_dropcluster --stop ${version} blog`);
-    await db.type('resource set db with.cluster= --yes --wait=3min');
-  },
-);
 
 trial('cluster stop and cluster start keep the primary', async ({ primary }) => {
   await db.type('cluster stop --yes --wait=3min');

@@ -137,12 +137,23 @@ trial(
   },
 );
 
-trial('no copy fails when the running server gets its name', async () => {
-  const { last } = JSON.parse(await db.type('events --lines 1 --json'));
-  await db.type(`resource set db with.cluster=${version}/main --yes --wait=3min`);
-  await db.whole();
-  expect(await db.type(`events --after ${last}`)).not.toMatch(/failed|died/);
-});
+trial(
+  'a second server is reported until the stopped resource gets the name of its own',
+  async ({ replica }) => {
+    await shell(replica, `pg_createcluster --locale C.UTF-8 ${version} blog -- --no-sync`);
+    await db.untilProblem(/blog is stopped and paused with it/);
+    const { last } = JSON.parse(await db.type('events --lines 1 --json'));
+    const change = `resource set db with.cluster=${version}/main --yes --wait=3min`;
+    await expect(db.type(change)).rejects.toThrow('first: holdfast resource stop db --wait');
+    await db.type('resource stop db --yes --wait');
+    await db.type(change);
+    await db.type('resource start db --wait=3min');
+    await db.whole();
+    expect(await db.type('status')).not.toContain('blog');
+    await shell(replica, `pg_dropcluster --stop ${version} blog`);
+    expect(await db.type(`events --after ${last}`)).not.toMatch(/failed|died/);
+  },
+);
 
 trial('two databases switch over apart, and fail over together', async () => {
   const address6 = 'fd77::151';

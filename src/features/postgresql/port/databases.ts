@@ -18,11 +18,15 @@ import { copyProtocol, type StepCall } from '../model/replicas/protocol.ts';
 /** The copies of the resources with the agent postgresql on this node. Their code is loaded with the first one. */
 export class Databases {
   readonly #around: PortAround;
-  /** By resource and server, because a copy is stopped with its previous definition. */
-  readonly #hosts = new Map<string, Promise<CopyHost>>();
+  readonly #notes: NoteFiles;
+  readonly #hosts = new Map<
+    ResourceId,
+    { readonly server: string | undefined; readonly host: Promise<CopyHost> }
+  >();
 
   constructor(around: PortAround) {
     this.#around = around;
+    this.#notes = new NoteFiles(around.directories.state);
   }
 
   async perform({ resource, step }: StepCall): Promise<void> {
@@ -40,48 +44,60 @@ export class Databases {
     const { agent, instance, action } = operation;
     if (kindOf(agent) !== resourceKind || action === 'validate-all') return undefined;
     const server = agentName(agent).split(':')[1]?.replace('-', '/');
-    return this.#hostOf(primitiveOf(instance), server).then((host) =>
-      host.carryOut(operation, perform),
-    );
+    const resource = primitiveOf(instance);
+    return this.#hostOf(resource, server).then(async (host) => {
+      const answer = await host.carryOut(operation, perform);
+      // After `resource delete --wait` the server is a plain one. If this fails, the search for remnants tries again.
+      if (action === 'stop' && answer.status === 'done' && answer.exitCode === 0)
+        await this.#giveBack(resource).catch(() => {});
+      return answer;
+    });
   }
 
   async remnants(): Promise<readonly Remnant[]> {
-    const { state, self, directories } = this.#around;
-    const files = new NoteFiles(directories.state);
-    // A renamed resource takes the server over.
-    const isUsed = ({ server }: Note): boolean =>
-      state().config?.databases?.some(({ cluster = server }) => cluster === server) === true;
-    return (await files.all())
-      .filter((note) => !isUsed(note))
-      .map((note) => ({
-        name: `postgresql ${note.server}`,
-        remove: async () => {
-          const runs = state().runs.some(
-            (it) => it.node === self && primitiveOf(it.instance) === note.resource,
-          );
-          if (runs || isUsed(note)) return;
-          for (const key of [`${note.resource} `, `${note.resource} ${note.server}`]) {
-            (await this.#hosts.get(key))?.close();
-            this.#hosts.delete(key);
-          }
-          await (await import('../host/server/removal.ts')).giveBack(note);
-          await files.remove(note);
-        },
-      }));
+    const { state, self } = this.#around;
+    return (await this.#unusedNotes()).map(({ server, resource }) => ({
+      name: `postgresql ${server}`,
+      remove: async () => {
+        const runs = state().runs.some(
+          (it) => it.node === self && primitiveOf(it.instance) === resource,
+        );
+        if (!runs) await this.#giveBack(resource);
+      },
+    }));
   }
 
   async close(): Promise<void> {
-    for (const host of this.#hosts.values()) (await host).close();
+    for (const { host } of this.#hosts.values()) (await host).close();
   }
 
+  /** A renamed resource takes the server over. */
+  async #unusedNotes(): Promise<readonly Note[]> {
+    const notes = await this.#notes.all();
+    const { databases = [] } = this.#around.state().config ?? {};
+    return notes.filter(
+      ({ server }) => !databases.some(({ cluster = server }) => cluster === server),
+    );
+  }
+
+  async #giveBack(resource: ResourceId): Promise<void> {
+    for (const note of (await this.#unusedNotes()).filter((it) => it.resource === resource)) {
+      (await this.#hosts.get(resource)?.host)?.close();
+      this.#hosts.delete(resource);
+      await (await import('../host/server/removal.ts')).giveBack(note);
+      await this.#notes.remove(note);
+    }
+  }
+
+  /** A resource has one host at a time, because each host keeps the note of its server in memory. */
   #hostOf(resource: ResourceId, server: string | undefined): Promise<CopyHost> {
-    const key = `${resource} ${server ?? ''}`;
-    const host =
-      this.#hosts.get(key) ??
-      import('../host/server/copy-host.ts').then(
-        (it) => new it.CopyHost(this.#surroundings(resource), server),
-      );
-    this.#hosts.set(key, host);
+    const known = this.#hosts.get(resource);
+    if (known !== undefined && known.server === server) return known.host;
+    const host = import('../host/server/copy-host.ts').then(async (it) => {
+      (await known?.host)?.close();
+      return new it.CopyHost(this.#surroundings(resource), server);
+    });
+    this.#hosts.set(resource, { server, host });
     return host;
   }
 
