@@ -1,6 +1,6 @@
 import type { SystemdBus } from './systemd-bus.ts';
 import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
-import { isWorking, type Unit } from './unit.ts';
+import { isDown, isWorking, type Unit } from './unit.ts';
 import {
   type Family,
   type FamilySource,
@@ -71,6 +71,12 @@ export class UnitTable {
   isResource(id: string): boolean {
     const isAlias = (name: string): boolean => this.last(name)?.main.id === id;
     return this.#resources.has(id) || this.#resources.values().some(isAlias);
+  }
+
+  /** If a part replaces its main unit in the configuration, it stays in that family, and so under the lease, until it has stopped. */
+  #stillRuns(name: string, part: string): boolean {
+    if (this.#resources.has(name)) return false;
+    return this.last(name)?.members.some(({ unit }) => unit.id === part && !isDown(unit)) === true;
   }
 
   /**
@@ -178,7 +184,7 @@ export class UnitTable {
     const askedMs = performance.now();
     const source: FamilySource = {
       unit: (id, isMember) => this.#unit(id, name, patience, isMember ? askedMs - maxAgeMs : 0),
-      isResource: (id) => this.isResource(id),
+      isResource: (id) => this.isResource(id) && !this.#stillRuns(name, id),
     };
     let family = await readFamily(name, source);
     for (let reads = 1; reads < readsMax && this.#isTorn(family); reads += 1)

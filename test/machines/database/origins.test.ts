@@ -377,3 +377,20 @@ trial(
     expect((await db.open()).primary.name).toBe(beta.name);
   },
 );
+
+trial('a plain unit is replaced by its part, and that by a database', async (db, { beta }) => {
+  await db.form();
+  await addData(beta);
+  await db.each((host) => shell(host, `systemctl stop postgresql postgresql@${version}-main`));
+  for (const unit of ['postgresql', `postgresql@${version}-main`]) {
+    await db.applyText(`cluster: machines
+resources: { plain: { agent: "systemd:${unit}" } }
+rules: [prefer: { resource: plain, node: beta }]`);
+    await db.type('wait --timeout 2min');
+    expect(await dataOn(beta)).toBe('data of beta');
+  }
+  await db.apply({ cluster: `${version}/main` });
+  await db.open();
+  await expectDataOf(db, beta);
+  expect(await db.type('events --lines 500')).not.toMatch(/failed|died/);
+});
