@@ -283,7 +283,8 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
     .filter((resource) => needsFencing(resource) && !isStateless(resource, status));
   const isWatched = joined.every(({ watchdogMs }) => watchdogMs !== undefined);
   if (options.takeover === 'lease' && !isWatched && exposed.length > 0 && known.length > 1) {
-    const names = exposed.map(({ id }) => id).join(', ');
+    const ids = exposed.map(({ id }) => id);
+    const names = ids.length > 8 ? `${ids[0]} and ${ids.length - 1} more` : ids.join(', ');
     const text = `no fencing or watchdog: a host that freezes and wakes up may still write to shared storage (${names})`;
     found.push(problem('note', 'unprotected', undefined, text, 'holdfast help protection'));
   }

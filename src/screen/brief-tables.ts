@@ -62,6 +62,6 @@ function firstOf(resources: readonly ResourceView[], count: number): readonly Re
   return first.slice(0, count);
 }
 
-function needsAttention({ state, stoppedByWish, lacksPrimary }: ResourceView): boolean {
+export function needsAttention({ state, stoppedByWish, lacksPrimary }: ResourceView): boolean {
   return lacksPrimary === true || (state !== 'running' && !(state === 'stopped' && stoppedByWish));
 }

@@ -16,6 +16,7 @@ import { settingsOf } from '../model/resources/resource-settings.ts';
 import { spanText } from '../model/text/duration.ts';
 import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
+import { fewRows, ROWS_MAX } from './many-resources.ts';
 import { type NodeState, type NodeView, nodeViews, runsText } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
 import { addressTexts, foldedChecks } from './pair-lines.ts';
@@ -87,10 +88,34 @@ export function statusScreen(report: StatusReport, screen: Screen): string {
     ...patienceLines(status, screen),
     emergencyLine(status, screen) ?? failoverLine(status, screen),
   ];
+  const room = BRIEF.lines - above.length - below.length;
   const tables = isBrief
-    ? briefLines(status, BRIEF.lines - above.length - below.length, screen)
-    : wholeLines(status, screen);
+    ? briefLines(status, room, screen)
+    : (manyLines(status, urgent, room, screen) ?? wholeLines(status, screen));
   return [...above, ...tables, ...below].join('\n');
+}
+
+/** Few nodes with many resources; undefined: all rows are shown. */
+function manyLines(
+  status: StatusReport,
+  problems: readonly StatusProblem[],
+  room: number,
+  { width, paint, all }: Screen,
+): readonly string[] | undefined {
+  const resources = all ? [] : resourceViews(status);
+  if (resources.length <= ROWS_MAX) return undefined;
+  const linesOf = ({ head, rows }: Table): readonly string[] =>
+    rows.length === 0 ? [] : tableLines(head, rows, width, paint);
+  const counts = nodeViews(status).map((it) =>
+    it.runs.length > BRIEF.places ? { ...it, runs: [`${it.runs.length} resources`] } : it,
+  );
+  const nodes = linesOf(nodeTable(status, counts));
+  const { views, rest } = fewRows(resources, problems, room - nodes.length - 2);
+  return [
+    ...nodes,
+    ...linesOf(resourceTable(status, views)),
+    ...(rest === undefined ? [] : [paint('dim', cut(`  ${rest}`, width))]),
+  ];
 }
 
 /** The nodes and resources of a small cluster. A stateless pair shows its votes and the rows of its checks only with `--all`. */

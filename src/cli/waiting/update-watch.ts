@@ -11,12 +11,15 @@ import { safeText } from '../../screen/safe-text.ts';
 import { UserError } from '../user-error.ts';
 
 const QUIET_MS = 2000;
+const MANY_ACTIONS = 20;
 
 /** Follows the updates and drains of a change with `--wait`. On a terminal their progress is one line that changes. */
 export class UpdateWatch {
   readonly #output: NodeJS.WriteStream;
   #line = '';
   #mark = '';
+  /** The greatest number of open actions, and the number that the line says. */
+  #actions = { all: 0, shown: 0 };
   /** Work of features that may go on after the wait, so its line stays. */
   #lasting: readonly string[] = [];
 
@@ -34,12 +37,25 @@ export class UpdateWatch {
         .map((it) => `${it.update.resource}: ${progressText(it.update, it.progress)}`),
       ...this.#lasting,
       ...more,
+      ...this.#countdown(status),
     ]);
     const before = this.#mark;
     this.#mark = active
       .map(({ update: { passed, skipped, halt } }) => `${passed.length} ${skipped.length} ${!halt}`)
       .join();
     return before !== '' && before !== this.#mark;
+  }
+
+  /** The progress of a change with many actions. Without a terminal each update is a line, so there is one for each tenth. */
+  #countdown({ actions }: StatusReport): readonly string[] {
+    const left = actions.filter(({ action, blockedBy }) => action !== 'probe' && !blockedBy).length;
+    const { all, shown } = this.#actions;
+    const most = Math.max(all, left);
+    const isNews = this.#output.isTTY || Math.abs(shown - left) >= most / 10;
+    this.#actions = { all: most, shown: isNews ? left : shown };
+    return most < MANY_ACTIONS || left === 0
+      ? []
+      : [`${most - this.#actions.shown} of ${most} actions are done`];
   }
 
   end(): void {
