@@ -411,7 +411,7 @@ export class ClusterState {
       ...factsOfFeatures(state),
       index: state.index,
       members: state.members.list,
-      instances: sortedEntries(state.instances).map(([, status]) => status),
+      instances: state.instances.sorted(),
       ...(keepsRuns(state) && { runs: state.runs.list }),
       orders: [...state.orders.values()],
       failures: state.failures,

@@ -1,4 +1,4 @@
-import { sortedEntries } from '../../base/order.ts';
+import { compareText, sortedEntries } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 
@@ -6,12 +6,22 @@ import type { InstanceStatus } from '../../model/status.ts';
 export class InstanceTable extends Map<string, InstanceStatus> {
   #own: { readonly node: NodeId; readonly instances: Map<string, InstanceStatus> } | undefined;
   #sortedOwn: readonly InstanceStatus[] | undefined;
+  /** The keys in their order, followed by those that were added since. Undefined after a deletion. */
+  #keys: { readonly all: string[]; isSorted: boolean } | undefined;
   readonly #resumable = new Map<string, InstanceStatus>();
 
   static from(entries: readonly (readonly [string, InstanceStatus])[]): InstanceTable {
     const table = new InstanceTable();
     for (const [key, status] of entries) table.set(key, status);
     return table;
+  }
+
+  /** All, sorted by their keys. A list that is nearly sorted takes one pass. */
+  sorted(): readonly InstanceStatus[] {
+    this.#keys ??= { all: [...this.keys()], isSorted: false };
+    if (!this.#keys.isSorted) this.#keys.all.sort(compareText);
+    this.#keys.isSorted = true;
+    return this.#keys.all.map((key) => this.get(key) as InstanceStatus);
   }
 
   /** Sorted by their keys. Quick if the node is the same as in the previous call. */
@@ -36,12 +46,17 @@ export class InstanceTable extends Map<string, InstanceStatus> {
       this.#own.instances.set(key, status);
       this.#sortedOwn = undefined;
     }
+    if (this.#keys !== undefined && !this.has(key)) {
+      this.#keys.all.push(key);
+      this.#keys.isSorted = false;
+    }
     return super.set(key, status);
   }
 
   override delete(key: string): boolean {
     if (this.#own?.instances.delete(key)) this.#sortedOwn = undefined;
     this.#resumable.delete(key);
+    if (this.has(key)) this.#keys = undefined;
     return super.delete(key);
   }
 }

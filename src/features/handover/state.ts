@@ -70,8 +70,9 @@ interface Facts {
 }
 
 /** The handovers of nodes that are still members, newest first. One of a lost node stays in the state until the owner ends it. */
-export function liveHandovers(state: Facts): readonly Handover[] {
+export function liveHandovers(state: Facts, resource?: string): readonly Handover[] {
   return [...state.sections.of(handovers).values()]
+    .filter((it) => resource === undefined || it.resource === resource)
     .filter(({ node, incarnation }) => {
       const member = state.member(node);
       return member?.presence === 'joined' && member.incarnation === incarnation;
@@ -81,7 +82,8 @@ export function liveHandovers(state: Facts): readonly Handover[] {
 
 /** The nodes that still serve connections of an address which they no longer have. */
 export function drainingNodes(state: Facts, resource: string | undefined): readonly NodeId[] {
-  return liveHandovers(state)
-    .filter((it) => it.resource === resource && it.mode === 'pass')
+  if (resource === undefined) return [];
+  return liveHandovers(state, resource)
+    .filter(({ mode }) => mode === 'pass')
     .map(({ node }) => node);
 }

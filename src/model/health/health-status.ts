@@ -3,6 +3,7 @@
  * server decides (docs/dev/adr/0110). So a healthy service has no entries but those of the first answers.
  */
 
+import { cached } from '../../base/cached.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import type { Patience } from '../patience/patience.ts';
 import { type ClusterStatus, type InstanceStatus, works } from '../status.ts';
@@ -232,16 +233,6 @@ export function mustBeOpen(status: HealthStatus | undefined, node: NodeId, level
 
 export function isFailing({ result }: SightingNews): boolean {
   return result === 'failed' || result === 'starting' || result === 'vague';
-}
-
-/** Made once for each list, which never changes. A large cluster has long lists, and every node reads them after each entry. */
-function cached<Key extends object, Value>(make: (key: Key) => Value): (key: Key) => Value {
-  const known = new WeakMap<Key, Value>();
-  return (key) => {
-    const value = known.get(key) ?? make(key);
-    known.set(key, value);
-    return value;
-  };
 }
 
 const incarnationsOf = cached(

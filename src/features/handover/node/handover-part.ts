@@ -103,9 +103,13 @@ export class HandoverPart implements NodePart {
     if (state.orderCount + logged.size + this.#departures.size + this.#arrivals.size === 0) return;
     const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !this.#around.assumed();
     const addresses = handedAddresses(state.config);
-    const ordered = new Set(
-      [...state.orders()].flatMap((it) => (it.node === self ? primitiveOf(it.instance) : [])),
-    );
+    // Only a planned stop begins a departure, and an arrival needs the departure of another node.
+    const ordered = new Set<ResourceId>();
+    for (const { node, action, reason, instance } of state.orders()) {
+      if (node !== self || action === 'probe') continue;
+      if (action === 'start' ? logged.size > 0 : isPlannedMove(reason))
+        ordered.add(primitiveOf(instance));
+    }
     for (const side of this.#sides) side.isOver ||= !hasLease;
     const concerned = new Map(this.#sides.map(({ address }) => [address.resource, address]));
     for (const address of hasLease && ordered.size > 0 ? addresses.values() : []) {

@@ -1,5 +1,6 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
+import { rowsOf } from '../../../model/resources/by-primitive.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
 import type { Handover } from '../model.ts';
@@ -30,7 +31,7 @@ export function whereaboutsOf(
   const address = instanceId(resource);
   const isServer = ({ instance }: Pick<Order, 'instance'>): boolean =>
     servers.includes(primitiveOf(instance));
-  const orders = [...state.orders()].filter(
+  const orders = rowsOf(state.facts().orders, [resource, ...servers]).filter(
     (it) => it.action !== 'probe' && (it.instance === address || isServer(it)),
   );
   const here = orders.filter(({ node }) => node === self);
@@ -49,7 +50,7 @@ export function whereaboutsOf(
     serverStops: ofServers.filter(({ action }) => action === 'stop' || action === 'demote'),
     serverStarts: ofServers.filter(({ action }) => action === 'start'),
     isBusyElsewhere: here.length < orders.length,
-    servers: state.instancesOn(self).filter(isServer),
-    others: liveHandovers(state).filter((it) => it.resource === resource && it.node !== self),
+    servers: rowsOf(state.instancesOn(self), servers),
+    others: liveHandovers(state, resource).filter(({ node }) => node !== self),
   };
 }

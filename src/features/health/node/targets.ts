@@ -1,9 +1,10 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
 import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { runNumberOf } from '../../../model/lease/released.ts';
 import { missingConnections } from '../../../model/network/connections.ts';
+import { rowsOf } from '../../../model/resources/by-primitive.ts';
 import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { drainingNodes } from '../../handover/state.ts';
@@ -35,9 +36,8 @@ export interface Placement {
 export function placementOf(check: HealthCheck, state: ClusterState): Placement {
   const { floating, ownAddress } = check;
   const facts = state.facts();
-  const changing = facts.orders.filter(
-    ({ instance, action }) =>
-      action !== 'probe' && [check.server, floating?.resource].includes(primitiveOf(instance)),
+  const changing = rowsOf(facts.orders, [check.server, floating?.resource ?? check.server]).filter(
+    ({ action }) => action !== 'probe',
   );
   const running = (id: ResourceId): readonly Target['server'][] =>
     workingCopies(id, facts)
