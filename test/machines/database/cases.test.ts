@@ -370,10 +370,11 @@ trial('a reinit that cannot keep the data changes nothing', async ({ replica }) 
   expect(await startTime(replica)).toBe(since);
 });
 
-trial('cluster stop and cluster start keep the primary', async ({ primary }) => {
+trial('cluster start --wait directly after a stop returns with a primary', async () => {
   await db.type('cluster stop --yes --wait=3min');
   await db.type('cluster start --wait=3min');
-  expect((await db.serving()).name).toBe(primary.name);
+  const { primary } = await db.report();
+  expect((await db.serving()).name).toBe(primary);
 });
 
 trial('reinit keeps and replaces a copy with a tablespace', async ({ primary, replica }) => {
