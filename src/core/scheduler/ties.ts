@@ -1,4 +1,6 @@
+import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { Reason } from '../../model/reason.ts';
+import { switchesOver } from '../../model/resources/switchover.ts';
 import type { Situation } from './situation.ts';
 import type { Span, Unit } from './units.ts';
 
@@ -38,7 +40,12 @@ export function readTies(situation: Situation): Ties {
         primary,
         score,
         isWithPromoted: rule.primaryRole === 'promoted',
-        hasInfluence: rule.influence !== false,
+        hasInfluence:
+          rule.influence !== false &&
+          !(
+            rule.primaryRole === 'promoted' &&
+            hasFailedBesideAll(situation, rule.dependent, rule.primary)
+          ),
         reason,
       },
     ];
@@ -48,6 +55,29 @@ export function readTies(situation: Situation): Ties {
     ofDependent: groupByUnit(all, (tie) => tie.dependent.unit),
     ofPrimary: groupByUnit(all, (tie) => tie.primary.unit),
   };
+}
+
+/** Whether a dependent has failed beside each running copy of a clone. Then it is broken itself, and a switchover would only disturb clients. */
+export function hasFailedBesideAll(
+  { spans, facts, wallMs }: Situation,
+  dependent: string,
+  clone: string,
+): boolean {
+  const unitOf = (id: string): Unit | undefined => spans.get(id as ResourceId)?.unit;
+  const [own, copies] = [unitOf(dependent), unitOf(clone)];
+  if (own === undefined || own.clone || !switchesOver(copies?.clone, facts.level)) return false;
+  const windowMs = Math.max(...own.parts.map(({ settings }) => settings.failureWindowMs));
+  const failures = facts.failures.filter(
+    ({ instance, atMs }) => unitOf(primitiveOf(instance)) === own && atMs + windowMs > wallMs,
+  );
+  return (
+    failures.length > 0 &&
+    facts.instances
+      .filter(
+        ({ instance, role }) => role !== 'stopped' && unitOf(primitiveOf(instance)) === copies,
+      )
+      .every(({ node }) => failures.some((it) => it.node === node))
+  );
 }
 
 function groupByUnit(

@@ -76,7 +76,7 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
   'failed-dependent': {
     prevents: 'nothing',
     drivesAway: true,
-    text: 'a resource that must run beside its promoted copy has failed there too often',
+    text: 'a resource that must run beside its promoted copy has failed there too often, and not yet beside all copies',
   },
   unsteady: {
     prevents: 'nothing',

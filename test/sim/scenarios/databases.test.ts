@@ -241,6 +241,16 @@ describe('a failover', () => {
     expect(db.simulation.world.isActive(next.index, 'app')).toBe(true);
   });
 
+  it('stays once a resource beside the primary has failed on every node', () => {
+    const [db] = started({ hasApp: true });
+    const before = db.set.lineage.length;
+    for (let second = 0; second < 300; second += 1) {
+      if (db.primary) db.simulation.world.endByHand(db.primary.index, 'app');
+      db.run(1000);
+    }
+    expect(db.set.lineage.length - before).toBe(2);
+  });
+
   it('follows only after an isolated primary has stopped', () => {
     const [db, a] = started();
     new Faults(db.simulation).isolate(a.index);

@@ -22,7 +22,7 @@ import type {
 } from '../policy/input.ts';
 import { promotionBars } from '../role-moves.ts';
 import { nodeAt, partOf, readSituation, type Situation } from '../situation.ts';
-import { readTies, type Ties, tiedUnits } from '../ties.ts';
+import { hasFailedBesideAll, readTies, type Ties, tiedUnits } from '../ties.ts';
 import type { Instance, Unit } from '../units.ts';
 import { behindBans, calmerOf, isProbeDeferred, staysWishes } from './behind-nodes.ts';
 import { decideSteadily } from './circles.ts';
@@ -147,7 +147,7 @@ function inputFor(
     options: { ...config.options, fencing: 'off', probes: false },
     // With utilization, the policy itself places settled units first.
     resources: countsCapacity ? known : stayingFirst(situation, known, settled, own),
-    constraints: own.toSorted(byStrength),
+    constraints: own.map((it) => withoutBrokenInfluence(situation, it)).toSorted(byStrength),
     unpromotable: [
       ...featureModels.flatMap((feature) => feature.unpromotable?.(snapshot) ?? []),
       ...wanted.moves.flatMap((move) => promotionBars(situation, move)),
@@ -215,6 +215,17 @@ function pullsInVain({ spans }: Situation, constraint: ConstraintInput): boolean
   const span = spans.get(constraint.dependent.resource as never);
   const parts = span?.unit.parts.slice(span.from, span.to + 1) ?? [];
   return parts.length > 0 && parts.every((part) => part.intended !== undefined);
+}
+
+function withoutBrokenInfluence(
+  situation: Situation,
+  constraint: ConstraintInput,
+): ConstraintInput {
+  if (constraint.kind !== 'colocation' || constraint.primary?.role !== 'promoted')
+    return constraint;
+  const { dependent, primary } = constraint;
+  const isBroken = dependent && hasFailedBesideAll(situation, dependent.resource, primary.resource);
+  return isBroken ? { ...constraint, influence: false } : constraint;
 }
 
 /**
