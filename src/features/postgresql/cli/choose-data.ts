@@ -69,12 +69,13 @@ export async function replaceCopy(
     const set = facts.replicaSets?.find((it) => it.resource === partId(now, 'server'));
     if (set?.replaced?.includes(node))
       return [{ text: `${name} on ${node}: ${copyState(copy)}`, obstacle: copyProblem(now, copy) }];
-    if (set?.declined?.node === node) {
-      const message = `${name} on ${node} is unchanged, because its present data cannot be kept: ${set.declined.reason}`;
+    const refusal = set?.refusals?.[node];
+    if (refusal !== undefined) {
+      const message = `${name} on ${node} is unchanged, because its present data cannot be kept: ${refusal}`;
       throw new UserError(
         'unsafe',
         message,
-        'make room; or stop that server, empty its data directory, and run this again',
+        'correct that, or stop that server and move its data to a safe place; then run this again',
       );
     }
     // A copy that has failed, or whose node is on standby, gets the data and stays stopped.

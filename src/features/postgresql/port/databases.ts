@@ -45,7 +45,10 @@ export class Databases {
     if (kindOf(agent) !== resourceKind || action === 'validate-all') return undefined;
     const server = agentName(agent).split(':')[1]?.replace('-', '/');
     const resource = primitiveOf(instance);
-    return this.#hostOf(resource, server).then(async (host) => {
+    // After a change of `cluster`, the previous server becomes a plain one before the next one starts.
+    const ready = action === 'start' ? this.#giveBack(resource).catch(() => {}) : Promise.resolve();
+    return ready.then(async () => {
+      const host = await this.#hostOf(resource, server);
       const answer = await host.carryOut(operation, perform);
       // After `resource delete --wait` the server is a plain one. If this fails, the search for remnants tries again.
       if (action === 'stop' && answer.status === 'done' && answer.exitCode === 0)

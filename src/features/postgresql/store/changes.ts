@@ -71,7 +71,7 @@ function changed(
       return {
         ...set,
         replaced: set.replaced.filter((it) => it !== node),
-        declined: { node, reason: change.reason },
+        refusals: { ...set.refusals, [node]: change.reason },
       };
     case 'force':
       if (serving !== undefined) return `${name} needs no force: its primary is ${serving}`;
@@ -84,7 +84,9 @@ function changed(
       if (serving === node) return `${node} is the primary of ${name}`;
       return {
         ...set,
-        declined: undefined,
+        refusals:
+          set.refusals &&
+          Object.fromEntries(Object.entries(set.refusals).filter(([it]) => it !== node)),
         replaced: sortedTexts(new Set([...(set.replaced ?? []), node])),
       };
   }

@@ -34,6 +34,12 @@ interface Work extends Progress {
   done?: Promise<void>;
 }
 
+/** Whether the present data can be kept beside a new copy. */
+interface Room {
+  isKnown: boolean;
+  refusal?: string | undefined;
+}
+
 /** Carries out the steps of the keeper on one server. */
 export class CopySteps {
   readonly server: Server;
@@ -42,6 +48,7 @@ export class CopySteps {
   readonly #following: Following;
   readonly #unit: UnitSwitch;
   #work: Work | undefined;
+  #room: Room | undefined;
   /** Data is gone, and no look has said so yet. Such a look ends the request of a reinit. */
   #isCleared = false;
   #retry = { atMs: 0, pauseMs: RETRY_FIRST_MS };
@@ -75,10 +82,10 @@ export class CopySteps {
 
   async take(step: Step): Promise<Look> {
     const keeps = this.#work === undefined && step.kind === 'copy' && step.keeps;
-    const refusal = keeps
-      ? await whyNotKept(this.server).catch(({ message }: Error) => message)
-      : undefined;
-    if (refusal !== undefined) return { ...(await this.look()), refusal };
+    const room = keeps ? this.#measureRoom() : undefined;
+    if (room === undefined || room.isKnown) this.#room = undefined;
+    if (room !== undefined && (!room.isKnown || room.refusal !== undefined))
+      return { ...(await this.look()), refusal: room.refusal };
     if (this.#work === undefined && step.kind !== 'look')
       await this.#perform(step, await this.server.live()).catch((error: Error) =>
         this.#failed(error),
@@ -118,6 +125,17 @@ export class CopySteps {
     await this.#work?.done;
     this.#following.forget();
     this.#error = undefined;
+  }
+
+  /** Runs beside the steps, because the size of a large database takes long to find, and a seal must not wait for it. */
+  #measureRoom(): Room {
+    if (this.#room !== undefined) return this.#room;
+    const room: Room = { isKnown: false };
+    this.#room = room;
+    void whyNotKept(this.server)
+      .catch(({ message }: Error) => message)
+      .then((refusal) => Object.assign(room, { isKnown: true, refusal }));
+    return room;
   }
 
   async #perform(step: Exclude<Step, { kind: 'look' }>, live: Live | undefined): Promise<void> {

@@ -26,8 +26,8 @@ export interface ReplicaSet {
   readonly forced?: NodeId | undefined;
   /** A person has allowed the data of these nodes to be replaced. */
   readonly replaced?: readonly NodeId[] | undefined;
-  /** Why a node has not carried out the last such request. */
-  readonly declined?: { readonly node: NodeId; readonly reason: string } | undefined;
+  /** Why each of these nodes has not carried out its last such request. */
+  readonly refusals?: Readonly<Record<string, string>> | undefined;
   /** The last report of each node, which stays while the node is away. */
   readonly copies: Readonly<Record<string, CopyReport>>;
 }
