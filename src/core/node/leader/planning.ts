@@ -8,7 +8,7 @@ import { planOf, schedule } from '../../scheduler/schedule.ts';
 import { assumeAdoption } from '../../store/armed-copy.ts';
 import { ClusterState } from '../../store/cluster-state.ts';
 import { isSettled } from '../../transition/next-orders.ts';
-import type { NodeContext } from '../context.ts';
+import { isLarge, type NodeContext } from '../context.ts';
 
 export interface Planned {
   readonly plan: Plan;
@@ -47,6 +47,8 @@ export function planNow(context: NodeContext): Planned | undefined {
     settled: isSettled(plan) && !isArming && !isReleasing,
     lastNodes: new Guard(considered).lastNodes(),
   };
+  // The plan of a large cluster is too big to keep.
+  if (isLarge(context)) return planned;
   lastPlans.set(context.state, { index: context.state.index, atMs: context.wallMs, planned });
   return planned;
 }
