@@ -1,5 +1,6 @@
+import { AUTHORITY_LEVEL } from '../model/levels.ts';
 import { listText } from '../model/reason-text.ts';
-import { AUTHORITY_LEVEL, keyKeepers } from '../model/security/authority.ts';
+import { keyKeepers } from '../model/security/authority.ts';
 import { apiError, type ErrorResponse } from './api-error.ts';
 import { belowLevel } from './below-level.ts';
 import { awayAdvice } from './down-problem.ts';

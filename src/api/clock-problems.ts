@@ -1,4 +1,4 @@
-import { AGREED_CLOCK_LEVEL } from '../model/command.ts';
+import { AGREED_CLOCK_LEVEL } from '../model/levels.ts';
 import { CLOCKS_AGREE_MS, SYNCHRONIZE_CLOCK } from '../model/nodes/time-sync.ts';
 import { clockDifferenceText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';

@@ -1,9 +1,6 @@
 import { type KeptOutput, noOutput } from '../base/bounded-output.ts';
 import type { NodeId } from '../model/ids.ts';
 
-/** The feature level from which all agents know these questions. */
-export const HOST_COMMAND_LEVEL = 7;
-
 /** A command of an administrator on a host (`holdfast run`). Its number comes from the agent that was asked. */
 export type HostCommandQuestion =
   | {

@@ -1,5 +1,6 @@
-import { TRIAL_LEVEL, type TrialState } from '../model/fencing/watchdog-trial.ts';
+import type { TrialState } from '../model/fencing/watchdog-trial.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
+import { TRIAL_LEVEL } from '../model/levels.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
 import type { HostCheckUp } from './host-check-up.ts';

@@ -1,4 +1,5 @@
 import type { NodeId } from '../model/ids.ts';
+import { REPAIR_LEVEL } from '../model/levels.ts';
 import { listText } from '../model/reason-text.ts';
 import { abstainingVoters, quorumState, votersInReach } from './quorum.ts';
 import type { LogTrouble, StatusReport } from './requests.ts';
@@ -76,9 +77,6 @@ function damageProblem(node: NodeId, status: StatusReport): StatusProblem {
   // The unit of a shared witness has another name.
   return problem('warning', 'log-damaged', node, text, `on ${node}: systemctl status 'holdfast*'`);
 }
-
-/** From this feature level on, a leader repairs logs. */
-const REPAIR_LEVEL = 13;
 
 function hasOldLeader({ facts, raft }: StatusReport): boolean {
   return (facts.members.find(({ node }) => node === raft.leader)?.level ?? 1) < REPAIR_LEVEL;

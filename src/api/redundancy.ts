@@ -1,3 +1,4 @@
+import { FOLLOWING_LEVEL } from '../model/levels.ts';
 import { VOTERS_MIN } from '../model/quorum/survival.ts';
 import { listText } from '../model/reason-text.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -27,9 +28,6 @@ export function redundancyOf(status: StatusReport): Redundancy {
   const staying = reached.filter((voter) => !gone.has(voter) && !abstaining.includes(voter));
   return { reached, staying, needed, survives: Math.max(0, staying.length - needed) };
 }
-
-/** From this feature level on, every leader takes the votes of nodes that are down. */
-const FOLLOWING_LEVEL = 11;
 
 /** Number of nodes that may fail one after the other, each after the votes have followed the former failure. */
 export function survivedInTurn(status: StatusReport): number {

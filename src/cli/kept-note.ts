@@ -1,5 +1,6 @@
 import type { StatusReport } from '../api/requests.ts';
-import { BY_COMMAND_VARIABLE, KEPT_LEVEL } from '../model/config-revision.ts';
+import { BY_COMMAND_VARIABLE } from '../model/config-revision.ts';
+import { KEPT_LEVEL } from '../model/levels.ts';
 import type { KeptText } from './apply/keep-settings.ts';
 
 /** The list is part of the address of the request, whose length is limited. */

@@ -3,11 +3,8 @@ import { ClusterError } from '../client/cluster-error.ts';
 import type { ControlClient } from '../client/control-client.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
-import {
-  SHARED_WITNESS_LEVEL,
-  sharedWitnessesIn,
-  withoutWitnessRole,
-} from '../model/quorum/shared-witness.ts';
+import { SHARED_WITNESS_LEVEL } from '../model/levels.ts';
+import { sharedWitnessesIn, withoutWitnessRole } from '../model/quorum/shared-witness.ts';
 import { UserError } from './user-error.ts';
 
 /** Whether a node has refused a question because it is a shared witness, whose machine belongs to no cluster. */

@@ -1,13 +1,10 @@
 import { belowLevel } from '../api/below-level.ts';
-import {
-  type BegunCommand,
-  HOST_COMMAND_LEVEL,
-  type HostCommandQuestion,
-} from '../api/host-commands.ts';
+import type { BegunCommand, HostCommandQuestion } from '../api/host-commands.ts';
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { HostCommands } from '../host/commands/host-commands.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
+import { HOST_COMMAND_LEVEL } from '../model/levels.ts';
 import { shownCommand } from '../model/security/shown-command.ts';
 import { endFormerCommands } from '../runtime/gate/command-place.ts';
 import type { Gate } from '../runtime/gate/gate.ts';

@@ -2,7 +2,7 @@ import { apiError } from '../api/api-error.ts';
 import { replacementObstacle } from '../api/authority-problems.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { AUTHORITY_LEVEL } from '../model/security/authority.ts';
+import { AUTHORITY_LEVEL } from '../model/levels.ts';
 import { journal } from '../runtime/journal.ts';
 import { createLaterAuthority, fingerprint, generationOf } from '../runtime/pki/authority.ts';
 import {

@@ -1,7 +1,7 @@
 import { isSameData } from '../base/same-data.ts';
 import type { NodeId } from '../model/ids.ts';
+import { AUTHORITY_LEVEL } from '../model/levels.ts';
 import {
-  AUTHORITY_LEVEL,
   type AuthorityMember,
   type AuthorityStatus,
   KEY_COPIES,

@@ -1,14 +1,12 @@
 import type { Raft } from '../core/raft/raft.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
 import type { NodeId } from '../model/ids.ts';
+import { LOG_KEYS_LEVEL } from '../model/levels.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { type LogBoxes, LogCipher } from '../runtime/pki/log-cipher.ts';
 import type { LogKey, LogKeyStore } from '../runtime/pki/log-key-file.ts';
 import { authority, generationIn } from '../sections/authority/authority.ts';
 import { LogKeySet, markOf } from './log-key-set.ts';
-
-/** The feature level from which the log key is replaced: older programs cannot open the boxes of another key. */
-export const LOG_KEYS_LEVEL = 13;
 
 /** Messages between nodes about the keys that replace the first one. */
 export type LogKeysMessage =

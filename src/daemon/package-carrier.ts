@@ -4,6 +4,7 @@ import { basename, isAbsolute } from 'node:path';
 import { apiError } from '../api/api-error.ts';
 import type { ApiRequest, ApiResponse, PackageTransfer } from '../api/requests.ts';
 import type { NodeId } from '../model/ids.ts';
+import { REPOSITORY_LEVEL } from '../model/levels.ts';
 import { isPackageVersion } from '../model/package-manager/package-manager.ts';
 import { journal } from '../runtime/journal.ts';
 import { foreignMount } from '../runtime/user-paths/mounts.ts';
@@ -39,8 +40,6 @@ export interface PackageCarrierOptions {
   readonly level: () => number;
 }
 
-/** From this feature level on, agents know `package-version`. */
-const REPOSITORY_LEVEL = 12;
 /** One message stays well below what a stream takes, and never holds heartbeats of the log up for long. */
 const CHUNK_BYTES = 256 * 1024;
 /** How often it is looked whether an installation has ended. */

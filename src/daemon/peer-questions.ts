@@ -2,6 +2,7 @@ import { apiError } from '../api/api-error.ts';
 import { questionLevels } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { NodeId } from '../model/ids.ts';
+import { PEER_QUESTIONS_LEVEL } from '../model/levels.ts';
 import { MESH_NODES_MAX } from '../model/quorum/cluster-size.ts';
 import type { MemberStatus } from '../model/status.ts';
 
@@ -37,8 +38,6 @@ export interface PeerQuestionsOptions {
 /** Maximum time of the test of an alert, whatever the alert allows: an administrator waits for it. */
 export const ALERT_TEST_MS = 20_000;
 
-/** Programs of a lower feature level would end at a message that they do not know. */
-const LEVEL = 2;
 /** Questions of one kind that are answered at the same time, so that those that wait for news delay no others. */
 const ANSWERS_MAX = 8;
 
@@ -128,7 +127,8 @@ export class PeerQuestions {
   #refusal(node: NodeId, request: NodeQuestion): ApiResponse | undefined {
     const known = this.#options.member(node);
     if (known === undefined) return apiError('not-found', `there is no node ${node}`);
-    const needed = request.kind === 'ask-host' ? questionLevels[request.question.kind] : LEVEL;
+    const needed =
+      request.kind === 'ask-host' ? questionLevels[request.question.kind] : PEER_QUESTIONS_LEVEL;
     if ((known.level ?? 1) >= needed) return undefined;
     if (known.version === '') return apiError('unavailable', `${node} has never joined`);
     const text = `${node} has the older version ${known.version}, which does not support this request`;

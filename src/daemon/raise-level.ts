@@ -1,7 +1,8 @@
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import { canonicalJson } from '../base/canonical-json.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import { WRITTEN_LEVEL, withWrittenDefaults } from '../model/written.ts';
+import { WRITTEN_LEVEL } from '../model/levels.ts';
+import { withWrittenDefaults } from '../model/written.ts';
 import { readConfigText } from './read-config-text.ts';
 
 /**

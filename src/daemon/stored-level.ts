@@ -1,6 +1,7 @@
 import type { NodeMachine } from '../core/node/node-machine.ts';
-import { gateLevelOf, LOWERING_LEVEL } from '../model/former-levels.ts';
+import { gateLevelOf } from '../model/former-levels.ts';
 import type { NodeId } from '../model/ids.ts';
+import { LOWERING_LEVEL } from '../model/levels.ts';
 import type { LevelFile } from '../runtime/disk/level-file.ts';
 
 /** Keeps the level file true. It names a lower level only when a snapshot on the disk has replaced all newer entries. */

@@ -1,5 +1,6 @@
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
-import { TRIAL_LEVEL, type TrialState } from '../model/fencing/watchdog-trial.ts';
+import type { TrialState } from '../model/fencing/watchdog-trial.ts';
+import { TRIAL_LEVEL } from '../model/levels.ts';
 
 export type TrialQuestion = Extract<HostQuestion, { kind: 'watchdog-trial' }>;
 

@@ -24,23 +24,6 @@ import type {
 import type { PreparedCommand } from './updates/preparation.ts';
 import type { UpdateCommand } from './updates/update-status.ts';
 
-/** The feature level from which on ends follow a step of the clock too, and the leader's clock needs the agreement of others. */
-export const AGREED_CLOCK_LEVEL = 13;
-
-/** The feature level from which on the times in the state follow the clock of the leader. */
-export const CLOCK_SET_LEVEL = 10;
-
-/** The feature level from which on the history has true times, and what nodes did without a quorum. */
-export const HISTORY_LEVEL = 11;
-/** From this feature level on, a member may shorten its `self-stop` without a new join. */
-export const SELF_STOP_LEVEL = 12;
-
-/** The feature level from which on `on-fail: fence` fences after other operations than a stop. */
-export const FAILURE_FENCES_LEVEL = 12;
-
-/** The feature level from which on a failure names the monitor or probe that has found it. */
-export const FAILED_CHECK_LEVEL = 12;
-
 /** An event as its node reports it. Times are ages, because the clocks of the nodes may differ. */
 export interface LocalReport {
   /** Distinguishes it from the other reports of the node, so that a second copy is known. */

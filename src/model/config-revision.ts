@@ -16,9 +16,6 @@ export interface ConfigRevision {
   readonly timedEndsMs?: readonly number[] | undefined;
 }
 
-/** The feature level from which on the history says which settings are those of the last file, and never drops that. */
-export const KEPT_LEVEL = 11;
-
 /** Environment variable for `apply`: ids of settings in its text that are from a command line, with commas. */
 export const BY_COMMAND_VARIABLE = 'HOLDFAST_BY_COMMAND';
 

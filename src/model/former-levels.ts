@@ -1,16 +1,16 @@
 /** The way back to a former release (docs/dev/adr/0148). */
 
 import type { Command } from './command.ts';
-import { PAUSE_LEVEL } from './lease/hiccup.ts';
-import { PATIENCE_LEVEL } from './patience/patience.ts';
-import { EQUALS_LEVEL } from './quorum/equal-pair.ts';
+import {
+  DISRUPTION_LEVEL,
+  EQUALS_LEVEL,
+  PATIENCE_LEVEL,
+  PAUSE_LEVEL,
+  PREPARATION_LEVEL,
+} from './levels.ts';
 import { compareVersions } from './rules/condition-holds.ts';
-import { DISRUPTION_LEVEL } from './standing/disruption.ts';
 import type { MemberStatus } from './status.ts';
-import { PREPARATION_LEVEL } from './updates/preparation.ts';
 
-/** Programs from this feature level on know the command `lower-level`. */
-export const LOWERING_LEVEL = 21;
 /** The lowest feature level to which a cluster can return. */
 export const LOWEST_LEVEL = 16;
 

@@ -14,9 +14,6 @@ import { primitiveById } from './resources/resources.ts';
  * reader lists those of them that the file has with their default value (docs/dev/adr/0137).
  */
 
-/** The feature level from which stored configurations have these lists. */
-export const WRITTEN_LEVEL = 18;
-
 /** The options that mean something else when they are left out, with the values that the reader gives them then. */
 export const unwrittenOptions: Pick<ClusterConfig['options'], 'onLeaseLost' | 'detectMinMs'> = {
   onLeaseLost: defaultOptions.onLeaseLost,

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { TRIAL_LEVEL, type TrialState } from '../../src/model/fencing/watchdog-trial.ts';
+import type { TrialState } from '../../src/model/fencing/watchdog-trial.ts';
+import { TRIAL_LEVEL } from '../../src/model/levels.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import { type CommandEnd, runCommand } from './support/run-command.ts';

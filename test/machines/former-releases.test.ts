@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildVersion } from '../../build/version.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { CRON_LEVEL } from '../../src/features/tasks/model.ts';
+import { CRON_LEVEL } from '../../src/model/levels.ts';
 import { acceptedKinds } from '../../src/model/security/legacy-http.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';

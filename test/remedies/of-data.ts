@@ -1,4 +1,4 @@
-import { DATA_LEVEL } from '../../src/model/local-data/data-status.ts';
+import { DATA_LEVEL } from '../../src/model/levels.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 /** A container that has written to a volume on charlie. */

@@ -9,12 +9,12 @@ import {
 import { type PartFile, withPart } from '../../model/config-file/named-parts/edit-named-parts.ts';
 import {
   ownersIn,
-  PARTS_LEVEL,
   thingsIn,
   thingsOfPart,
   thingText,
 } from '../../model/config-file/named-parts/things.ts';
 import { readConfig } from '../../model/config-file/read-config.ts';
+import { PARTS_LEVEL } from '../../model/levels.ts';
 import { refusedText } from '../changes/checked-text.ts';
 import { type InputText, invalidConfig } from '../input/config-input.ts';
 import { UserError } from '../user-error.ts';

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient, DoneAnswer } from '../../client/control-client.ts';
-import { AGREED_CLOCK_LEVEL } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { AGREED_CLOCK_LEVEL } from '../../model/levels.ts';
 
 /** Options that every writing verb has. */
 export interface ChangeOptions {

@@ -8,10 +8,10 @@ import type { ControlClient } from '../../client/control-client.ts';
 import type { Stop } from '../../forecast/ask-guard.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
+import { DISRUPTION_LEVEL } from '../../model/levels.ts';
 import { reasonText } from '../../model/reason-text.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import {
-  DISRUPTION_LEVEL,
   DISRUPTION_MS,
   disruptionReason,
   presentDisruption,

@@ -1,10 +1,10 @@
 import type { HostWay } from '../../api/host-check-up.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { BY_HAND_LEVEL } from '../../model/levels.ts';
 import { synchronizeClock } from '../../model/nodes/time-sync.ts';
 import { weaknessesIn } from '../../model/nodes/weaknesses.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
 import { settingCommand } from '../../model/readiness/kernel-settings.ts';
-import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */

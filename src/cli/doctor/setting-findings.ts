@@ -3,9 +3,9 @@ import { type ClusterConfig, INFINITY_SCORE, type Rule } from '../../model/confi
 import { warmStandbyFault } from '../../model/config-file/checks/check-warm-standby.ts';
 import { settingOfRule } from '../../model/feature-model.ts';
 import { watchdogWaitMs } from '../../model/fencing/watchdog.ts';
-import { TRIAL_LEVEL } from '../../model/fencing/watchdog-trial.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import { TRIAL_LEVEL } from '../../model/levels.ts';
 import { siteOf } from '../../model/nodes/sites.ts';
 import { detectMinMsOf } from '../../model/quorum/cluster-size.ts';
 import { isStateless } from '../../model/quorum/survival.ts';

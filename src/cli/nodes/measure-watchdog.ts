@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../api/requests.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { watchdogVariable, watchdogWaitMs } from '../../model/fencing/watchdog.ts';
-import { TRIAL_LEVEL } from '../../model/fencing/watchdog-trial.ts';
+import { TRIAL_LEVEL } from '../../model/levels.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import { durationText } from '../../model/text/duration.ts';
 import { confirm } from '../confirm.ts';

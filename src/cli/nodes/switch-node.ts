@@ -1,6 +1,6 @@
 import type { ControlClient } from '../../client/control-client.ts';
 import type { NodeSwitches } from '../../model/config-file/edits/edit-config.ts';
-import { SOFT_STANDBY_LEVEL } from '../../model/settings/nodes.ts';
+import { SOFT_STANDBY_LEVEL } from '../../model/levels.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from '../changes/change.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 

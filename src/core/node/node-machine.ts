@@ -5,6 +5,7 @@ import type { Machine } from '../../base/machine.ts';
 import type { Command } from '../../model/command.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Seeking } from '../../model/lease/outside.ts';
+import { TRANSIT_LEVEL } from '../../model/levels.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { RaftEffect, RaftInput } from '../raft/contract.ts';
 import type { Entry } from '../raft/entry.ts';
@@ -15,7 +16,6 @@ import { abstains, forHost, type NodeContext, type Unstamped } from './context.t
 import { DiskQueue } from './log/disk-queue.ts';
 import { needsWholeLog } from './log/log-health.ts';
 import { openRaft } from './log/open-raft.ts';
-import { TRANSIT_LEVEL } from './members/transit-times.ts';
 import { NodeAssembly } from './node-assembly.ts';
 import type { NodeEffect, NodeInput, NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';

@@ -12,14 +12,9 @@ import type {
   Rule,
 } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
+import { ADDRESS_RULES_LEVEL } from '../../model/levels.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
-import {
-  ADDRESS_RULES_LEVEL,
-  addressesOf,
-  isWarm,
-  serversOf,
-  warmGroupOf,
-} from '../../model/resources/warm-standby.ts';
+import { addressesOf, isWarm, serversOf, warmGroupOf } from '../../model/resources/warm-standby.ts';
 import { ordersOf } from './links.ts';
 
 /** No name in a file has a slash. */

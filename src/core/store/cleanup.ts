@@ -1,5 +1,10 @@
-import { type Command, FAILURE_FENCES_LEVEL } from '../../model/command.ts';
+import type { Command } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import {
+  CLEARED_LEVEL,
+  FAILURE_FENCES_LEVEL,
+  UNFINISHED_MIGRATION_LEVEL,
+} from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { onFailOf } from '../../model/resources/on-fail.ts';
 import { resourceContains } from '../../model/resources/resources.ts';
@@ -7,15 +12,11 @@ import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { endStopFencing } from './fencing.ts';
 import { releaseBrakes } from './health.ts';
-import { UNFINISHED_MIGRATION_LEVEL } from './migrations.ts';
 import { endLocks } from './shutdown-locks.ts';
 import type { State } from './state.ts';
 import { tryUpdateAgain } from './updates/update-causes.ts';
 
 type Asked = Extract<Command, { kind: 'cleanup' | 'refresh' }>;
-
-/** The feature level from which on a cleanup ends `on-fail: block`. */
-const CLEARED_LEVEL = 11;
 
 /**
  * Clears failures, and the wait for lost nodes. A blocked instance counts as

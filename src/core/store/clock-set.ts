@@ -1,4 +1,5 @@
-import { AGREED_CLOCK_LEVEL, type Command } from '../../model/command.ts';
+import type { Command } from '../../model/command.ts';
+import { AGREED_CLOCK_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { heldCopyText, isCopyAttribute, readHeldCopy } from '../../model/resources/copy-holders.ts';
 import { record } from './event-log.ts';

@@ -13,7 +13,7 @@ import type { FencingStatus } from '../../model/fencing/fencing.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { actingConfig, type Disarmed } from '../../model/lease/disarmed.ts';
 import { isLeftAlone } from '../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import { RELEASE_LEVEL, TIMED_VOTERS_LEVEL } from '../../model/levels.ts';
 import type { Objection } from '../../model/outcome.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
@@ -95,9 +95,6 @@ import { againstFailedDefinition } from './updates/failed-definitions.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
 import { needsOfJobs, preparationsOn, prepared } from './updates/preparations.ts';
 import { followDoubts, restartTurnTimes, updateSteps } from './updates/update-turns.ts';
-
-/** From this feature level on, all nodes take the time of a voter set from its entry. */
-const TIMED_VOTERS_LEVEL = 11;
 
 /**
  * The replicated state machine. It applies the committed commands of the log in order, so every node has the same

@@ -1,6 +1,6 @@
 import type { Command } from '../../model/command.ts';
+import { BY_HAND_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { isSameComplaint } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { keyOf } from './instance-key.ts';

@@ -4,7 +4,7 @@ import type { Command } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { FIRST_REVISION } from '../../model/config-revision.ts';
 import { nodeId } from '../../model/ids.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import { RELEASE_LEVEL } from '../../model/levels.ts';
 import { linkAddressText, numberLinks } from '../../model/network/member-links.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { sharedWitnessesIn, withWitnessRole } from '../../model/quorum/shared-witness.ts';

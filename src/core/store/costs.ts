@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import { PATIENCE_LEVEL, UNKNOWN_COST_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { PATIENCE_LEVEL, UNKNOWN_COST_LEVEL } from '../../model/patience/patience.ts';
 import {
   type CostCommand,
   costOf,

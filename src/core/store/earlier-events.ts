@@ -1,10 +1,9 @@
 import type { ClusterEvent, Happening } from '../../model/event.ts';
 import { primitiveOf } from '../../model/ids.ts';
+import { EARLIER_LEVEL } from '../../model/levels.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import type { State } from './state.ts';
 
-/** From this feature level on, the last events of each instance and node outlive the history. */
-const EARLIER_LEVEL = 17;
 /** Enough for the last two recoveries of an instance. */
 const EACH_MAX = 12;
 /** Every snapshot has them. In a large cluster each instance and node keeps fewer. */

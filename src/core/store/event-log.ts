@@ -1,12 +1,10 @@
 import type { Command } from '../../model/command.ts';
 import type { ClusterEvent, Happening } from '../../model/event.ts';
 import type { InstanceId, NodeId } from '../../model/ids.ts';
+import { OWN_NODE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { keepEarlier } from './earlier-events.ts';
 import type { State } from './state.ts';
-
-/** From this feature level on, a late event may precede what has happened to its instance on other nodes. */
-const OWN_NODE_LEVEL = 12;
 
 /** Number of events kept on every node; older ones are in the journal. */
 export const EVENTS_KEPT = 1000;

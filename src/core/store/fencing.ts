@@ -19,6 +19,7 @@ import {
 } from '../../model/fencing/fencing.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isHandsOff } from '../../model/lease/released.ts';
+import { URGED_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { record } from './event-log.ts';
@@ -27,9 +28,6 @@ import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 type Wanted = Omit<Of<'fence'>, 'kind'>;
-
-/** The feature level from which on a node that is down gets no second request. */
-const URGED_LEVEL = 11;
 
 /** A node is to be fenced: a new request, or another series of rounds for one that was given up. */
 export function fence(state: State, command: Of<'fence'>): Outcome {

@@ -1,15 +1,13 @@
 import type { Command } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { runNumberOf } from '../../model/lease/released.ts';
+import { FITNESS_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { fitResources, isSameFitness } from '../../model/resources/fitness.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';
 import type { State } from './state.ts';
-
-/** From this feature level on, nodes report copies that are not fit. */
-export const FITNESS_LEVEL = 8;
 
 /** A copy does not meet its conditions, or meets them again. Reports about an older assignment are late. */
 export function fitness(

@@ -2,11 +2,11 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import {
   areSameHazards,
-  HAZARD_LEVEL,
   type HazardsCommand,
   hazardsOf,
   type InstanceHazards,
 } from '../../model/lease/hazards.ts';
+import { HAZARD_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import { isOutside } from '../../model/runs/run-record.ts';

@@ -1,7 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { type HealthCheck, healthChecks, questionKey } from '../../model/health/health-checks.ts';
 import {
-  CLOSED_LEVEL,
   type HealthCommand,
   type HealthNews,
   type HealthStatus,
@@ -11,12 +10,12 @@ import {
   incidentOf,
   isStopping,
   mustBeOpen,
-  NEVER_OPEN_LEVEL,
   ofMembers,
   type StandbyPort,
 } from '../../model/health/health-status.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { runNumberOf } from '../../model/lease/released.ts';
+import { CLOSED_PORTS_LEVEL, NEVER_OPEN_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { resourceContains } from '../../model/resources/resources.ts';
@@ -156,7 +155,7 @@ function afterVerdict(
     state.instances.set(instanceKey(instance, node), { ...server, failed });
     record(state, atMs, { kind: 'failed', ...what, text, uncheckedMs: agoMs });
   }
-  const isClosed = state.level >= CLOSED_LEVEL && news.isClosed;
+  const isClosed = state.level >= CLOSED_PORTS_LEVEL && news.isClosed;
   const left = { node, incarnation, sinceMs: atMs, text, ...(isClosed && { isClosed }) };
   const avoided = step === 'move' ? [...without(status, node), left] : status.avoided;
   return { ...status, incidents: [...status.incidents, incident], avoided };
@@ -225,7 +224,7 @@ export function forgetIncidents(state: State): void {
 
 /** A node was removed. A new one with the same name must not inherit its faults. */
 export function forgetChecksOn(state: State, node: NodeId): void {
-  if (state.level < CLOSED_LEVEL) return;
+  if (state.level < CLOSED_PORTS_LEVEL) return;
   const isElsewhere = (item: { readonly node: NodeId }): boolean => item.node !== node;
   const withoutRestart = (it: Incident): Incident =>
     state.level < NEVER_OPEN_LEVEL

@@ -2,11 +2,16 @@ import type { Command } from '../../model/command.ts';
 import { defaultSettings, type PrimitiveConfig } from '../../model/config.ts';
 import { mayFenceFor } from '../../model/fencing/failure-fencing.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../model/ids.ts';
-import { ENDED_WITH_LEASE, PAUSE_LEVEL } from '../../model/lease/hiccup.ts';
-import { isInMaintenance, MAINTENANCE_LEVEL, sightingOf } from '../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import { ENDED_WITH_LEASE } from '../../model/lease/hiccup.ts';
+import { isInMaintenance, sightingOf } from '../../model/lease/outside.ts';
+import {
+  MAINTENANCE_LEVEL,
+  PATIENCE_LEVEL,
+  PAUSE_LEVEL,
+  RELEASE_LEVEL,
+  UNCLONED_LEVEL,
+} from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { cloneShapeOf } from '../../model/resources/clone-shape.ts';
 import { isLasting } from '../../model/resources/on-fail.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
@@ -428,9 +433,6 @@ export function recallCopies(state: State, atMs: number): void {
     followPresence(state, node);
   }
 }
-
-/** From this feature level on, a copy also counts as removed if its resource remains without copies. */
-const UNCLONED_LEVEL = 12;
 
 /** Whether the configuration still has copies like this one, so that it is found by a probe. */
 export function isCopyConfigured({ config, level }: State, instance: InstanceId): boolean {

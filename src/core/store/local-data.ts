@@ -3,12 +3,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import {
-  DATA_LEVEL,
-  type DataPlace,
-  type DataStatus,
-  noData,
-} from '../../model/local-data/data-status.ts';
+import { DATA_LEVEL } from '../../model/levels.ts';
+import { type DataPlace, type DataStatus, noData } from '../../model/local-data/data-status.ts';
 import { activeNodes, allowsNode, dataTieOf, ownerOf } from '../../model/local-data/data-ties.ts';
 import { type DataUser, dataUsers } from '../../model/local-data/data-users.ts';
 import { tieText } from '../../model/reason-text.ts';

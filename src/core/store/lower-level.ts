@@ -1,20 +1,25 @@
 /** The return to a former feature level. Afterwards the state is one that the programs of that level could have made. */
 
 import type { Command } from '../../model/command.ts';
-import { gateLevelOf, LOWERING_LEVEL } from '../../model/former-levels.ts';
+import { gateLevelOf } from '../../model/former-levels.ts';
 import type { HealthStatus } from '../../model/health/health-status.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import {
+  BY_HAND_LEVEL,
+  CARRIED_UPDATES_LEVEL,
+  LOWERING_LEVEL,
+  PREPARATION_LEVEL,
+  RELEASE_LEVEL,
+  RUNS_LEVEL,
+  SWITCHOVER_LEVEL,
+} from '../../model/levels.ts';
 import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
-import { BY_HAND_LEVEL, heldStops } from '../../model/resources/by-hand.ts';
+import { heldStops } from '../../model/resources/by-hand.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
-import { SWITCHOVER_LEVEL, switchesOver } from '../../model/resources/switchover.ts';
-import { RUNS_LEVEL } from '../../model/runs/run-record.ts';
+import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
-import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { State } from './state.ts';
-import { CARRIED_UPDATES_LEVEL } from './updates/stored-update.ts';
 
 /** Why the cluster cannot return to that level now. An objection without a hint passes by itself. */
 export function againstLowering(state: ClusterState, level: number): Objection | undefined {

@@ -1,18 +1,24 @@
-import { type Command, HISTORY_LEVEL } from '../../model/command.ts';
+import type { Command } from '../../model/command.ts';
 import { defaultOptions } from '../../model/config.ts';
 import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { isKept } from '../../model/lease/lease-lost.ts';
 import { outlasting } from '../../model/lease/outlasting.ts';
-import { MAINTENANCE_LEVEL } from '../../model/lease/outside.ts';
 import { isHandsOff } from '../../model/lease/released.ts';
+import {
+  EQUALS_LEVEL,
+  EVICTED_SILENCE_LEVEL,
+  HISTORY_LEVEL,
+  MAINTENANCE_LEVEL,
+  NODES_MAX_LEVEL,
+  OUTLASTING_LEVEL,
+  PATIENCE_LEVEL,
+} from '../../model/levels.ts';
 import { isConnectionAttribute } from '../../model/network/connections.ts';
 import { numberLinks } from '../../model/network/member-links.ts';
 import { LOSSES_KEPT } from '../../model/nodes/unsteady.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
-import { PATIENCE_LEVEL } from '../../model/patience/patience.ts';
 import { nodesMax } from '../../model/quorum/cluster-size.ts';
-import { EQUALS_LEVEL } from '../../model/quorum/equal-pair.ts';
 import { onFailOf } from '../../model/resources/on-fail.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { allPrimitives, primitiveById } from '../../model/resources/resources.ts';
@@ -45,10 +51,6 @@ import { keepUnconfirmed, skipsProbes } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
-/** The feature level from which on the state says what a node that is down may still run. */
-const OUTLASTING_LEVEL = 10;
-/** The feature level from which on all nodes refuse more nodes than the limit. */
-const NODES_MAX_LEVEL = 11;
 const REMOVED_KEPT = 32;
 
 /** A node becomes known; it joins by itself once it is connected. Counts as a use of the token. */
@@ -338,9 +340,6 @@ export function evict(state: State, command: Of<'evict'>): Outcome {
   state.members.set(member.node, { ...member, behind, evicted });
   return applied;
 }
-
-/** From this feature level on, the loss of an evicted node has its silence too: it may have failed long before that entry. */
-const EVICTED_SILENCE_LEVEL = 20;
 
 /** R6: from here on the incarnation is no member. Its resources still belong to it until it is down. */
 export function lost(state: State, command: Of<'lost'>): Outcome {

@@ -1,11 +1,9 @@
+import { UNFINISHED_MIGRATION_LEVEL } from '../../model/levels.ts';
 import type { Failure, InstanceStatus, Order } from '../../model/status.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { keepsRuns, noteStatus } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
-
-/** From this feature level on, the target of a migration that did not finish counts as running the instance (ADR 92). */
-export const UNFINISHED_MIGRATION_LEVEL = 12;
 
 /** The source has reported success: the target may run the instance from now on. */
 export function noteArrival(state: State, order: Order, sinceMs: number): void {

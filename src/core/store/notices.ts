@@ -1,6 +1,7 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { DEAD_COPIES_LEVEL } from '../../model/levels.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { isAlive, type NoticeType, type Order, type OrderAction } from '../../model/status.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
@@ -8,9 +9,6 @@ import type { State } from './state.ts';
 
 /** Actions of which the copies of a clone are notified. */
 const notifiedActions: readonly OrderAction[] = ['start', 'stop', 'promote', 'demote'];
-
-/** From this feature level on, a copy that is known to be dead is not notified: its agent may wait for its server. */
-const DEAD_COPIES_LEVEL = 18;
 
 /** The nodes whose copies are notified before or after an order; undefined if the clone wants no notifications. */
 export function listenersTo(

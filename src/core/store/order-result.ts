@@ -1,5 +1,5 @@
-import { FAILED_CHECK_LEVEL } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
+import { FAILED_CHECK_LEVEL } from '../../model/levels.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import {
   type Failure,

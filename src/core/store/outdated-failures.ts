@@ -1,13 +1,11 @@
 /** Failures belong to a definition: those of a removed or corrected resource must not delay its next start. */
 
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { OUTDATED_LEVEL } from '../../model/levels.ts';
 import { isLasting } from '../../model/resources/on-fail.ts';
 import type { Failure } from '../../model/status.ts';
 import { changeOf, definitionOn } from './definition-on.ts';
 import type { State } from './state.ts';
-
-/** From this feature level on, failures end with their definition. */
-const OUTDATED_LEVEL = 13;
 
 /** Drops the failures whose definition has changed since `former`, the state with the former configuration and updates. */
 export function forgetOutdatedFailures(state: State, former: State): void {

@@ -14,8 +14,8 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
-import { isLeftAlone, MAINTENANCE_LEVEL, staysInGate } from '../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import { isLeftAlone, staysInGate } from '../../model/lease/outside.ts';
+import { MAINTENANCE_LEVEL, RELEASE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
 import { primitiveById, promotedMaxOf } from '../../model/resources/resources.ts';

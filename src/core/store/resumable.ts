@@ -8,6 +8,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { hazardsOf } from '../../model/lease/hazards.ts';
 import { isOnlyPaused } from '../../model/lease/lease-lost.ts';
+import { REPLACED_LEVEL } from '../../model/levels.ts';
 import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
 import {
@@ -17,7 +18,6 @@ import {
   type MemberStatus,
 } from '../../model/status.ts';
 import { keyOf } from './instance-key.ts';
-import { REPLACED_LEVEL } from './maintenance/former-restoration.ts';
 import type { State } from './state.ts';
 
 /** Call it when a member is lost. */

@@ -1,10 +1,10 @@
 import {
   type ConfigRevision,
   isFromFile,
-  KEPT_LEVEL,
   REVISION_TEXTS_MAX,
   REVISIONS_KEPT,
 } from '../../model/config-revision.ts';
+import { KEPT_LEVEL } from '../../model/levels.ts';
 import type { State } from './state.ts';
 
 /** A revision with the text that people wrote; undefined if there was none, or if it is too old to be kept. */

@@ -4,7 +4,7 @@ import type { InstanceId, NodeId } from '../../model/ids.ts';
 import { unitOf } from '../../model/kinds/kinds.ts';
 import { ENDED_WITH_LEASE } from '../../model/lease/hiccup.ts';
 import { isLeftAlone } from '../../model/lease/outside.ts';
-import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
+import { BY_HAND_LEVEL } from '../../model/levels.ts';
 import { record } from './event-log.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import type { State } from './state.ts';

@@ -1,11 +1,12 @@
 import { primitiveOf } from '../../model/ids.ts';
+import { CARRIED_UPDATES_LEVEL } from '../../model/levels.ts';
 import { ownersOf } from '../../model/resources/owners.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';
 import { keepsRuns } from './runs/run-notes.ts';
 import type { State } from './state.ts';
-import { CARRIED_UPDATES_LEVEL, definitionsIn } from './updates/stored-update.ts';
+import { definitionsIn } from './updates/stored-update.ts';
 import { followSecret, noteSecretHeld } from './updates/update-causes.ts';
 
 /** The part of the present entry, and of the rest of the state, that a section can read. */

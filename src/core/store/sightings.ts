@@ -3,7 +3,7 @@
 import type { Command } from '../../model/command.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { isNews, type Sighting } from '../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../model/lease/released.ts';
+import { RELEASE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { type Failure, type InstanceStatus, isAlive, NOT_RUNNING } from '../../model/status.ts';
 import { record } from './event-log.ts';

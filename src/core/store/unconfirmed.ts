@@ -11,15 +11,13 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
+import { SKIPPED_PROBES_LEVEL } from '../../model/levels.ts';
 import type { Snapshot } from '../../model/plan.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { definitionOn } from './definition-on.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import type { State } from './state.ts';
-
-/** The feature level from which on all nodes accept a start without a probe. */
-const SKIPPED_PROBES_LEVEL = 12;
 
 /** Whether any setting turns probes off, and all nodes know these settings. */
 export function skipsProbes({ config, level, disarmed }: State): boolean {

@@ -1,6 +1,6 @@
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { SWITCHOVER_LEVEL } from '../../model/levels.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
-import { SWITCHOVER_LEVEL } from '../../model/resources/switchover.ts';
 import type { InstanceStatus, Order } from '../../model/status.ts';
 import { noteStatus } from './runs/run-notes.ts';
 import type { State } from './state.ts';

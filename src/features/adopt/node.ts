@@ -3,7 +3,7 @@ import type { FeatureNode } from '../../core/node/feature-node.ts';
 import { append, type Next, objected, refuse } from '../../core/node/next-command.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
-import { DISARM_LEVEL } from '../../model/lease/disarmed.ts';
+import { DISARM_LEVEL } from '../../model/levels.ts';
 import { adoptionOf } from './node/adoption.ts';
 import { BlockReport } from './node/block-report.ts';
 import { PlannedEnd } from './node/planned-end.ts';

@@ -1,5 +1,5 @@
 import type { NodeId } from '../../model/ids.ts';
-import { DISARM_LEVEL } from '../../model/lease/disarmed.ts';
+import { DISARM_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { Section } from '../../sections/section.ts';
 import { joinedNotes, type Notes, noNotes } from './model/notes.ts';

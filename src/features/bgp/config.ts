@@ -9,6 +9,7 @@ import { type Plain, some } from '../../model/config-file/plain.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { checkName, readNamed } from '../../model/config-file/texts.ts';
 import { isName } from '../../model/ids.ts';
+import { BGP_LEVEL } from '../../model/levels.ts';
 import { isIpv4, isIpv6 } from '../../model/network/ip-address.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import { secretOfParameter } from '../../model/security/secret-names.ts';
@@ -16,7 +17,6 @@ import { complete, usualValues } from '../../model/settings/setting.ts';
 import { peerSettings } from './config/settings.ts';
 import { prefixesOf } from './model/prefixes.ts';
 import {
-  BGP_LEVEL,
   birdClone,
   birdFile,
   birdResource,

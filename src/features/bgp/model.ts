@@ -16,8 +16,6 @@ export interface PeerConfig extends Complete<typeof peerSettings> {
   readonly name: string;
 }
 
-export const BGP_LEVEL = 16;
-
 /** The clone that runs BIRD, and its primitive. */
 export const birdClone = 'bgp';
 export const birdResource = 'bgp-bird';

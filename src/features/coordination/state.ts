@@ -1,5 +1,6 @@
 import { addMs, type Instant } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { SERVER_LIST_LEVEL } from '../../model/levels.ts';
 import type {
   LeaderAround,
   Section,
@@ -15,7 +16,7 @@ import {
 } from './model/coordination-status.ts';
 import type { CoordinationConfig } from './model.ts';
 import { requests } from './state/requests.ts';
-import { isSameServers, LIST_LEVEL, wantedServers } from './state/server-list.ts';
+import { isSameServers, wantedServers } from './state/server-list.ts';
 import { applyCommand, type Command, type Coordination } from './state/state.ts';
 
 type Item = CoordinationGroupStatus | CoordinationServerList | CoordinationServer;
@@ -91,7 +92,8 @@ class ServiceLeader implements SectionLeader<Coordination, Command> {
     around: LeaderAround,
   ): readonly SectionEffect<Command>[] {
     const { level, now } = around;
-    if (level < LIST_LEVEL || (this.#compareAt !== undefined && now < this.#compareAt)) return [];
+    if (level < SERVER_LIST_LEVEL || (this.#compareAt !== undefined && now < this.#compareAt))
+      return [];
     this.#compareAt = addMs(now, COMPARE_EVERY_MS);
     const servers = wantedServers(service, list, around);
     if (servers.length === 0 || isSameServers(servers, list?.wanted ?? [])) return [];

@@ -1,6 +1,6 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import { append, refuse } from '../../core/node/next-command.ts';
-import { DRBD_LEVEL } from './model/bans.ts';
+import { DRBD_LEVEL } from '../../model/levels.ts';
 
 export const featureNode: FeatureNode = {
   planned(request, { state }) {

@@ -1,10 +1,6 @@
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { PortProtocol } from '../../model/port-protocol.ts';
 
-/** From this feature level on, the cluster watches the ports behind floating addresses. */
-export const EXPOSED_LEVEL = 14;
-/** From this one on it also watches those that a feature declares: the ports of farms. */
-export const DECLARED_LEVEL = 23;
 /** Maximum number of ports that are watched of one resource. */
 export const PORTS_MAX = 8;
 

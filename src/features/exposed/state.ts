@@ -1,7 +1,8 @@
+import { EXPOSED_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { Section } from '../../sections/section.ts';
 import { watchedServers } from './model/watched-servers.ts';
-import { EXPOSED_LEVEL, type ExposedPort, type PortNews, placeKey } from './model.ts';
+import { type ExposedPort, type PortNews, placeKey } from './model.ts';
 
 /** By `placeKey`. */
 export type ExposedPorts = Map<string, ExposedPort>;

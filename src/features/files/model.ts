@@ -2,8 +2,6 @@ import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Base } from './model/tree.ts';
 
-export const FILES_LEVEL = 16;
-
 export const featureModel: FeatureModel = {
   isCommandLine: (keys, text) =>
     keys.at(-2) === 'files' && /^(?:test|reload)$/.test(keys.at(-1) ?? '') && text !== 'off',

@@ -1,25 +1,15 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { FILES_LEVEL, PREPARATION_LEVEL, REFERENCE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { fileResources } from '../../model/readiness/file-readiness.ts';
-import { PREPARATION_LEVEL } from '../../model/updates/preparation.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { nextReference } from './model/findings.ts';
 import { isUnderWay, isWorking, mayBegin, type PushAround, resultOf } from './model/push.ts';
 import { turnText } from './model/turn-text.ts';
-import {
-  FILES_LEVEL,
-  type FileCheck,
-  type FileSet,
-  type Push,
-  type PushWish,
-  type TurnEnd,
-} from './model.ts';
+import type { FileCheck, FileSet, Push, PushWish, TurnEnd } from './model.ts';
 import { readBase, readCheck, readNodeName, readTurnEnd } from './state/arguments.ts';
-
-/** The feature level from which on a removed node is no longer the reference. */
-const REFERENCE_LEVEL = 20;
 
 type FileSets = Map<ResourceId, FileSet>;
 

@@ -3,10 +3,10 @@ import { isInterrupted, isSilent, type NodeContext } from '../../core/node/conte
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { Reports } from '../../core/node/work/reports.ts';
-import { FITNESS_LEVEL } from '../../core/store/fitness.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { runNumberOf } from '../../model/lease/released.ts';
+import { FITNESS_LEVEL } from '../../model/levels.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { fitResources } from '../../model/resources/fitness.ts';
 import { works } from '../../model/status.ts';

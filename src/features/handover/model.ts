@@ -1,8 +1,6 @@
 import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 
-export const HANDOVER_LEVEL = 20;
-
 /** Why a node cannot take part in a handover, in words that follow its name. */
 export const troubleAttribute = 'handover-trouble';
 

@@ -2,11 +2,12 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem } from '../../api/status-problem.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { HANDOVER_LEVEL } from '../../model/levels.ts';
 import { counted } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
 import { isPlannedMove } from './model/planned-move.ts';
-import { HANDOVER_LEVEL, type Handover, troubleAttribute } from './model.ts';
+import { type Handover, troubleAttribute } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {

@@ -1,10 +1,11 @@
 import { isSameData } from '../../base/same-data.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { HANDOVER_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { Section } from '../../sections/section.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
-import { HANDOVER_LEVEL, type Handover } from './model.ts';
+import type { Handover } from './model.ts';
 
 type Name = Pick<Handover, 'resource' | 'node' | 'order'>;
 

@@ -1,8 +1,5 @@
 import type { LegacyUse } from '../../model/security/legacy-http.ts';
 
-/** From this feature level on a cluster remembers where it comes from. */
-export const LEGACY_LEVEL = 13;
-
 /** The upgrade that has brought the cluster to `LEGACY_LEVEL` or above. */
 export interface Upgrade {
   /** The feature level before it. */

@@ -1,11 +1,12 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { LEGACY_LEVEL } from '../../model/levels.ts';
 import { listText } from '../../model/reason-text.ts';
 import { configuredNames } from '../../model/security/http-guard.ts';
 import { LEGACY_USES_MAX, type LegacyKind } from '../../model/security/legacy-http.ts';
 import { spanText } from '../../model/text/duration.ts';
-import { LEGACY_LEVEL, type SeenUse, type Upgrade } from './model.ts';
+import type { SeenUse, Upgrade } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {

@@ -1,5 +1,6 @@
 import { textLike } from '../../model/arguments/readers.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { LEGACY_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import { isConfiguredName } from '../../model/security/http-guard.ts';
 import {
@@ -13,7 +14,7 @@ import {
 } from '../../model/security/legacy-http.ts';
 import type { Section } from '../../sections/section.ts';
 import { writeRequest } from '../../sections/section-request.ts';
-import { LEGACY_LEVEL, type SeenUse, type Upgrade } from './model.ts';
+import type { SeenUse, Upgrade } from './model.ts';
 
 export interface LegacyState {
   /** Undefined: the cluster was created at `LEGACY_LEVEL` or above, or has not reached it yet. */

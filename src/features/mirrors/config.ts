@@ -7,11 +7,11 @@ import type { Place } from '../../model/config-file/findings.ts';
 import { some } from '../../model/config-file/plain.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
+import { MIRRORS_LEVEL } from '../../model/levels.ts';
 import { complete } from '../../model/settings/setting.ts';
 import { isAtOrBelow, isInPart } from '../coordination/model/tree-part.ts';
 import {
   isCopiedTo,
-  MIRRORS_LEVEL,
   MIRRORS_MAX,
   type MirrorConfig,
   mirrorSettings,

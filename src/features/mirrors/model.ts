@@ -11,7 +11,6 @@ declare module '../../model/config.ts' {
   }
 }
 
-export const MIRRORS_LEVEL = 12;
 /** Each one keeps a connection to the other site, which accepts 32 from one address. */
 export const MIRRORS_MAX = 16;
 /** The agents of both sites keep the paths of a mirror in memory. */

@@ -1,10 +1,11 @@
 import { isSameData } from '../../base/same-data.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { MIRRORS_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { Section } from '../../sections/section.ts';
 import { readRequest, type SectionWrite, writeRequest } from '../../sections/section-request.ts';
 import { copyStates, type Progress } from './model/progress.ts';
-import { copiesIn, MIRRORS_LEVEL, sourceOf } from './model.ts';
+import { copiesIn, sourceOf } from './model.ts';
 
 /** What the cluster knows of one of its copies. A command of the log has the fields that it changes. */
 export interface CopyRecord {

@@ -2,7 +2,7 @@ import type { AgentSpecs } from '../../model/agents/agent-spec.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import type { ResourceKind } from '../../model/kinds/kind.ts';
 import { type ParameterProblem, type Texts, userParameter } from '../../model/kinds/parameters.ts';
-import { LINK_LOCAL_LEVEL } from '../../model/network/address-identity.ts';
+import { LINK_LOCAL_LEVEL, NOTIFY_LEVEL } from '../../model/levels.ts';
 import { isAddress } from '../../model/network/ip-address.ts';
 
 declare module '../../model/agents/agent-spec.ts' {
@@ -11,8 +11,6 @@ declare module '../../model/agents/agent-spec.ts' {
     readonly notify: { readonly kind: 'notify' };
   }
 }
-
-const NOTIFY_LEVEL = 16;
 
 export const resourceKind: ResourceKind<AgentSpecs['notify']> = {
   name: 'notify',

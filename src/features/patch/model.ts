@@ -1,9 +1,6 @@
 import type { NodeId } from '../../model/ids.ts';
 import { spanText } from '../../model/text/duration.ts';
 
-export const PATCH_LEVEL = 12;
-export const PATCH_WARNINGS_LEVEL = 13;
-
 /** The transient systemd unit in which a node patches itself. */
 export const PATCH_UNIT = 'holdfast-patch.service';
 

@@ -1,12 +1,12 @@
 import { ArgumentFault } from '../../model/arguments/argument.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
+import { PATCH_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { shownCommand } from '../../model/security/shown-command.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import {
   type Baseline,
-  PATCH_LEVEL,
   type Patch,
   type PatchOrder,
   type PatchStep,

@@ -7,11 +7,11 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import {
   areSameHazards,
-  HAZARD_LEVEL,
   hazardProtocol,
   hazardsOf,
   type InstanceHazards,
 } from '../../model/lease/hazards.ts';
+import { HAZARD_LEVEL } from '../../model/levels.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 
 export const featureNode: FeatureNode = { part: ({ proposals }) => new HazardReports(proposals) };

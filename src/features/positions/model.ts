@@ -1,6 +1,5 @@
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 
-export const POSITIONS_LEVEL = 16;
 /** Positions are in the memory of every node, and each save is an entry of the log. */
 export const POSITION_MAX_BYTES = 4096;
 export const POSITIONS_MAX = 1000;

@@ -1,6 +1,7 @@
 import { ArgumentFault } from '../../model/arguments/argument.ts';
 import { isMap, readText } from '../../model/arguments/readers.ts';
 import { instanceId, isName, type NodeId, type ResourceId } from '../../model/ids.ts';
+import { POSITIONS_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources/resources.ts';
 import { isOutside } from '../../model/runs/run-record.ts';
@@ -8,7 +9,7 @@ import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
 import { tasksById } from '../tasks/model.ts';
 import { tasks } from '../tasks/state.ts';
-import { POSITIONS_LEVEL, POSITIONS_MAX, type Position, valueFault } from './model.ts';
+import { POSITIONS_MAX, type Position, valueFault } from './model.ts';
 
 type Positions = Map<ResourceId, Position>;
 

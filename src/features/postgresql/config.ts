@@ -2,12 +2,12 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf } from '../../model/config-file/fields.ts';
 import type { LateProblem } from '../../model/config-file/problem-at.ts';
+import { DATABASE_LEVEL } from '../../model/levels.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import { checkServers } from './config/check-servers.ts';
 import { databaseCompounds } from './config/compounds.ts';
 import { earlyAddressStops } from './config/early-address-stop.ts';
 import { expandDatabases } from './config/expand.ts';
-import { DATABASE_LEVEL } from './model/database.ts';
 import { pgsqlCopy } from './model/pgsql-agent.ts';
 
 export const featureConfig: FeatureConfig = {

@@ -3,8 +3,6 @@ import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';
 import type { ConnectionState } from '../../model/network/connections.ts';
 
-export const PROVIDERS_LEVEL = 16;
-
 /** The values of `via`, each with its name in a sentence. */
 export const providerTitles = {
   'hetzner-cloud': 'Hetzner Cloud',
@@ -21,9 +19,6 @@ export function isProvider(via: string | undefined): via is ProviderName {
 
 /** The attribute of a node with the name or number of its server at the provider. By default that is the name of the node. */
 export const SERVER_ATTRIBUTE = 'provider-server';
-
-/** The feature level from which on an address avoids the nodes whose calls fail. */
-export const ACCESS_LEVEL = 19;
 
 /** The attribute in which a node lists the addresses for which its calls fail: `203.0.113.5/32=down`, separated by commas. */
 export const ACCESS_ATTRIBUTE = 'provider-access';

@@ -1,10 +1,11 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';
+import { PROVIDERS_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { Section } from '../../sections/section.ts';
 import { addressOf, assignedAddresses, titleOf } from './model/assigned-addresses.ts';
-import { type NodeFinding, PROVIDERS_LEVEL } from './model.ts';
+import type { NodeFinding } from './model.ts';
 
 export interface DatedFinding {
   readonly finding: NodeFinding;

@@ -1,5 +1,6 @@
 import type { AddressWay } from '../../model/kinds/address-way.ts';
 import type { KindParameter, ParameterProblem, Texts } from '../../model/kinds/parameters.ts';
+import { PROVIDERS_LEVEL } from '../../model/levels.ts';
 import { readAddressList } from '../../model/network/address-list.ts';
 import { isIpv4, isLoopback } from '../../model/network/ip-address.ts';
 import { SECRET_SCHEME, secretOfParameter } from '../../model/security/secret-names.ts';
@@ -7,7 +8,6 @@ import {
   ACCESS_ATTRIBUTE,
   accessIn,
   isProvider,
-  PROVIDERS_LEVEL,
   type ProviderName,
   providerTitles,
 } from './model.ts';

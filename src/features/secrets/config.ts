@@ -1,5 +1,6 @@
 import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
-import { SECRETS_LEVEL, usesIn } from './model.ts';
+import { SECRETS_LEVEL } from '../../model/levels.ts';
+import { usesIn } from './model.ts';
 
 /** Secrets have no key of their own. An older node would take the name of one for its value. */
 export const featureConfig: FeatureConfig = {

@@ -3,9 +3,6 @@ import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { isName } from '../../model/ids.ts';
 import { secretOfEntry, secretOfParameter } from '../../model/security/secret-names.ts';
 
-export const SECRETS_LEVEL = 12;
-/** From this feature level on a value is stored byte for byte. */
-export const SECRET_BYTES_LEVEL = 13;
 export const SECRETS_MAX = 1000;
 /** Enough for a key with its chain of certificates. */
 export const VALUE_MAX_BYTES: number = 32 << 10;

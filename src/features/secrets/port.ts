@@ -6,10 +6,11 @@ import type { HostAnswer } from '../../api/host-questions.ts';
 import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { SECRET_BYTES_LEVEL } from '../../model/levels.ts';
 import type { Operation } from '../../model/operation.ts';
 import { secretOfParameter, secretsDirectory } from '../../model/security/secret-names.ts';
 import { SecretFiles } from './host/secret-files.ts';
-import { SECRET_BYTES_LEVEL, type Secret } from './model.ts';
+import type { Secret } from './model.ts';
 import { secrets } from './state.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new SecretPort(around) };

@@ -1,17 +1,11 @@
 import type { NodeId } from '../../model/ids.ts';
+import { SECRETS_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import type { Section, SectionEntry } from '../../sections/section.ts';
 import { readRequest, writeRequest } from '../../sections/section-request.ts';
-import {
-  primitivesUsing,
-  SECRETS_LEVEL,
-  SECRETS_MAX,
-  type Secret,
-  secretUses,
-  usersOf,
-} from './model.ts';
+import { primitivesUsing, SECRETS_MAX, type Secret, secretUses, usersOf } from './model.ts';
 
 type Secrets = Map<string, Secret>;
 type Command =

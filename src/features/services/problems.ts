@@ -2,12 +2,12 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { CLOSED_SERVICES_LEVEL } from '../../model/levels.ts';
 import { listText } from '../../model/reason-text.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import type { ServiceInstance } from './model/catalog.ts';
 import type { DiscoveryPart } from './model/discovery.ts';
-import { CLOSED_LEVEL } from './model/registration.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -95,7 +95,7 @@ function opennessProblems({
   discoveryListen,
   facts,
 }: StatusReport): readonly StatusProblem[] {
-  const canChoose = (facts.level ?? 1) >= CLOSED_LEVEL;
+  const canChoose = (facts.level ?? 1) >= CLOSED_SERVICES_LEVEL;
   const note = (
     code: ServiceProblemCode,
     about: string | undefined,

@@ -7,6 +7,7 @@ import type { Place } from '../../model/config-file/findings.ts';
 import { type Plain, some } from '../../model/config-file/plain.ts';
 import { shown } from '../../model/config-file/shown.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
+import { SITES_LEVEL } from '../../model/levels.ts';
 import { readAddressPort } from '../../model/network/address-port.ts';
 import { primitivesNamed } from '../../model/rules/primitives-named.ts';
 import { usersOf } from '../../model/runs/ticket-users.ts';
@@ -14,7 +15,6 @@ import { complete, type Given, type Settings, usualValues } from '../../model/se
 import { outlivers } from './config/refusals.ts';
 import {
   SITE_PORT,
-  SITES_LEVEL,
   SITES_MAX,
   type SiteConfig,
   siteSettings,

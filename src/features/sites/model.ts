@@ -11,7 +11,6 @@ declare module '../../model/config.ts' {
   }
 }
 
-export const SITES_LEVEL = 12;
 /** The TCP port on which sites ask each other. */
 export const SITE_PORT = 7390;
 export const SITES_MAX = 16;

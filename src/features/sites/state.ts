@@ -1,10 +1,11 @@
 import { ArgumentFault } from '../../model/arguments/argument.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { isName } from '../../model/ids.ts';
+import { SITES_LEVEL } from '../../model/levels.ts';
 import type { Section } from '../../sections/section.ts';
 import { type SectionWrite, writeRequest } from '../../sections/section-request.ts';
 import { isFingerprint } from './model/trust.ts';
-import { otherSites, SITES_LEVEL, SITES_MAX } from './model.ts';
+import { otherSites, SITES_MAX } from './model.ts';
 import { automaticTicket, earlyRelease } from './state/run-checks.ts';
 import {
   applyCommand,

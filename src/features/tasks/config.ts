@@ -8,6 +8,7 @@ import type { ResourceNames } from '../../model/config-file/read-resources.ts';
 import { anything } from '../../model/config-file/shape-parts.ts';
 import { readNamed } from '../../model/config-file/texts.ts';
 import { resourceId } from '../../model/ids.ts';
+import { CRON_LEVEL, TASK_PARTS_LEVEL } from '../../model/levels.ts';
 import { ruleNames } from '../../model/rules/rule-names.ts';
 import { complete, usualValues, type Written } from '../../model/settings/setting.ts';
 import { doubtfulCommands } from './config/doubtful-commands.ts';
@@ -15,7 +16,7 @@ import { oversizedTasks } from './config/oversized-tasks.ts';
 import { taskSettings } from './config/settings.ts';
 import { localTasksOf } from './model/local-run.ts';
 import { hasLongStep, parseSchedule } from './model/task-schedule.ts';
-import { CRON_LEVEL, HOME_DIRECTORY, PARTS_LEVEL, type TaskConfig, unitOfTask } from './model.ts';
+import { HOME_DIRECTORY, type TaskConfig, unitOfTask } from './model.ts';
 
 type Fields = Written<typeof taskSettings>;
 
@@ -177,7 +178,7 @@ function newerValues(file: unknown): readonly NewerValue[] {
     ): readonly NewerValue[] =>
       isNewer(String(fieldOf(task, key))) ? [{ path: ['tasks', id, key], level }] : [];
     return [
-      ...need('run', PARTS_LEVEL, (run) => unitOfTask({ run }) !== undefined),
+      ...need('run', TASK_PARTS_LEVEL, (run) => unitOfTask({ run }) !== undefined),
       ...need('schedule', CRON_LEVEL, hasLongStep),
       ...need('directory', CRON_LEVEL, (directory) => directory === HOME_DIRECTORY),
     ];

@@ -11,18 +11,6 @@ declare module '../../model/config.ts' {
   }
 }
 
-/**
- * The feature level from which tasks have `instances` or run systemd units: an older agent would run the command once, and
- * take the unit for a command.
- */
-export const PARTS_LEVEL = 9;
-
-/**
- * The feature level from which schedules are read as Debian's cron reads them (docs/dev/adr/0064), a step may be above
- * 99, the directory may be `~`, and missed due times begin one after the other.
- */
-export const CRON_LEVEL = 11;
-
 /** As `directory`: the home directory of the task's user. */
 export const HOME_DIRECTORY = '~';
 

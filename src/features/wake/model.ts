@@ -1,9 +1,7 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
+import { WAKE_LEVEL } from '../../model/levels.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
-
-/** From this feature level on, the holders of floating addresses report their connections. */
-export const WAKE_LEVEL = 14;
 
 /** Maximum number of connections that a node reports, for all its addresses together. */
 export const CONNECTIONS_MAX = 32_768;

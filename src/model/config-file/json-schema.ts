@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { PARTS_LEVEL } from '../levels.ts';
 import { clusterSettings } from '../settings/cluster.ts';
 import { nodeSettings } from '../settings/nodes.ts';
 import { shapeOf } from './declared-settings.ts';
@@ -6,7 +7,6 @@ import { compounds, type FeatureKey, featureKeys } from './feature-config.ts';
 import { fenceDeviceShape, fencingShape } from './fencing-schema.ts';
 import { requiredKeys } from './known-keys.ts';
 import { partShape } from './named-parts/read-parts.ts';
-import { PARTS_LEVEL } from './named-parts/things.ts';
 import {
   bundleShape,
   cloneShape,

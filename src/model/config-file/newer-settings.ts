@@ -1,10 +1,9 @@
 import { parseDocument } from 'yaml';
 import { isNewerReady } from '../health/ready-check.ts';
 import { kindNamed } from '../kinds/kinds.ts';
-import { hasShortTimes, SHORT_TIMES_LEVEL } from '../lease/short-times.ts';
-import { LINK_LOCAL_LEVEL } from '../network/address-identity.ts';
+import { hasShortTimes } from '../lease/short-times.ts';
+import { CHECK_LINE_LEVEL, LINK_LOCAL_LEVEL, SHORT_TIMES_LEVEL } from '../levels.ts';
 import { repeatedLinkLocals } from '../network/link-local-uses.ts';
-import { CHECK_LINE_LEVEL } from '../settings/health.ts';
 import { parseDuration } from '../text/duration.ts';
 import { FEATURE_LEVEL } from '../version.ts';
 import { featureConfigs, type NewerValue } from './feature-config.ts';

@@ -1,14 +1,12 @@
 import type { ClusterConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
+import { TWO_NODE_LEVEL, WRITTEN_LEVEL } from '../levels.ts';
 import { withoutWitnessRole, withWitnessRole } from '../quorum/shared-witness.ts';
-import { WRITTEN_LEVEL, withWrittenDefaults } from '../written.ts';
+import { withWrittenDefaults } from '../written.ts';
 import { setNode } from './edits/edit-config.ts';
 import { newerSettings } from './newer-settings.ts';
 import { problemsAt } from './problem-at.ts';
 import { type ReadConfig, readConfig } from './read-config.ts';
-
-/** The feature level from which every node knows the defaults for two nodes that fence each other. */
-const TWO_NODE_LEVEL = 5;
 
 /** The cluster for which a text is read. */
 export interface PresentCluster {

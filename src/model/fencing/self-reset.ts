@@ -2,8 +2,6 @@ import type { ClusterEvent } from '../event.ts';
 import type { NodeId } from '../ids.ts';
 import type { FormerBoot, ResetNote } from './reset-note.ts';
 
-/** From this feature level on the history has the resets of nodes. */
-export const RESET_LEVEL = 15;
 /** A reset at night is still shown on the next working day. */
 export const RESET_SHOWN_MS: number = 24 * 3_600_000;
 

@@ -2,6 +2,7 @@ import { beyondLeaseIn, isOwnProcess } from '../agents/beyond-lease.ts';
 import type { ClusterConfig, ClusterOptions, Needs, PrimitiveConfig, Settings } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import type { HazardFacts } from '../lease/hazards.ts';
+import { OVERLAP_LEVEL } from '../levels.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
 import type { MemberStatus } from '../status.ts';
@@ -45,9 +46,6 @@ export function endsWithLease(config: ClusterConfig, primitive: PrimitiveConfig)
   const isFree = needsProof(needs, config.options) || acceptSplitBrain === true;
   return !isFree && isOwnProcess(primitive);
 }
-
-/** The feature level from which every node lets another owner start what a lost node may still run. */
-const OVERLAP_LEVEL = 5;
 
 /** Whether it may start elsewhere while a lost node may still run it. `level`: that of the cluster. */
 export function mayOverlap({ overlap }: Pick<Settings, 'overlap'>, level: number = 1): boolean {

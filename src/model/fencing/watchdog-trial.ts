@@ -2,8 +2,6 @@
 
 import { ROUNDS_MAX } from './watchdog.ts';
 
-/** The feature level from which a node can be measured, and joins with the result. */
-export const TRIAL_LEVEL = 15;
 /** Time between two signs of life on the disk. */
 export const SIGN_EVERY_MS = 100;
 /** At the reset the newest sign on the disk is at most this old. */

@@ -5,16 +5,10 @@
 
 import { cached } from '../../base/cached.ts';
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import { NEVER_OPEN_LEVEL } from '../levels.ts';
 import type { Patience } from '../patience/patience.ts';
 import { type ClusterStatus, type InstanceStatus, works } from '../status.ts';
 import type { FailureCause } from './question.ts';
-
-/** The feature level from which on the log has the command `health`. */
-export const HEALTH_LEVEL = 14;
-/** The feature level from which on it knows the ports that are closed to other nodes. */
-export const CLOSED_LEVEL = 19;
-/** The feature level from which on that includes a port that has never been open. */
-export const NEVER_OPEN_LEVEL = 20;
 
 /** `own`: a node asks its server without a floating address. `owner`, `others`: at the floating address. */
 export type Vantage = 'own' | 'owner' | 'others';

@@ -1,5 +1,5 @@
 import type { AgentActionAdvice, AgentMetadata, AgentParameter } from '../agents/agent-metadata.ts';
-import { CHECK_KEYS_LEVEL } from '../settings/health.ts';
+import { CHECK_KEYS_LEVEL } from '../levels.ts';
 
 export type Texts = Readonly<Record<string, string>>;
 

@@ -2,9 +2,6 @@ import type { ClusterConfig } from '../config.ts';
 import type { InstanceId, NodeId } from '../ids.ts';
 import type { Sighting } from './outside.ts';
 
-/** From this feature level on, a cluster can be disarmed, and adopts what runs outside it. */
-export const DISARM_LEVEL = 16;
-
 /**
  * The resources run outside the lease, so the cluster starts nothing (docs/dev/model/disarm.md).
  *

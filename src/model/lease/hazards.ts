@@ -3,9 +3,6 @@
 import type { InstanceId, NodeId } from '../ids.ts';
 import { PortProtocol } from '../port-protocol.ts';
 
-/** From this feature level on, the log has the hazards. Below it, only the node of an instance acts on them. */
-export const HAZARD_LEVEL = 28;
-
 /** Each text is a reason that can follow "because". An instance without either can be paused. */
 export interface Hazards {
   /** Why a pause is not safe, so that the end of the lease stops the instance. */

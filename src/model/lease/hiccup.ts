@@ -1,6 +1,4 @@
 import { spanText } from '../text/duration.ts';
-/** From this feature level on, the end of a lease pauses resources, and heartbeats state the patience of their node. */
-export const PAUSE_LEVEL = 18;
 
 /** The reason in the log for an instance that was found dead after the end of a lease. Nodes compare it, so it must not change. */
 export const ENDED_WITH_LEASE = 'stopped by the cluster, because its node had lost its lease';

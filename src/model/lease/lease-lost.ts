@@ -1,11 +1,11 @@
 import type { ClusterConfig, PrimitiveConfig } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
+import { PAUSE_LEVEL } from '../levels.ts';
 import type { CloneShape } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { isOptionWritten } from '../written.ts';
 import type { Hazards } from './hazards.ts';
-import { PAUSE_LEVEL } from './hiccup.ts';
 
 /**
  * Whether a resource continues without a lease although others of the cluster stop. It starts on another node only

@@ -13,9 +13,6 @@ import {
   runningCodes,
 } from '../status.ts';
 
-/** From this feature level on a move by hand leaves no failure. A join also reports a crash of holdfast. */
-export const MAINTENANCE_LEVEL = 26;
-
 /** An instance runs where the end of the lease does not stop it: something else has started it, or it was released. */
 export interface Outside {
   /** Why it cannot be taken over without a restart; undefined: it can. */

@@ -2,11 +2,10 @@
 
 import type { ClusterConfig } from '../config.ts';
 import type { InstanceId, NodeId } from '../ids.ts';
+import { RELEASE_LEVEL } from '../levels.ts';
 import { PortProtocol } from '../port-protocol.ts';
 import { type ClusterStatus, type InstanceStatus, NOT_RUNNING } from '../status.ts';
 import type { Disarmed } from './disarmed.ts';
-
-export const RELEASE_LEVEL = 28;
 
 interface OfMember {
   readonly instance: InstanceId;

@@ -1,14 +1,12 @@
 import type { ClusterConfig, Settings } from '../config.ts';
 import { mayOverlap } from '../fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../ids.ts';
+import { ADDRESS_RULES_LEVEL, COPIES_ALONE_LEVEL } from '../levels.ts';
 import { cloneShapeOf, isBound } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitiveById } from '../resources/resources.ts';
-import { ADDRESS_RULES_LEVEL, warmGroupOf } from '../resources/warm-standby.ts';
+import { warmGroupOf } from '../resources/warm-standby.ts';
 import { attributeOfCheck } from '../rules/check-attribute.ts';
-
-/** From this feature level on, `overlap: allowed` also counts for the copies of a clone. */
-const COPIES_ALONE_LEVEL = 16;
 
 /**
  * Whether the node of a pair that has no vote may start an instance while the other one is silent.

@@ -4,8 +4,6 @@ import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
 import { mustRunOnce } from './outlasting.ts';
 
-/** Older nodes refuse a `detect.min` below `SHORT_BELOW_MS`. */
-export const SHORT_TIMES_LEVEL = 16;
 const SHORT_BELOW_MS = 100;
 
 /** Whether a pause that is usual for a virtual machine can end a lease (docs/dev/adr/0130). */

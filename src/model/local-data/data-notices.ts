@@ -1,9 +1,9 @@
 /** What users must know before a node fails: data that keeps a resource from a failover, or that a failover leaves behind. */
 
 import type { ResourceId } from '../ids.ts';
+import { DATA_LEVEL } from '../levels.ts';
 import type { Remedy } from '../quorum/survival.ts';
 import { dataNamesText, listText } from '../reason-text.ts';
-import { DATA_LEVEL } from './data-status.ts';
 import { dataTies } from './data-ties.ts';
 import { type DataConfig, type DataFacts, type DataUser, dataUsers } from './data-users.ts';
 

@@ -2,9 +2,6 @@
 
 import { type InstanceId, isName, type NodeId, type ResourceId } from '../ids.ts';
 
-/** From this feature level on the log knows which node has the data, and the resource stays there. */
-export const DATA_LEVEL = 15;
-
 export interface DataStatus {
   /** Oldest start first. A place outlives its resource, which may be configured again. */
   readonly places: readonly DataPlace[];

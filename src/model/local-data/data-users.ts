@@ -1,11 +1,12 @@
 import type { ClusterConfig, PrimitiveConfig, ResourceConfig, Settings } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
+import { DATA_LEVEL } from '../levels.ts';
 import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
 import { isWarm } from '../resources/warm-standby.ts';
 import type { ClusterStatus } from '../status.ts';
-import { DATA_LEVEL, type DataStatus, type DataUse, noData } from './data-status.ts';
+import { type DataStatus, type DataUse, noData } from './data-status.ts';
 
 export type DataConfig = Pick<ClusterConfig, 'resources' | 'defaults'>;
 export type DataFacts = Pick<ClusterStatus, 'data' | 'level'>;

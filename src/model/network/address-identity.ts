@@ -1,8 +1,5 @@
 import { networkOf } from './networks.ts';
 
-/** From this feature level on, several resources may have one link-local address, each on its own device. */
-export const LINK_LOCAL_LEVEL = 22;
-
 export interface PlacedAddress {
   /** As the kernel prints it (`plainAddress`). */
   readonly address: string;

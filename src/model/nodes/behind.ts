@@ -7,9 +7,6 @@ import { primitiveById } from '../resources/resources.ts';
 import type { MemberStatus, Order } from '../status.ts';
 import { type BehindCause, behindText } from './progress.ts';
 
-/** The feature level from which on the log marks members that are behind. */
-export const BEHIND_LEVEL = 14;
-
 /** The mark of a member that gets no new resources, no vote and no leadership (docs/dev/adr/0105). */
 export interface Behind {
   readonly cause: BehindCause;

@@ -1,10 +1,5 @@
 import { type BehindCause, behindText } from './progress.ts';
 
-/** The feature level from which on a node that lives and cannot work loses its lease (R20, R21). */
-export const EVICTION_LEVEL = 14;
-/** The feature level from which on a server that does not answer is a reason for that. */
-export const OUTAGE_LEVEL = 19;
-
 /** Why a node lost its lease although its heartbeats arrived. */
 export interface Eviction {
   readonly cause: BehindCause;

@@ -1,4 +1,5 @@
-import { type Command, HISTORY_LEVEL } from '../command.ts';
+import type { Command } from '../command.ts';
+import { HISTORY_LEVEL } from '../levels.ts';
 import type { MemberStatus } from '../status.ts';
 
 /** A node that is no member any more, with the certificate that it had. */

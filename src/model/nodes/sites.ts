@@ -1,8 +1,5 @@
 import type { ClusterConfig } from '../config.ts';
 
-/** The feature level from which on nodes exchange their round trips, and read in one of them. */
-export const SITES_LEVEL = 12;
-
 /** Voters with a shorter round trip than this, in ms, are as good as in one building. */
 export const FAR_MS = 10;
 

@@ -6,6 +6,7 @@ import { type InstanceId, primitiveOf, type ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import { isOnlyDemoted } from '../lease/lease-lost.ts';
 import { mustRunOnce } from '../lease/outlasting.ts';
+import { PATIENCE_LEVEL, UNKNOWN_COST_LEVEL } from '../levels.ts';
 import { cloneShapeOf, isBound } from '../resources/clone-shape.ts';
 import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf, promotedMaxOf } from '../resources/resources.ts';
@@ -16,10 +17,6 @@ import { isOptionWritten } from '../written.ts';
 import { knownCostly } from './known-costly.ts';
 import { costOf, restartMs } from './restart-cost.ts';
 
-/** The feature level from which the cluster waits for resources that are costly to restart. */
-export const PATIENCE_LEVEL = 18;
-/** The feature level from which a service is costly if the cluster has never seen it start. */
-export const UNKNOWN_COST_LEVEL = 28;
 /** A quicker restart is cheap, and gets no patience. */
 const COSTLY_MS = 2000;
 /** Most hiccups of hosts and networks are over after this time. */

@@ -1,9 +1,8 @@
 /** What changes with the number of nodes of a cluster (ADR 78). Witnesses count as nodes. */
 
 import type { ClusterOptions } from '../config.ts';
+import { LARGE_LEVEL } from '../levels.ts';
 
-/** The feature level from which on a cluster can be large. */
-const LARGE_LEVEL = 12;
 /** Up to this number of nodes, each one exchanges heartbeats with all others. */
 export const MESH_NODES_MAX = 16;
 /** The shortest lease grows by a step with each group of nodes, so that a voter gets about 2000 heartbeats a second. */

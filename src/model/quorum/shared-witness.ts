@@ -2,9 +2,6 @@ import { type ClusterConfig, defaultNode } from '../config.ts';
 import type { NodeId } from '../ids.ts';
 import type { MemberStatus } from '../status.ts';
 
-/** The feature level from which on the state says which members are shared witnesses. */
-export const SHARED_WITNESS_LEVEL = 11;
-
 /** The members that have reported that they are shared witnesses: their program cannot run resources. */
 export function sharedWitnessesIn(members: Iterable<MemberStatus>): readonly NodeId[] {
   return [...members].filter(({ isSharedWitness }) => isSharedWitness).map(({ node }) => node);

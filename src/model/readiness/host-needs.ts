@@ -5,8 +5,6 @@ import type { NodeId } from '../ids.ts';
 import type { KernelSetting } from './kernel-settings.ts';
 import { isLack, itemsIn, type Lack } from './lacks.ts';
 
-/** From this feature level on, an unmet need is a fault, nodes bind devices to zones, and they ping addresses without a service. */
-export const HOST_NEEDS_LEVEL = 22;
 export const unmetAttribute = 'unmet-needs';
 
 /** `outage`: a fault of the node for the resource. `risk`: a warning. `advice`: only `doctor` names it. */

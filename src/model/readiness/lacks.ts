@@ -11,9 +11,6 @@ import type { MemberStatus } from '../status.ts';
 export const lacksAttribute = 'not-ready';
 export const listensAttribute = 'listens';
 
-/** From this feature level on nodes answer what they lack, and the scheduler prefers those that lack nothing. */
-export const READINESS_LEVEL = 11;
-
 /** Something on a host because of which resources would not start there. */
 export interface Lack {
   readonly resources: readonly ResourceId[];

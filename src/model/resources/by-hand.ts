@@ -9,9 +9,6 @@ import { type ClusterStatus, type InstanceStatus, isIntact } from '../status.ts'
 import { quoted } from '../text/shell-words.ts';
 import { primitiveById, resourceContains } from './resources.ts';
 
-/** From this feature level on, a stop by hand holds, and units are held back at boot. */
-export const BY_HAND_LEVEL = 28;
-
 export interface HeldStop extends Pick<InstanceStatus, 'instance' | 'node'> {
   /** What has happened, and how to move the service if there is only one. */
   readonly text: string;

@@ -1,12 +1,10 @@
 import { sortedTexts } from '../../base/order.ts';
 import type { ClusterConfig, ResourceConfig } from '../config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
+import { SWITCHOVER_LEVEL } from '../levels.ts';
 import { type ClusterStatus, works } from '../status.ts';
 import { chainTo } from './resource-settings.ts';
 import { primitivesOf } from './resources.ts';
-
-/** From this feature level on, a move of a promotable clone moves its promoted role. */
-export const SWITCHOVER_LEVEL = 28;
 
 /** Whether a move of this resource is a switchover. */
 export function switchesOver(resource: ResourceConfig | undefined, level: number = 1): boolean {

@@ -10,9 +10,6 @@ import { type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import { settingCommand, settingName } from '../readiness/kernel-settings.ts';
 import { type ClusterStatus, works } from '../status.ts';
 
-/** From this feature level on, a rule about the place of an address leaves the servers where they are. */
-export const ADDRESS_RULES_LEVEL = 13;
-
 type Resources = Pick<ClusterConfig, 'resources'>;
 
 export type WarmGroup = GroupConfig & { readonly warmStandby: true };

@@ -5,15 +5,12 @@ import { canBeFenced } from '../fencing/fencing.ts';
 import { mayOverlap, mayStillRun, needsProof, waitsForProof } from '../fencing/takeover-needs.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import type { HazardFacts } from '../lease/hazards.ts';
-import { RELEASE_LEVEL } from '../lease/released.ts';
+import { LEFT_RUNNING_LEVEL, RELEASE_LEVEL, RUNS_LEVEL } from '../levels.ts';
 import { cloneShapeOf } from '../resources/clone-shape.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitiveById, promotedMaxOf } from '../resources/resources.ts';
 import type { MemberStatus, Order } from '../status.ts';
-import { isOutside, RUNS_LEVEL, type RunRecord } from './run-record.ts';
-
-/** From this feature level on, a resource with `overlap` also waits for a node that has left it running. */
-const LEFT_RUNNING_LEVEL = 19;
+import { isOutside, type RunRecord } from './run-record.ts';
 
 export interface RunFacts extends HazardFacts {
   readonly config: ClusterConfig;

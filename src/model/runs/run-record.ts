@@ -2,9 +2,6 @@ import type { InstanceId, NodeId, ResourceId } from '../ids.ts';
 import type { CloneShape } from '../resources/clone-shape.ts';
 import type { ClusterStatus } from '../status.ts';
 
-/** From this feature level on, the state has the records. Below it, they are derived from the statuses and orders. */
-export const RUNS_LEVEL = 17;
-
 /**
  * What the end of its node's lease does to a run.
  *

@@ -2,9 +2,6 @@ import type { ClusterConfig } from '../config.ts';
 import type { NodeId } from '../ids.ts';
 import type { MemberStatus } from '../status.ts';
 
-/** The feature level of the programs that report their copy of the CA key, and can follow a new CA. */
-export const AUTHORITY_LEVEL = 20;
-
 /** The cluster keeps the CA key on at least this number of nodes, if it has them. */
 export const KEY_COPIES = 2;
 

@@ -1,5 +1,4 @@
-/** The feature level from which on a join token can admit several nodes. */
-const TOKEN_USES_LEVEL = 12;
+import { TOKEN_USES_LEVEL } from '../levels.ts';
 
 export const TOKEN_USES_MAX = 1000;
 

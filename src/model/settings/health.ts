@@ -1,5 +1,4 @@
-/** The feature level from which `health:` has `rise`, farms have `ca`, and checks among parameters have settings. */
-export const CHECK_KEYS_LEVEL = 20;
+import { CHECK_KEYS_LEVEL, CHECK_LINE_LEVEL } from '../levels.ts';
 
 /** The long form of `health:`. */
 export const healthSettings = {
@@ -74,9 +73,6 @@ export const healthSettings = {
     means: '`true`: a port passes as soon as the connection stands, also if the server hangs',
   },
 } as const;
-
-/** The feature level from which `ready`, containers, services and farms take the same lines as `health:`. */
-export const CHECK_LINE_LEVEL = 19;
 
 /** What the `check` of a service and that of a farm have in common. */
 export const listCheckSettings = {

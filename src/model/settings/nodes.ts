@@ -1,5 +1,3 @@
-export const SOFT_STANDBY_LEVEL = 13;
-
 /** Settings of a node. */
 export const nodeSettings = {
   kind: {

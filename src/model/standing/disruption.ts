@@ -5,7 +5,6 @@
 
 import type { Reason } from '../reason.ts';
 
-export const DISRUPTION_LEVEL = 19;
 /** After this time the guard is free again, also if its holder has died. */
 export const DISRUPTION_MS = 60_000;
 

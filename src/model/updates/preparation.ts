@@ -5,9 +5,6 @@ import type { NodeId, ResourceId } from '../ids.ts';
 import type { Lack } from '../readiness/lacks.ts';
 import type { Need } from '../readiness/needs.ts';
 
-/** From this feature level on, nodes prepare updates, and the change of a single resource is one. */
-export const PREPARATION_LEVEL = 19;
-
 export interface Preparation {
   /** Index of the entry that has given the update its present aim. Reports about an earlier one do not count. */
   readonly asked: number;

@@ -6,9 +6,6 @@ import { isWarm, serversOf } from '../resources/warm-standby.ts';
 import { type Complete, complete, UNLIMITED } from '../settings/setting.ts';
 import { updateSettings } from '../settings/update.ts';
 
-/** The feature level from which on copies change one after the other. */
-export const UPDATE_LEVEL = 16;
-
 /** How a top-level resource takes a change: its `update:` with all defaults. */
 export interface UpdateRule extends Omit<Complete<typeof updateSettings>, 'onFail' | 'onSecret'> {
   readonly resource: ResourceId;

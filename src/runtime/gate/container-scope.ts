@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { GateNumber } from '../../model/lease/gate-number.ts';
+import { SCOPE_LEVEL } from '../../model/levels.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../journal.ts';
 import { programPath } from '../run-program.ts';
@@ -16,8 +17,6 @@ import {
 import type { Cell, Gate } from './gate.ts';
 import { inNewScope } from './new-scope.ts';
 
-/** Below this feature level a downgrade could bring a heart that does not kill the cells in the scope. */
-const SCOPE_LEVEL = 15;
 const holderName = 'holder';
 const scopeMs = 5000;
 const pollMs = 5;

@@ -4,9 +4,6 @@ import type { CertificateAndKey } from './authority.ts';
 import { authorityMark, loadCredentials, type NodeCredentials } from './node-credentials.ts';
 import { fileMark, readSecurely, writeSecurely } from './secure-files.ts';
 
-/** The feature level from which on the coordination process has a certificate of its own, which older ones refuse. */
-export const COORDINATION_CERTIFICATE_LEVEL = 11;
-
 /** Certificate and key in one file, so that they are replaced together. */
 const file = 'coordination.pem';
 const uriPattern = /^holdfast-coordination:([\w-]+)\/([\w-]+)$/;

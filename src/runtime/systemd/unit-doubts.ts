@@ -2,8 +2,8 @@
 
 import { nearestWord } from '../../base/nearest-word.ts';
 import { missingAgentText } from '../../model/agents/missing-agent.ts';
+import { BY_HAND_LEVEL } from '../../model/levels.ts';
 import type { OperationResult } from '../../model/operation.ts';
-import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { handedWork } from '../hazards/handed-work.ts';
 import { type AgentPlaces, findUnits } from '../resources/find-agents.ts';
 import { ocf } from '../resources/result.ts';

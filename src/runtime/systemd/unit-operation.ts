@@ -1,6 +1,6 @@
 import { gateOf } from '../../model/lease/gate-number.ts';
+import { BY_HAND_LEVEL } from '../../model/levels.ts';
 import type { Operation } from '../../model/operation.ts';
-import { BY_HAND_LEVEL } from '../../model/resources/by-hand.ts';
 import { isPopulated, processesBelow } from '../gate/control-group.ts';
 import { describeProcess } from '../gate/proc.ts';
 import type { AgentPlaces } from '../resources/find-agents.ts';

@@ -1,6 +1,6 @@
 import { textLike } from '../../model/arguments/readers.ts';
+import { AUTHORITY_LEVEL } from '../../model/levels.ts';
 import { applied, refused, unchanged } from '../../model/outcome.ts';
-import { AUTHORITY_LEVEL } from '../../model/security/authority.ts';
 import type { Section } from '../section.ts';
 import { writeRequest } from '../section-request.ts';
 

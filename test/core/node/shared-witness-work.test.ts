@@ -8,7 +8,8 @@ import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { nextOrders } from '../../../src/core/transition/next-orders.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import { SHARED_WITNESS_LEVEL, withWitnessRole } from '../../../src/model/quorum/shared-witness.ts';
+import { SHARED_WITNESS_LEVEL } from '../../../src/model/levels.ts';
+import { withWitnessRole } from '../../../src/model/quorum/shared-witness.ts';
 import { alpha, beta, configOf, gamma, primitive, type StoreWorld } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 

@@ -4,8 +4,8 @@ import { schedule } from '../../../src/core/scheduler/schedule.ts';
 import { nextOrders } from '../../../src/core/transition/next-orders.ts';
 import { DryRun } from '../../../src/forecast/dry-run.ts';
 import { nodeId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
+import { SWITCHOVER_LEVEL } from '../../../src/model/levels.ts';
 import type { Snapshot } from '../../../src/model/plan.ts';
-import { SWITCHOVER_LEVEL } from '../../../src/model/resources/switchover.ts';
 import { promotionAttribute } from '../../../src/model/status.ts';
 import { freshState, untilRest, wallMs } from '../../forecast/sample.ts';
 

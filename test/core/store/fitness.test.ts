@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { FITNESS_LEVEL } from '../../../src/core/store/fitness.ts';
 import { defaultMeta } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
+import { FITNESS_LEVEL } from '../../../src/model/levels.ts';
 import type { Unfit } from '../../../src/model/status.ts';
 import { alpha, configOf, primitive, StoreWorld } from './store-world.ts';
 

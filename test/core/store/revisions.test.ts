@@ -3,10 +3,10 @@ import { keepRevision } from '../../../src/core/store/revisions.ts';
 import { emptyState, type State } from '../../../src/core/store/state.ts';
 import {
   isFromFile,
-  KEPT_LEVEL,
   REVISION_TEXTS_MAX,
   REVISIONS_KEPT,
 } from '../../../src/model/config-revision.ts';
+import { KEPT_LEVEL } from '../../../src/model/levels.ts';
 
 function withRevisions(texts: readonly (string | undefined)[]): State {
   const state = emptyState();

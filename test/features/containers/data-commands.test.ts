@@ -1,11 +1,12 @@
 /** What the commands say and refuse about the data of containers, in a simulated cluster. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { readBackup, writeBackup } from '../../../src/cli/backup/backup-file.ts';
 import { ControlClient } from '../../../src/client/control-client.ts';
 import { takeTurn } from '../../../src/features/patch/cli/node-turn.ts';
-import { DATA_LEVEL } from '../../../src/model/local-data/data-status.ts';
+import { DATA_LEVEL } from '../../../src/model/levels.ts';
 import { healthyHost } from '../../cli/support/host-fixture.ts';
 import { ServedCluster } from '../../cli/support/served-cluster.ts';
 import type { ClusterShape } from '../../sim/support/cluster.ts';

@@ -1,4 +1,5 @@
 /** The store and the scheduler together: a container starts only where its data is. */
+
 import { describe, expect, test } from 'vitest';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import {
@@ -8,7 +9,8 @@ import {
   primitiveOf,
   resourceId,
 } from '../../../src/model/ids.ts';
-import { DATA_LEVEL, type DataAnswer } from '../../../src/model/local-data/data-status.ts';
+import { DATA_LEVEL } from '../../../src/model/levels.ts';
+import type { DataAnswer } from '../../../src/model/local-data/data-status.ts';
 import type { Order, OrderAnswer } from '../../../src/model/status.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';

@@ -2,11 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { Listening } from '../../../src/features/exposed/host/listening.ts';
 import { healthLine } from '../../../src/features/exposed/model/health-line.ts';
 import { watchedServers } from '../../../src/features/exposed/model/watched-servers.ts';
-import { DECLARED_LEVEL, type ExposedPort } from '../../../src/features/exposed/model.ts';
+import type { ExposedPort } from '../../../src/features/exposed/model.ts';
 import type { Service } from '../../../src/features/exposed/node/services.ts';
 import { FarPort } from '../../../src/features/exposed/port/far-port.ts';
 import { OwnPorts } from '../../../src/features/exposed/port/own-ports.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
+import { DECLARED_LEVEL } from '../../../src/model/levels.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 
 const address = '192.0.2.10';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { CRON_LEVEL, PARTS_LEVEL } from '../../../src/features/tasks/model.ts';
 import type { ClusterConfig } from '../../../src/model/config.ts';
 import { configRemarks } from '../../../src/model/config-file/checks/config-remarks.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
+import { CRON_LEVEL, TASK_PARTS_LEVEL } from '../../../src/model/levels.ts';
 
 const text = `cluster: shop
 resources:
@@ -131,6 +131,6 @@ tasks: { job: { run: x, uses: ${uses} } }
     const many = text.replace('    retries: 3\n', '    instances: 200\n');
     const path = 'tasks.backup.instances';
     expect(readForCluster(many, { level: 7 })).toMatchObject({ problems: [{ path }] });
-    expect(readForCluster(many, { level: PARTS_LEVEL }).kind).toBe('valid');
+    expect(readForCluster(many, { level: TASK_PARTS_LEVEL }).kind).toBe('valid');
   });
 });

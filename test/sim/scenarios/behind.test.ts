@@ -3,7 +3,7 @@ import { STEADY_MS } from '../../../src/core/node/leader/troubles.ts';
 import { AWAY_MS } from '../../../src/core/node/leader/voter-choice.ts';
 import type { Rule } from '../../../src/model/config.ts';
 import { instanceId, type NodeId, resourceId } from '../../../src/model/ids.ts';
-import { BEHIND_LEVEL } from '../../../src/model/nodes/behind.ts';
+import { BEHIND_LEVEL } from '../../../src/model/levels.ts';
 import { blockPortBetween, grayFaults, mildFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { frontGroup, hostNames, primitive } from '../sample-cluster.ts';

@@ -3,7 +3,7 @@ import { problemsOf } from '../../../src/api/problems.ts';
 import { type ClusterConfig, defaultNode, type Rule } from '../../../src/model/config.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
 import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { EVICTION_LEVEL } from '../../../src/model/nodes/eviction.ts';
+import { EVICTION_LEVEL } from '../../../src/model/levels.ts';
 import { sparedText } from '../../../src/model/standing/harm.ts';
 import { grayFaults, mildFaults, onAll, RECOVERY_MS } from '../gray-faults.ts';
 import type { Host } from '../host.ts';

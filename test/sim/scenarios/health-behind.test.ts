@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MetaConfig, ResourceConfig } from '../../../src/model/config.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
-import { OUTAGE_LEVEL } from '../../../src/model/nodes/eviction.ts';
+import { OUTAGE_LEVEL } from '../../../src/model/levels.ts';
 import { FrontWatch, type HealthFaults, HealthHost, withHealth } from '../features/health.ts';
 import { grayFaults, onAll, RECOVERY_MS } from '../gray-faults.ts';
 import type { Host } from '../host.ts';

@@ -1,7 +1,7 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { holdsOnlyOverlap } from '../../../model/lease/runs-alone.ts';
-import { EVICTION_LEVEL } from '../../../model/nodes/eviction.ts';
+import { EVICTION_LEVEL } from '../../../model/levels.ts';
 import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type NodeContext, peerView } from '../context.ts';
 import { Heirs } from '../leader/heirs.ts';

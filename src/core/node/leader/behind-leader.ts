@@ -1,7 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { BEHIND_LEVEL } from '../../../model/nodes/behind.ts';
+import { BEHIND_LEVEL } from '../../../model/levels.ts';
 import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';

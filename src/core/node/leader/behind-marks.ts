@@ -1,7 +1,7 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { BEHIND_LEVEL } from '../../../model/nodes/behind.ts';
+import { BEHIND_LEVEL } from '../../../model/levels.ts';
 import { type BehindCause, isOwnFault } from '../../../model/nodes/progress.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { MemberStatus } from '../../../model/status.ts';

@@ -1,7 +1,8 @@
 import { Basis } from '../../../base/basis.ts';
 import type { Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { FAR_MS, SITES_LEVEL } from '../../../model/nodes/sites.ts';
+import { DISTANCES_LEVEL } from '../../../model/levels.ts';
+import { FAR_MS } from '../../../model/nodes/sites.ts';
 import { later, type NodeContext, peerView, roundTripMs } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 import { isWitness } from '../witness-role.ts';
@@ -67,7 +68,7 @@ export class Distances implements NodePart {
     this.#reports.set(self, { roundTrips: own, until: later(context, VALID_MS) });
     if (context.isLeading) this.#lead(voters, context);
     else this.#place.forget();
-    if (context.state.level < SITES_LEVEL || this.#longestMs(voters, context) < FAR_MS) return;
+    if (context.state.level < DISTANCES_LEVEL || this.#longestMs(voters, context) < FAR_MS) return;
     const order = context.isLeading ? { succession: this.#succession } : {};
     for (const voter of voters) {
       if (voter !== self) context.send(voter, { kind: 'distances', roundTrips: own, ...order });

@@ -2,10 +2,10 @@ import { addMs, earliest, type Instant, latest } from '../../../base/instant.ts'
 import type { Command } from '../../../model/command.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { holdsOnlyOverlap } from '../../../model/lease/runs-alone.ts';
+import { EVICTION_LEVEL, RUNS_LEVEL } from '../../../model/levels.ts';
 import { holdsUp } from '../../../model/nodes/behind.ts';
-import { EVICTION_LEVEL, type Eviction } from '../../../model/nodes/eviction.ts';
+import type { Eviction } from '../../../model/nodes/eviction.ts';
 import { isOwnFault, type Progress } from '../../../model/nodes/progress.ts';
-import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
 import { presentDisruption } from '../../../model/standing/disruption.ts';
 import { refusalText } from '../../../model/standing/harm.ts';
 import type { MemberStatus, Order } from '../../../model/status.ts';

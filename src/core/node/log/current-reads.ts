@@ -1,6 +1,6 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { SITES_LEVEL } from '../../../model/nodes/sites.ts';
+import { CURRENT_READS_LEVEL, DISTANCES_LEVEL } from '../../../model/levels.ts';
 import { majority } from '../../raft/quorum.ts';
 import { isWorker, later, type NodeContext, roundTripMs } from '../context.ts';
 import type { NodePart, Role } from '../node-part.ts';
@@ -13,8 +13,6 @@ const RETRY_MS = 200;
 /** On a worker, and while a round is under way, reads are collected for this share of a round trip, and at least for this time. */
 const COLLECT_SHARE = 1 / 8;
 const COLLECT_MS = 2;
-/** Programs of a lower feature level would end at a message that they do not know. */
-const LEVEL = 3;
 
 export type ReadMessage =
   /** Asks the leader for the commit index, which it confirms with the voters first. */
@@ -189,7 +187,7 @@ export class CurrentReads implements NodePart {
 }
 
 export function answersReads(leader: NodeId, { state }: NodeContext): boolean {
-  return (state.member(leader)?.level ?? 1) >= LEVEL;
+  return (state.member(leader)?.level ?? 1) >= CURRENT_READS_LEVEL;
 }
 
 function termReply(id: number, { raft, isLeading }: NodeContext): TermReply {
@@ -203,7 +201,7 @@ function nearestMajority(leader: NodeId, context: NodeContext): readonly NodeId[
   const { raft, state, self } = context;
   const { voters } = raft.configurationStatus().configuration;
   const isNode = (voter: NodeId): boolean => state.member(voter)?.isSharedWitness !== true;
-  if (state.level < SITES_LEVEL || !isNode(leader)) return undefined;
+  if (state.level < DISTANCES_LEVEL || !isNode(leader)) return undefined;
   const needed = majority(voters.length) - (voters.includes(self) ? 2 : 1);
   const others = voters
     .filter((voter) => voter !== leader && isNode(voter))

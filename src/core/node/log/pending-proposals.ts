@@ -1,5 +1,6 @@
 import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import { type Command, HISTORY_LEVEL } from '../../../model/command.ts';
+import type { Command } from '../../../model/command.ts';
+import { HISTORY_LEVEL } from '../../../model/levels.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart, Role } from '../node-part.ts';

@@ -1,6 +1,7 @@
 import type { Instant } from '../../../base/instant.ts';
-import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL, type Command } from '../../../model/command.ts';
+import type { Command } from '../../../model/command.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/levels.ts';
 import { isHeard, isLarge, isWorker, later, type NodeContext } from '../context.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
 import { agreedClockMs } from './agreed-clock.ts';

@@ -1,12 +1,11 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { ECHO_LEVEL } from '../../../model/levels.ts';
 import type { RaftMessage } from '../../raft/messages.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import { isWitness } from '../witness-role.ts';
 import type { WorkerSummary } from './worker-summary.ts';
 
-/** Programs of a lower feature level do not answer. */
-const ECHO_LEVEL = 14;
 /** Makes a message longer than an Ethernet frame, so that a path which loses large packets does not deliver it. */
 export const PADDING: string = ' '.repeat(1500);
 /** Reads make the leader send many heartbeats. Only one in this time is padded. */

@@ -1,6 +1,6 @@
 import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
-import { HISTORY_LEVEL } from '../../../model/command.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { HISTORY_LEVEL } from '../../../model/levels.ts';
 import type { HeartView, PeerView } from '../../membership/heart-protocol.ts';
 import { viewPeriodMs } from '../../membership/view-schedule.ts';
 import type { RaftInput } from '../../raft/contract.ts';

@@ -1,12 +1,16 @@
 import { Basis } from '../../../base/basis.ts';
 import { addMs, type Instant } from '../../../base/instant.ts';
 import { isSameData } from '../../../base/same-data.ts';
-import { SELF_STOP_LEVEL } from '../../../model/command.ts';
 import { defaultOptions } from '../../../model/config.ts';
 import type { InstanceId, NodeId } from '../../../model/ids.ts';
 import { hazardProtocol } from '../../../model/lease/hazards.ts';
-import { PAUSE_LEVEL } from '../../../model/lease/hiccup.ts';
 import { pauseMaxMsOf } from '../../../model/lease/lease-lost.ts';
+import {
+  ANNOUNCING_LEVEL,
+  PAUSE_LEVEL,
+  SELF_STOP_LEVEL,
+  TURNS_LEVEL,
+} from '../../../model/levels.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { detectMinMsOf, isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import type { Configure } from '../../membership/heart-parts.ts';
@@ -215,11 +219,6 @@ function hiccupTimes({ state, self }: NodeContext): Pick<Configure, 'pauseMaxMs'
   const pauseMaxMs = pausesAny(state) ? pauseMaxMsOf(config) : 0;
   return { pauseMaxMs, patienceMs: nodePatience(state, self)?.ms };
 }
-
-/** From this feature level on, the links of heartbeats take turns. */
-const TURNS_LEVEL = 12;
-/** From this feature level on, a voter grants Dmax to all nodes before it restarts. */
-const ANNOUNCING_LEVEL = 9;
 
 /** Of one or two voters each is needed, so the upgrade of an old one would cost this node its lease. */
 function dependsOnOldVoter({ raft, state, self }: NodeContext): boolean {

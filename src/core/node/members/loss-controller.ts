@@ -6,7 +6,7 @@ import { type ClusterConfig, defaultOptions } from '../../../model/config.ts';
 import { someNeedNoProof } from '../../../model/fencing/takeover-needs.ts';
 import { certainEndMs } from '../../../model/fencing/watchdog.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { EVICTION_LEVEL } from '../../../model/nodes/eviction.ts';
+import { EVICTION_LEVEL } from '../../../model/levels.ts';
 import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type DrainEffect, DrainReport } from '../../membership/drain-report.ts';
 import type { HeartToAgent, HeldPromise } from '../../membership/heart-protocol.ts';

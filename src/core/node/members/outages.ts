@@ -1,6 +1,6 @@
 import { earliest, type Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { OUTAGE_LEVEL } from '../../../model/nodes/eviction.ts';
+import { OUTAGE_LEVEL } from '../../../model/levels.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
 

@@ -1,5 +1,6 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
-import { EQUALS_LEVEL, PARTNER_WAIT_MS } from '../../../model/quorum/equal-pair.ts';
+import { EQUALS_LEVEL } from '../../../model/levels.ts';
+import { PARTNER_WAIT_MS } from '../../../model/quorum/equal-pair.ts';
 import { loneVotersPartner } from '../alone/interim-state.ts';
 import { type NodeContext, peerView } from '../context.ts';
 

@@ -1,15 +1,13 @@
 import { Basis } from '../../../base/basis.ts';
 import { isSameData } from '../../../base/same-data.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { PAIR_KEYS_LEVEL } from '../../../model/levels.ts';
 import type { MemberAddress } from '../../../model/status.ts';
 import { isLarge, type NodeContext } from '../context.ts';
 import type { NodeStart, PeerAddress } from '../node-io.ts';
 import { MovedPeers } from './moved-peers.ts';
 
 type Known = Pick<NodeStart, 'seeds' | 'secrets' | 'moved'>;
-
-/** The feature level from which on each pair of members has a key of its own, and none is shared (ADR 70). */
-const PAIR_KEYS_LEVEL = 11;
 
 /** The nodes of the cluster and their addresses: as this node got them with its admission, then as the log says. */
 export class PeerBook {

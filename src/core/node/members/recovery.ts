@@ -1,8 +1,8 @@
 import type { ApiRequest, ApiResponse } from '../../../api/requests.ts';
 import { addMs, type Instant } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { EQUALS_LEVEL } from '../../../model/levels.ts';
 import { goneCommands } from '../../../model/nodes/gone-nodes.ts';
-import { EQUALS_LEVEL } from '../../../model/quorum/equal-pair.ts';
 import { listText } from '../../../model/reason-text.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { abstains, isHeard, isSilent, type NodeContext } from '../context.ts';

@@ -1,4 +1,4 @@
-import { SELF_STOP_LEVEL } from '../../../model/command.ts';
+import { SELF_STOP_LEVEL } from '../../../model/levels.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';

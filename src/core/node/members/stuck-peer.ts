@@ -1,6 +1,7 @@
 import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/instant.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { EVICTION_LEVEL, type Eviction } from '../../../model/nodes/eviction.ts';
+import { EVICTION_LEVEL } from '../../../model/levels.ts';
+import type { Eviction } from '../../../model/nodes/eviction.ts';
 import { isOwnFault } from '../../../model/nodes/progress.ts';
 import { type NodeContext, peerView, progressOf } from '../context.ts';
 import { CONFIRM_MS } from '../leader/evictions.ts';

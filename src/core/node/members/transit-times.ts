@@ -5,9 +5,6 @@ import { type NodeContext, peerView } from '../context.ts';
 import { aged } from '../log/pending-proposals.ts';
 import { CLOCK_STEP_MS } from './cluster-clock.ts';
 
-/** The feature level from which on messages say when they were sent. */
-export const TRANSIT_LEVEL = 12;
-
 /** R16: by this share of the time two clocks may run apart. */
 const DRIFT = 0.002;
 /** Shorter delays are usual, and not worth a place in the log. */

@@ -1,10 +1,10 @@
 import type { ApiResponse } from '../../../api/requests.ts';
 import { earliest, type Instant, msBetween } from '../../../base/instant.ts';
-import { HISTORY_LEVEL } from '../../../model/command.ts';
 import { type ClusterEvent, type LocalHappening, UNREPORTED } from '../../../model/event.ts';
 import { isAloneBy } from '../../../model/event-order.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { pauseMaxMsOf } from '../../../model/lease/lease-lost.ts';
+import { HISTORY_LEVEL } from '../../../model/levels.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import type { Order } from '../../../model/status.ts';
 import { knownEvents } from '../../../timeline/timeline.ts';

@@ -3,7 +3,7 @@ import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { RUNS_LEVEL } from '../../../model/runs/run-record.ts';
+import { RUNS_LEVEL } from '../../../model/levels.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';

@@ -1,7 +1,8 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { LocalReport } from '../../../model/command.ts';
 import type { FormerBoot } from '../../../model/fencing/reset-note.ts';
-import { type LastReset, RESET_LEVEL, selfResetOf } from '../../../model/fencing/self-reset.ts';
+import { type LastReset, selfResetOf } from '../../../model/fencing/self-reset.ts';
+import { RESET_LEVEL } from '../../../model/levels.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { hasReport } from '../../store/event-log.ts';
 import type { NodeContext } from '../context.ts';

@@ -1,5 +1,5 @@
 import type { ApiRequest } from '../../../api/requests.ts';
-import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
+import { DATA_LEVEL } from '../../../model/levels.ts';
 import type { NodeContext } from '../context.ts';
 import { append, type Next, refuse } from '../next-command.ts';
 

@@ -1,25 +1,27 @@
 import type { RequestOf } from '../../../api/declared/declaration.ts';
 import type { featureRequests } from '../../../api/declared/declared.ts';
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
-import { AGREED_CLOCK_LEVEL } from '../../../model/command.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { KEPT_LEVEL } from '../../../model/config-revision.ts';
 import { isDoubted } from '../../../model/fencing/awaiting-proof.ts';
 import { levelsFor, noFencing } from '../../../model/fencing/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import {
+  AGREED_CLOCK_LEVEL,
+  DISRUPTION_LEVEL,
+  KEPT_LEVEL,
+  SHARED_WITNESS_LEVEL,
+  UPDATE_LEVEL,
+} from '../../../model/levels.ts';
 import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/network/member-links.ts';
 import { markText } from '../../../model/nodes/behind.ts';
-import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
 import { heldDependent } from '../../../model/resources/by-hand.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
 import { switchoverNodes } from '../../../model/resources/switchover.ts';
 import { placedMembers } from '../../../model/resources/warm-standby.ts';
 import { movesWith, moveTarget } from '../../../model/rules/move-target.ts';
-import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
-import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
 import { authority, generationIn } from '../../../sections/authority/authority.ts';
 import { tokens, tokenTrouble } from '../../../sections/tokens/tokens.ts';
 import { explainPlacement } from '../../scheduler/explain-placement.ts';

@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import { instanceId } from '../../../model/ids.ts';
+import { PATIENCE_LEVEL } from '../../../model/levels.ts';
 import {
   type ConnectionState,
   connectionAttributes,
@@ -10,7 +11,6 @@ import {
   missingConnections,
 } from '../../../model/network/connections.ts';
 import { readReachTargets } from '../../../model/network/reach-targets.ts';
-import { PATIENCE_LEVEL } from '../../../model/patience/patience.ts';
 import type { Reason, ReasonOf } from '../../../model/reason.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
 import { isPlainStop } from '../../../model/status.ts';

@@ -1,4 +1,5 @@
 import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { FOUND_LEVEL } from '../../../model/levels.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { primitivesOf } from '../../../model/resources/resources.ts';
 import { nodesThatMayRun } from '../../../model/rules/may-run.ts';
@@ -15,7 +16,6 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
 import { featureNodes } from '../feature-node.ts';
 import { membersOf, workOf } from './instance-work.ts';
-import { FOUND_LEVEL } from './reports.ts';
 
 /** Operations for each processor that may be starting at the same time, if the configuration sets no number. */
 const OPERATIONS_PER_PROCESSOR = 4;

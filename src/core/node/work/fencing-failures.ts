@@ -1,6 +1,6 @@
 import { addMs, type Instant } from '../../../base/instant.ts';
-import { FAILURE_FENCES_LEVEL } from '../../../model/command.ts';
 import type { InstanceId } from '../../../model/ids.ts';
+import { FAILURE_FENCES_LEVEL } from '../../../model/levels.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { onFailOf, onFailOfMonitor } from '../../../model/resources/on-fail.ts';

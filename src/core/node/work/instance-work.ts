@@ -7,11 +7,12 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import { kindOf } from '../../../model/kinds/kinds.ts';
 import { hazardsOf } from '../../../model/lease/hazards.ts';
 import { isKept, isOnlyDemoted, isOnlyPaused } from '../../../model/lease/lease-lost.ts';
+import { WRITTEN_LEVEL } from '../../../model/levels.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceRole } from '../../../model/status.ts';
-import { unitLimitedActions, WRITTEN_LEVEL } from '../../../model/written.ts';
+import { unitLimitedActions } from '../../../model/written.ts';
 import type { Work } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';

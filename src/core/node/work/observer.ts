@@ -4,7 +4,6 @@ import { addMs, earliest, type Instant, latest, msBetween } from '../../../base/
 import type { MonitorConfig } from '../../../model/config.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import {
   hasMaintenance,
   isInMaintenance,
@@ -13,6 +12,7 @@ import {
   type Sighting,
   sightingOf,
 } from '../../../model/lease/outside.ts';
+import { DISARM_LEVEL } from '../../../model/levels.ts';
 import type { OperationResult } from '../../../model/operation.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { type InstanceStatus, isAlive } from '../../../model/status.ts';

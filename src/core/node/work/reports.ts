@@ -1,11 +1,15 @@
 import { type Instant, msBetween } from '../../../base/instant.ts';
-import { FAILED_CHECK_LEVEL, HISTORY_LEVEL } from '../../../model/command.ts';
 import type { ClusterEvent } from '../../../model/event.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { ENDED_WITH_LEASE } from '../../../model/lease/hiccup.ts';
 import { runNumberOf } from '../../../model/lease/released.ts';
-import { DATA_LEVEL } from '../../../model/local-data/data-status.ts';
-import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
+import {
+  BY_HAND_LEVEL,
+  DATA_LEVEL,
+  FAILED_CHECK_LEVEL,
+  FOUND_LEVEL,
+  HISTORY_LEVEL,
+} from '../../../model/levels.ts';
 import { type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { failedMonitor } from '../../../model/resources/on-fail.ts';
@@ -27,9 +31,6 @@ interface Held {
   /** The stop has succeeded, and the start follows. */
   readonly isRestarted: boolean;
 }
-
-/** Programs of a lower feature level would end at a `found` command. */
-export const FOUND_LEVEL = 4;
 
 /** Events of this node that belong in the log: each is proposed until the state shows it. */
 export class Reports {

@@ -17,6 +17,7 @@ import {
   type ResourceId,
 } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { RETURNING_LEVEL } from '../../../model/levels.ts';
 import { connectionAttributes, missingConnections } from '../../../model/network/connections.ts';
 import { loadAttribute, loadKinds } from '../../../model/nodes/load.ts';
 import { weaknessAttribute } from '../../../model/nodes/weaknesses.ts';
@@ -36,8 +37,6 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
 import type { NodeContext } from '../context.ts';
 
-/** From this feature level on, all nodes read `isOwn` in the answer to a probe. */
-const RETURNING_LEVEL = 12;
 /** OCF exit codes: running, and running but degraded. */
 const RUNNING: readonly number[] = [0, 190];
 

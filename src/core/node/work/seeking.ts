@@ -1,12 +1,12 @@
 import { isExclusive, type NodeId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { DISARM_LEVEL } from '../../../model/lease/disarmed.ts';
 import {
   isInMaintenance,
   isLeftAlone,
   isUnwatched,
   type Seeking,
 } from '../../../model/lease/outside.ts';
+import { DISARM_LEVEL } from '../../../model/levels.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

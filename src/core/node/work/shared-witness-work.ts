@@ -1,6 +1,6 @@
 import type { Command } from '../../../model/command.ts';
+import { SHARED_WITNESS_LEVEL } from '../../../model/levels.ts';
 import type { OperationResult } from '../../../model/operation.ts';
-import { SHARED_WITNESS_LEVEL } from '../../../model/quorum/shared-witness.ts';
 import { isWitnessCommand } from '../../../model/quorum/witness-commands.ts';
 import { NOT_RUNNING, type OrderAction } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';

@@ -1,7 +1,8 @@
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { HOST_NEEDS_LEVEL, READINESS_LEVEL } from '../../../model/levels.ts';
 import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
-import { HOST_NEEDS_LEVEL, unmetIn } from '../../../model/readiness/host-needs.ts';
-import { lacksIn, READINESS_LEVEL } from '../../../model/readiness/lacks.ts';
+import { unmetIn } from '../../../model/readiness/host-needs.ts';
+import { lacksIn } from '../../../model/readiness/lacks.ts';
 import { placedByCheck } from '../../../model/rules/placed-by-check.ts';
 import type { FaultKind } from '../../../model/standing/fault-kinds.ts';
 import { followersOf } from '../live/warm-addresses.ts';

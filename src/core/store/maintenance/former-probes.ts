@@ -3,20 +3,19 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { hasMaintenance, isInMaintenance } from '../../../model/lease/outside.ts';
 import {
-  hasMaintenance,
-  isInMaintenance,
+  LAST_PROBES_LEVEL,
   MAINTENANCE_LEVEL,
-} from '../../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../../model/lease/released.ts';
+  RELEASE_LEVEL,
+  REPLACED_LEVEL,
+} from '../../../model/levels.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
 import { keyOf } from '../instance-key.ts';
 import { hasOrder, isWorking } from '../outside.ts';
 import type { State } from '../state.ts';
-import { isReplica, REPLACED_LEVEL } from './former-restoration.ts';
-
-const LAST_PROBES_LEVEL = 25;
+import { isReplica } from './former-restoration.ts';
 
 /**
  * A person may have started a service since its last probe in maintenance. So the end forgets where it was stopped, and its next

@@ -3,15 +3,12 @@
 import { sortedBy } from '../../../base/order.ts';
 import { isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { isFoundPromoted, isLeftAlone } from '../../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../../model/lease/released.ts';
+import { RELEASE_LEVEL, REPLACED_LEVEL } from '../../../model/levels.ts';
 import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import { influencesOf, reachedFrom, stopOrderOf } from '../../../model/runs/neighbours.ts';
 import { type InstanceStatus, type Interrupted, type Order, works } from '../../../model/status.ts';
 import { keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
-
-/** From this feature level on, each restoration begins with probes, and ends when another node has replaced its instance. */
-export const REPLACED_LEVEL = 27;
 
 /**
  * In maintenance, or if a resource is unmanaged, the cluster starts nothing. But the end of a lease has stopped

@@ -5,14 +5,15 @@
 
 import { isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { isFoundPromoted, isLeftAlone } from '../../../model/lease/outside.ts';
-import { RELEASE_LEVEL, runNumberOf } from '../../../model/lease/released.ts';
+import { runNumberOf } from '../../../model/lease/released.ts';
+import { RELEASE_LEVEL, REPLACED_LEVEL } from '../../../model/levels.ts';
 import { promotedMaxOf } from '../../../model/resources/resources.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type InstanceStatus, type Interrupted, type Order, works } from '../../../model/status.ts';
 import { keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
 import { probeAgain } from './ends.ts';
-import { noteInterrupted, REPLACED_LEVEL } from './former-restoration.ts';
+import { noteInterrupted } from './former-restoration.ts';
 
 /** The heart has ended this instance, or its promoted role, if the lease covers it. */
 export function noteKilled(state: State, status: InstanceStatus): void {

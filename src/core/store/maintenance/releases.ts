@@ -3,7 +3,7 @@
 import type { Command } from '../../../model/command.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { maintainedIn, staysInGate } from '../../../model/lease/outside.ts';
-import { RELEASE_LEVEL } from '../../../model/lease/released.ts';
+import { RELEASE_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../../model/outcome.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
 import { influencesOf, reachedFrom, stopOrderOf } from '../../../model/runs/neighbours.ts';

@@ -1,5 +1,6 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../model/ids.ts';
+import { LOCAL_RESTART_LEVEL } from '../../../model/levels.ts';
 import { dataUsers } from '../../../model/local-data/data-users.ts';
 import { missingConnections, missingWays } from '../../../model/network/connections.ts';
 import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
@@ -18,9 +19,6 @@ import { hasFormerDefinition } from '../runs/run-notes.ts';
 import type { State } from '../state.ts';
 import { needsProbe } from '../unconfirmed.ts';
 import { isOrdinaryNode, rulesKeepItOn, type Whole, wholeAround } from './restart-config.ts';
-
-/** From this feature level on, the entry of a failure may stand for a restart. */
-export const LOCAL_RESTART_LEVEL = 20;
 
 /** The attributes by which an agent takes its node out of service, as in Pacemaker. */
 const switches: readonly string[] = ['standby', 'maintenance', 'shutdown', 'terminate'];

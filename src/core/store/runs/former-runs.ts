@@ -3,7 +3,13 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { LINK_LOCAL_LEVEL, type PlacedAddress } from '../../../model/network/address-identity.ts';
+import {
+  CARRIED_UPDATES_LEVEL,
+  LINK_LOCAL_LEVEL,
+  TAKEN_BACK_LEVEL,
+  UNCLONED_RUNS_LEVEL,
+} from '../../../model/levels.ts';
+import type { PlacedAddress } from '../../../model/network/address-identity.ts';
 import { repeatedLinkLocals } from '../../../model/network/link-local-uses.ts';
 import { cloneShapeOf } from '../../../model/resources/clone-shape.ts';
 import { allPrimitives, primitiveById } from '../../../model/resources/resources.ts';
@@ -16,7 +22,6 @@ import { changeOf } from '../definition-on.ts';
 import { keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
 import {
-  CARRIED_UPDATES_LEVEL,
   type Definition,
   definitionsIn,
   putUpdate,
@@ -28,8 +33,6 @@ import { hasFormerDefinition } from './run-notes.ts';
 
 /** A change that adds more resources with one agent is not taken for a rename with new parameters. */
 const ALIKE_MAX = 16;
-const UNCLONED_LEVEL = 20;
-const TAKEN_BACK_LEVEL = 24;
 
 export function followChange(state: State, before: ClusterConfig, config: ClusterConfig): void {
   const { runs } = state;
@@ -50,7 +53,7 @@ export function followChange(state: State, before: ClusterConfig, config: Cluste
       state.instances.delete(keyOf(run));
     }
   }
-  if (state.level >= UNCLONED_LEVEL) noteUncloned(state, before, config);
+  if (state.level >= UNCLONED_RUNS_LEVEL) noteUncloned(state, before, config);
 }
 
 /**

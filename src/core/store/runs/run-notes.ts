@@ -3,9 +3,10 @@
 import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import { isExclusive, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isOnlyDemoted } from '../../../model/lease/lease-lost.ts';
+import { RUNS_LEVEL } from '../../../model/levels.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { isConfigured } from '../../../model/runs/configured-instance.ts';
-import { type Custody, RUNS_LEVEL, type RunRecord } from '../../../model/runs/run-record.ts';
+import type { Custody, RunRecord } from '../../../model/runs/run-record.ts';
 import { beginnings, type InstanceStatus, type Order } from '../../../model/status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
 import { keyOf } from '../instance-key.ts';

@@ -1,5 +1,6 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { CARRIED_UPDATES_LEVEL } from '../../../model/levels.ts';
 import type { Reason } from '../../../model/reason.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
@@ -15,7 +16,7 @@ import {
 import { changeOf, definitionOn } from '../definition-on.ts';
 import { instanceKey, keyOf } from '../instance-key.ts';
 import type { State } from '../state.ts';
-import { CARRIED_UPDATES_LEVEL, type StoredUpdate } from './stored-update.ts';
+import type { StoredUpdate } from './stored-update.ts';
 
 /** One start of an instance. */
 export type Run = Pick<InstanceStatus, 'instance' | 'node' | 'assignment' | 'reloadable'>;

@@ -2,12 +2,12 @@
 
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { PREPARATION_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../../model/outcome.ts';
 import { type Need, needsOf } from '../../../model/readiness/needs.ts';
 import { holderNames, needsOn } from '../../../model/readiness/node-needs.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
 import {
-  PREPARATION_LEVEL,
   type PreparationJob,
   type PreparedCommand,
   reportOf,

@@ -3,9 +3,6 @@ import type { ResourceId } from '../../../model/ids.ts';
 import { revisionOf, type UpdateStatus } from '../../../model/updates/update-status.ts';
 import type { State } from '../state.ts';
 
-/** The feature level from which on no rename, former definition or disarmed time lets a copy miss its update. */
-export const CARRIED_UPDATES_LEVEL = 25;
-
 /** The part of a primitive whose change needs a restart. All its other settings apply to all copies immediately. */
 export type Definition = Pick<PrimitiveConfig, 'id' | 'agent' | 'parameters' | 'variants'>;
 

@@ -4,12 +4,12 @@ import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { CARRIED_UPDATES_LEVEL, PREPARATION_LEVEL, UPDATE_LEVEL } from '../../../model/levels.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources/resources.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
 import { isIntact } from '../../../model/status.ts';
-import { PREPARATION_LEVEL } from '../../../model/updates/preparation.ts';
-import { UPDATE_LEVEL, type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
+import { type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
 import type { UpdateRestart } from '../../../model/updates/update-status.ts';
 import { changeOf, definitionOn } from '../definition-on.ts';
 import { instanceKey, keyOf } from '../instance-key.ts';
@@ -19,7 +19,6 @@ import { keepsRuns } from '../runs/run-notes.ts';
 import type { State } from '../state.ts';
 import { unprepared } from './preparations.ts';
 import {
-  CARRIED_UPDATES_LEVEL,
   type Definition,
   putUpdate,
   removeUpdate,

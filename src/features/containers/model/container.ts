@@ -5,9 +5,6 @@ import { isImageName } from '../../../model/text/image-name.ts';
 import { splitWords } from '../../../model/text/words.ts';
 import { type Limit, readLimits } from './limits.ts';
 
-/** The feature level from which nodes know the agent `container`. */
-export const CONTAINER_LEVEL = 12;
-
 /** `env.NAME` is a variable, `secret.NAME` the file `/run/secrets/NAME`. */
 export const variablePrefix = 'env.';
 export const secretPrefix = 'secret.';

@@ -1,8 +1,5 @@
 import type { ParameterProblem, Texts } from '../../../model/kinds/parameters.ts';
 
-/** The feature level from which nodes know the limits of containers. */
-export const LIMITS_LEVEL = 15;
-
 /** A limit that the kernel enforces for a container. */
 export interface Limit {
   /** Its parameter. */

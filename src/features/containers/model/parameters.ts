@@ -3,14 +3,8 @@ import {
   type KindParameter,
   publicCheck,
 } from '../../../model/kinds/parameters.ts';
-import {
-  CONTAINER_LEVEL,
-  finishWords,
-  pullPolicies,
-  secretPrefix,
-  variablePrefix,
-} from './container.ts';
-import { LIMITS_LEVEL } from './limits.ts';
+import { CONTAINER_LEVEL, LIMITS_LEVEL } from '../../../model/levels.ts';
+import { finishWords, pullPolicies, secretPrefix, variablePrefix } from './container.ts';
 
 /** The parameters of the agent `container`. `readContainer` reads their values. */
 export const containerParameters: readonly KindParameter[] = [

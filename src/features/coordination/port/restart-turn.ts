@@ -1,5 +1,5 @@
 import type { NodeId } from '../../../model/ids.ts';
-import { COORDINATION_CERTIFICATE_LEVEL } from '../../../runtime/pki/coordination-credentials.ts';
+import { COORDINATION_CERTIFICATE_LEVEL } from '../../../model/levels.ts';
 import { type CoordinationServer, serves } from '../model/coordination-status.ts';
 
 interface Server {

@@ -1,5 +1,5 @@
+import { COORDINATION_CERTIFICATE_LEVEL } from '../../../model/levels.ts';
 import {
-  COORDINATION_CERTIFICATE_LEVEL,
   coordinationCredentials,
   coordinationMark,
 } from '../../../runtime/pki/coordination-credentials.ts';

@@ -16,9 +16,6 @@ import type { CoordinationConfig } from '../model.ts';
 
 export type WantedServers = CoordinationServerList['wanted'];
 
-/** The feature level from which the log has the list of servers. */
-export const LIST_LEVEL = 11;
-
 /** A released node that still works after this time was not removed after all: it may serve again. */
 const RELEASED_MS = 600_000;
 

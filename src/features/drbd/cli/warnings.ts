@@ -1,9 +1,10 @@
 import { askLacks, withoutAnswer } from '../../../cli/apply/lacks-with.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { DRBD_LEVEL } from '../../../model/levels.ts';
 import type { Need } from '../../../model/readiness/needs.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { DRBD_LEVEL, drbdResources } from '../model/bans.ts';
+import { drbdResources } from '../model/bans.ts';
 
 /** One line for each DRBD resource whose handlers are missing on some nodes, or cannot work yet. */
 export async function drbdWarnings(

@@ -5,9 +5,6 @@ import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { DRBD_AGENT } from '../agent.ts';
 
-/** The feature level from which on the handlers of DRBD work. */
-export const DRBD_LEVEL = 12;
-
 /**
  * While a DRBD resource has been written without all its peers, only the nodes with the current data may be promoted
  * (ADR 93). That is an attribute of the cluster, so no configuration file changes it.

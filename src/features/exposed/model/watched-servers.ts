@@ -8,10 +8,11 @@ import {
   placedWith,
 } from '../../../model/health/health-checks.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { DECLARED_LEVEL } from '../../../model/levels.ts';
 import { readAddressPort } from '../../../model/network/address-port.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../../model/resources/resources.ts';
-import { DECLARED_LEVEL, type Place, PORTS_MAX } from '../model.ts';
+import { type Place, PORTS_MAX } from '../model.ts';
 
 /** A resource that is placed with floating addresses, and has no `health` that asks a port. */
 export interface WatchedServer {

@@ -1,10 +1,10 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { Floating } from '../../../model/health/health-checks.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { EXPOSED_LEVEL } from '../../../model/levels.ts';
 import { works } from '../../../model/status.ts';
 import { observersOf } from '../../health/node/targets.ts';
 import { type WatchedServer, watchedServers } from '../model/watched-servers.ts';
-import { EXPOSED_LEVEL } from '../model.ts';
 
 /** A watched server that runs together with floating addresses, and that no order is changing. */
 export interface Service {

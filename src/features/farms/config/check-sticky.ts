@@ -1,14 +1,13 @@
 import type { NewerValue } from '../../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
+import { STICKY_ADDRESS_LEVEL } from '../../../model/levels.ts';
 import { type FarmConfig, stickyPortOf } from '../model.ts';
-
-const ADDRESS_LEVEL = 16;
 
 export function stickyLevels(file: unknown): readonly NewerValue[] {
   return entriesOf(fieldOf(file, 'farms'))
     .filter(([, farm]) => fieldOf(farm, 'sticky') === 'address')
-    .map(([name]) => ({ path: ['farms', name, 'sticky'], level: ADDRESS_LEVEL }));
+    .map(([name]) => ({ path: ['farms', name, 'sticky'], level: STICKY_ADDRESS_LEVEL }));
 }
 
 export function checkSticky(farm: FarmConfig, place: Place): void {

@@ -1,11 +1,10 @@
 import type { NewerValue } from '../../../model/config-file/feature-config.ts';
 import { entriesOf, fieldOf } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
+import { UDP_LEVEL } from '../../../model/levels.ts';
 import { readAddressPort } from '../../../model/network/address-port.ts';
 import { isIpv4, isLoopback } from '../../../model/network/ip-address.ts';
 import { checkedPath, type FarmConfig, farmAddresses } from '../model.ts';
-
-const UDP_LEVEL = 12;
 
 export function udpLevels(file: unknown): readonly NewerValue[] {
   return entriesOf(fieldOf(file, 'farms'))

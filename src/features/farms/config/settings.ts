@@ -1,4 +1,5 @@
-import { CHECK_KEYS_LEVEL, listCheckSettings } from '../../../model/settings/health.ts';
+import { CHECK_KEYS_LEVEL } from '../../../model/levels.ts';
+import { listCheckSettings } from '../../../model/settings/health.ts';
 
 /** Settings of a load balancer farm: `farms:` in the file. */
 export const farmSettings = {

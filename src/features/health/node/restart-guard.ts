@@ -4,7 +4,7 @@ import { Guard } from '../../../core/scheduler/faults/guard.ts';
 import { consider } from '../../../core/scheduler/live/consider.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
-import { DISRUPTION_LEVEL } from '../../../model/standing/disruption.ts';
+import { DISRUPTION_LEVEL } from '../../../model/levels.ts';
 import { refusalText } from '../../../model/standing/harm.ts';
 
 /** Asks the guard before a server is stopped that may still serve some clients. An answer takes a plan, so it is kept. */

@@ -1,7 +1,6 @@
 import { isBehind, isInterrupted, isSilent, type NodeContext } from '../../../core/node/context.ts';
 import { type HealthCheck, questionOf } from '../../../model/health/health-checks.ts';
 import {
-  CLOSED_LEVEL,
   currentSightings,
   type HealthNews,
   healthOf,
@@ -10,6 +9,7 @@ import {
   mustBeOpen,
   standbyPortOf,
 } from '../../../model/health/health-status.ts';
+import { CLOSED_PORTS_LEVEL } from '../../../model/levels.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, STRAIN_FACTOR } from './check-series.ts';
 import type { Placement, Target } from './targets.ts';
@@ -116,7 +116,7 @@ function targetOf(
   if (
     check.runs !== 'warm' ||
     !check.isRemote ||
-    state.level < CLOSED_LEVEL ||
+    state.level < CLOSED_PORTS_LEVEL ||
     isInterrupted(context)
   )
     return undefined;

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { gateOf } from '../../../model/lease/gate-number.ts';
+import { NOTIFY_RELOAD_LEVEL } from '../../../model/levels.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
@@ -26,9 +27,6 @@ const STOP_SHARE = 0.6;
 
 /** After a look at the network devices has failed. */
 const RETRY_MS = 1000;
-
-/** From this level on, every version that a node may return to can reload the scripts. */
-const RELOAD_LEVEL = 21;
 
 interface Followed {
   /** The start or the last reload, which has the scripts. */
@@ -246,5 +244,7 @@ function withReloadable(
   answer: OperationResult,
 ): OperationResult {
   const isRecurring = action === 'monitor' && meta.interval !== '0';
-  return level < RELOAD_LEVEL || isRecurring ? answer : { ...answer, reloadable: scriptNames };
+  return level < NOTIFY_RELOAD_LEVEL || isRecurring
+    ? answer
+    : { ...answer, reloadable: scriptNames };
 }

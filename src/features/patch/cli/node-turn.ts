@@ -8,15 +8,8 @@ import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { SOFT_STANDBY_LEVEL } from '../../../model/settings/nodes.ts';
-import {
-  type Baseline,
-  PATCH_WARNINGS_LEVEL,
-  type Patch,
-  type PatchStop,
-  stepTexts,
-  workingNode,
-} from '../model.ts';
+import { PATCH_WARNINGS_LEVEL, SOFT_STANDBY_LEVEL } from '../../../model/levels.ts';
+import { type Baseline, type Patch, type PatchStop, stepTexts, workingNode } from '../model.ts';
 import type { StepReport } from '../state.ts';
 import { updateHost } from './host-update.ts';
 import { newestPatch, PATCH_POLL_MS, patiently } from './patch-client.ts';

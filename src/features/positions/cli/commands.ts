@@ -6,9 +6,10 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
+import { POSITIONS_LEVEL } from '../../../model/levels.ts';
 import { spanText } from '../../../model/text/duration.ts';
 import { safeText } from '../../../screen/safe-text.ts';
-import { POSITION_MAX_BYTES, POSITIONS_LEVEL, type Position, valueFault } from '../model.ts';
+import { POSITION_MAX_BYTES, type Position, valueFault } from '../model.ts';
 import { checkName, ownRun, runInEnvironment } from './own-run.ts';
 
 /** Another save of the same run may come between the read and the write. */

@@ -1,8 +1,6 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type ResourceId, resourceId } from '../../../model/ids.ts';
 
-export const DATABASE_LEVEL = 28;
-
 declare module '../../../model/config.ts' {
   interface ClusterConfig {
     /** The resources with `agent: postgresql`. */

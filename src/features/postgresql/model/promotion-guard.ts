@@ -1,12 +1,10 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { PROMOTION_GUARD_LEVEL } from '../../../model/levels.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { type Commits, commitsOf } from './commits.ts';
 import { isPgsql } from './pgsql-agent.ts';
-
-/** From this feature level on, every primary records which replica has caught up. */
-export const GUARD_LEVEL = 28;
 
 /** A database with synchronous replication, which promises that a failover loses no confirmed commit. */
 export interface GuardedDatabase extends Commits {
@@ -21,7 +19,7 @@ export function guardedDatabases(
   config: Pick<ClusterConfig, 'resources' | 'nodes'>,
   facts: Pick<ClusterStatus, 'members' | 'kept' | 'disarmed' | 'instances' | 'level'>,
 ): readonly GuardedDatabase[] {
-  if ((facts.level ?? 1) < GUARD_LEVEL) return [];
+  if ((facts.level ?? 1) < PROMOTION_GUARD_LEVEL) return [];
   return allPrimitives(config).flatMap(({ id: resource, agent, parameters }) => {
     if (parameters.rep_mode !== 'sync' || !isPgsql(agent)) return [];
     const commits = commitsOf(config, facts, resource);

@@ -4,10 +4,10 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { SECRET_BYTES_LEVEL, SECRETS_LEVEL, UPDATE_LEVEL } from '../../../model/levels.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { passwordOf } from '../../../model/security/password-of.ts';
-import { UPDATE_LEVEL } from '../../../model/updates/update-rules.ts';
-import { SECRET_BYTES_LEVEL, SECRETS_LEVEL, type Secret, VALUE_MAX_BYTES } from '../model.ts';
+import { type Secret, VALUE_MAX_BYTES } from '../model.ts';
 import { readSecrets } from './secret-views.ts';
 
 const SPREAD_MS = 30_000;

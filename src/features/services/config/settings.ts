@@ -1,8 +1,5 @@
-import {
-  CHECK_LINE_LEVEL,
-  healthSettings,
-  listCheckSettings,
-} from '../../../model/settings/health.ts';
+import { CHECK_LINE_LEVEL } from '../../../model/levels.ts';
+import { healthSettings, listCheckSettings } from '../../../model/settings/health.ts';
 
 const since = CHECK_LINE_LEVEL;
 

@@ -1,12 +1,6 @@
 import type { NodeId } from '../../../model/ids.ts';
 import type { ServiceStatus, ServiceWeights } from './catalog.ts';
 
-/** From this feature level on, programs can join a service of the configuration only if it says so. */
-export const CLOSED_LEVEL = 11;
-
-/** From this feature level on, registrations have `thresholds` and `tagOverride`, and closed names are closed in any case. */
-export const DETAILS_LEVEL = 12;
-
 /** An instance of a service that a program has registered on its node. */
 export interface Registration {
   readonly node: NodeId;

@@ -1,6 +1,6 @@
+import { CLOSED_SERVICES_LEVEL, DETAILS_LEVEL } from '../../../model/levels.ts';
 import type { SectionEntry } from '../../../sections/section.ts';
 import { isSameName } from '../model/catalog.ts';
-import { CLOSED_LEVEL, DETAILS_LEVEL } from '../model/registration.ts';
 import type { ServiceConfig } from '../model.ts';
 import { addItem, type ServicesState } from './services-state.ts';
 
@@ -30,7 +30,8 @@ export function closedText(
   const service = config?.services?.find((item) =>
     level < DETAILS_LEVEL ? item.name === name : isSameName(item.name, name),
   );
-  if (level < CLOSED_LEVEL || service === undefined || service.open === true) return undefined;
+  if (level < CLOSED_SERVICES_LEVEL || service === undefined || service.open === true)
+    return undefined;
   if (isKeptOpen(state, service)) return undefined;
   return `the service ${name} is declared in the configuration, so programs cannot register instances of it: use another name, or give it \`open: true\` there`;
 }
@@ -38,7 +39,7 @@ export function closedText(
 /** Call it before a registration of a service may end: the service stays open while its programs restart. */
 export function noteJoined(state: ServicesState, name: string, { config, level }: Entry): void {
   const service = config?.services?.find((item) => item.name === name);
-  if (level < CLOSED_LEVEL || service === undefined || !isKeptOpen(state, service)) return;
+  if (level < CLOSED_SERVICES_LEVEL || service === undefined || !isKeptOpen(state, service)) return;
   addItem(state, { kind: 'joined', service: name });
 }
 

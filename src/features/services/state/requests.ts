@@ -1,10 +1,10 @@
 import { integerIn, textLike } from '../../../model/arguments/readers.ts';
+import { DETAILS_LEVEL } from '../../../model/levels.ts';
 import {
   readRequest,
   type SectionRequest,
   writeRequest,
 } from '../../../sections/section-request.ts';
-import { DETAILS_LEVEL } from '../model/registration.ts';
 import type { ServicesCommand } from './apply-services.ts';
 import {
   checksOf,

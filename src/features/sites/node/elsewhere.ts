@@ -1,10 +1,8 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
+import { ELSEWHERE_LEVEL } from '../../../model/levels.ts';
 import type { TicketElsewhere } from '../../../model/status.ts';
 import { holderOf } from '../model/records.ts';
 import { sites } from '../state.ts';
-
-/** The feature level from which on the scheduler knows why the site does not have a shared ticket. */
-const ELSEWHERE_LEVEL = 13;
 
 export interface ElsewhereNote {
   readonly ticket: string;

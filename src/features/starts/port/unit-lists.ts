@@ -5,7 +5,7 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { isInMaintenance } from '../../../model/lease/outside.ts';
-import { BY_HAND_LEVEL } from '../../../model/resources/by-hand.ts';
+import { BY_HAND_LEVEL } from '../../../model/levels.ts';
 import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';

@@ -1,6 +1,7 @@
+import { CRON_LEVEL } from '../../../model/levels.ts';
 import { FEATURE_LEVEL } from '../../../model/version.ts';
 import { nextOfInterval, parseSchedule } from '../model/task-schedule.ts';
-import { CRON_LEVEL, type DueAnswer, type DueQuestion } from '../model.ts';
+import type { DueAnswer, DueQuestion } from '../model.ts';
 import { Pattern } from './pattern.ts';
 import { clockOf } from './zone-clock.ts';
 

@@ -1,5 +1,5 @@
 import { unreachable } from '../../../base/assert.ts';
-import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/command.ts';
+import { AGREED_CLOCK_LEVEL, CLOCK_SET_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import { spanText } from '../../../model/text/duration.ts';
 import type { SectionEntry } from '../../../sections/section.ts';

@@ -1,13 +1,13 @@
 import { addMs, earliest, type Instant } from '../../../base/instant.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { CRON_LEVEL } from '../../../model/levels.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import type { LeaderAround, SectionEffect, SectionLeader } from '../../../sections/section.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';
 import { forgetRemoved } from '../model/forget-removed.ts';
 import { taskProtocol } from '../model/protocol.ts';
 import {
-  CRON_LEVEL,
   type DueAnswer,
   type DueQuestion,
   pauseLeftMs,

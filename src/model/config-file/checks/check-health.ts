@@ -8,8 +8,8 @@ import {
   readHealthForm,
   readStatuses,
 } from '../../health/health-form.ts';
+import { CHECK_LINE_LEVEL } from '../../levels.ts';
 import { SECRET_MASK } from '../../security/mask-secrets.ts';
-import { CHECK_LINE_LEVEL } from '../../settings/health.ts';
 import type { NewerValue } from '../feature-config.ts';
 import { entriesOf, fieldOf, isRecord } from '../fields.ts';
 import type { Place } from '../findings.ts';

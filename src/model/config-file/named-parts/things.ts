@@ -4,9 +4,6 @@ import { entriesOf, fieldOf } from '../fields.ts';
 import type { Path } from '../findings.ts';
 import { ruleIdOf } from '../rules/read-rules.ts';
 
-/** The feature level from which every node can read `parts:`. */
-export const PARTS_LEVEL = 15;
-
 /** Sections of the file in which every name is a thing of its own, each with the word for one of them. */
 export const namedSections: readonly (readonly [section: string, kind: string])[] = [
   ['resources', 'resource'],

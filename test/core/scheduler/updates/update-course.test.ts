@@ -9,8 +9,8 @@ import type { Command } from '../../../../src/model/command.ts';
 import type { ClusterConfig } from '../../../../src/model/config.ts';
 import { readConfig } from '../../../../src/model/config-file/read-config.ts';
 import { linkId, nodeId, resourceId } from '../../../../src/model/ids.ts';
+import { UPDATE_LEVEL } from '../../../../src/model/levels.ts';
 import { NOT_RUNNING } from '../../../../src/model/status.ts';
-import { UPDATE_LEVEL } from '../../../../src/model/updates/update-rules.ts';
 
 const nodes = ['alpha', 'bravo', 'charlie', 'delta'].map(nodeId);
 const STEP_MS = 250;

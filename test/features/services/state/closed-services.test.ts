@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { CLOSED_LEVEL } from '../../../../src/features/services/model/registration.ts';
 import { services } from '../../../../src/features/services/state.ts';
+import { CLOSED_SERVICES_LEVEL } from '../../../../src/model/levels.ts';
 import { configOf } from '../../../cli/support/status-fixture.ts';
 import { ServicesWorld } from './services-world.ts';
 
@@ -18,11 +18,11 @@ function upgraded(world: ServicesWorld): ServicesWorld {
       addresses,
       selfStopMs: 500,
       version: '2',
-      level: CLOSED_LEVEL,
+      level: CLOSED_SERVICES_LEVEL,
     });
   }
-  world.apply({ kind: 'raise-level', level: CLOSED_LEVEL, by: 'ann' });
-  expect(world.state.level).toBe(CLOSED_LEVEL);
+  world.apply({ kind: 'raise-level', level: CLOSED_SERVICES_LEVEL, by: 'ann' });
+  expect(world.state.level).toBe(CLOSED_SERVICES_LEVEL);
   return world;
 }
 

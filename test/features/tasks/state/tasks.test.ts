@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { CRON_LEVEL } from '../../../../src/features/tasks/model.ts';
 import { nodeId, resourceId } from '../../../../src/model/ids.ts';
+import { CRON_LEVEL } from '../../../../src/model/levels.ts';
 import { member } from '../../../cli/support/status-fixture.ts';
 import { TaskCluster } from './task-cluster.ts';
 
