@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { sortedEntries, sortedTexts } from '../../base/order.ts';
+import { sortedBy, sortedEntries, sortedTexts } from '../../base/order.ts';
 import {
   type ClusterSecrets,
   type Command,
@@ -34,6 +34,7 @@ import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
 import { tokens } from '../../sections/tokens/tokens.ts';
 import { markBehind } from './behind.ts';
+import { ChangeJournal, type Changes } from './change-journal.ts';
 import { cleanup, refresh } from './cleanup.ts';
 import { clockSet } from './clock-set.ts';
 import { degraded } from './complaints.ts';
@@ -51,7 +52,7 @@ import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { noteHazards } from './hazards.ts';
 import { health } from './health.ts';
-import { instanceKey } from './instance-key.ts';
+import { instanceKey, keyOf } from './instance-key.ts';
 import { finished, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
 import { lowerLevel } from './lower-level.ts';
@@ -128,6 +129,7 @@ export class ClusterState {
   #facts: ClusterStatus | undefined;
   #runs: readonly RunRecord[] | undefined;
   #changed = 0;
+  readonly #journal = new ChangeJournal();
 
   constructor() {
     this.#state = emptyState();
@@ -144,6 +146,27 @@ export class ClusterState {
    */
   get changed(): number {
     return this.#changed;
+  }
+
+  /** For `ChangedResources`. `changed`: its value at an earlier call. */
+  changesAfter(changed: number | undefined): Changes {
+    return this.#journal.between(changed, this.#changed, this.#state);
+  }
+
+  /** The rows of one primitive on all nodes, in the order of `facts`. */
+  rowsOf(primitive: ResourceId): Pick<ClusterStatus, 'instances' | 'orders'> {
+    const { instances, orders } = this.#state;
+    return { instances: sortedBy(instances.of(primitive), keyOf), orders: orders.of(primitive) };
+  }
+
+  ordersFor(instance: InstanceId, node: NodeId): readonly Order[] {
+    return this.#state.orders
+      .of(primitiveOf(instance))
+      .filter((it) => it.instance === instance && it.node === node);
+  }
+
+  get instanceCount(): number {
+    return this.#state.instances.size;
   }
 
   get sections(): SectionStates {
@@ -500,6 +523,7 @@ export class ClusterState {
       const outcome = state.sections.apply(command, entryOf(state));
       followDoubts(state);
       if (state.updates !== updates) [this.#changed, this.#facts] = [index, undefined];
+      if (this.#changed === index) this.#journal.touchAll();
       return outcome;
     }
     const objection = objectionAtEntry(this, command);

@@ -1,20 +1,15 @@
 import { compareText, sortedEntries } from '../../base/order.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { InstanceStatus } from '../../model/status.ts';
+import { RowTable } from './row-table.ts';
 
 /** The instances by `instance@node`. A node asks for its own ones after each change, so these are kept apart. */
-export class InstanceTable extends Map<string, InstanceStatus> {
+export class InstanceTable extends RowTable<string, InstanceStatus> {
   #own: { readonly node: NodeId; readonly instances: Map<string, InstanceStatus> } | undefined;
   #sortedOwn: readonly InstanceStatus[] | undefined;
   /** The keys in their order, followed by those that were added since. Undefined after a deletion. */
   #keys: { readonly all: string[]; isSorted: boolean } | undefined;
   readonly #resumable = new Map<string, InstanceStatus>();
-
-  static from(entries: readonly (readonly [string, InstanceStatus])[]): InstanceTable {
-    const table = new InstanceTable();
-    for (const [key, status] of entries) table.set(key, status);
-    return table;
-  }
 
   /** All, sorted by their keys. A list that is nearly sorted takes one pass. */
   sorted(): readonly InstanceStatus[] {

@@ -4,7 +4,6 @@ import type { NodeId } from '../../model/ids.ts';
 import type { StateImage } from '../../model/saved-state.ts';
 import type { ClusterStatus, InstanceStatus } from '../../model/status.ts';
 import { instanceKey } from './instance-key.ts';
-import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import { RunTable, type SavedRuns } from './runs/run-table.ts';
 import type { SavedSection } from './section-states.ts';
@@ -73,10 +72,10 @@ export function stateOf(data: StateData): State {
     ...rest,
     members: MemberTable.from(data.members),
     leaving: new Set(data.leaving),
-    instances: InstanceTable.from(data.instances.map(withKey)),
+    instances: empty.instances.fill(data.instances.map(withKey)),
     runs: new RunTable(data),
     probedOnly: new Set(),
-    orders: new Map(data.orders.map((order) => [order.id, order])),
+    orders: empty.orders.fill(data.orders.map((order) => [order.id, order])),
   };
 }
 

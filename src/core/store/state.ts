@@ -15,6 +15,7 @@ import type { Failure, HaltStatus, Interrupted, Order, ShutdownLock } from '../.
 import { InstanceTable } from './instance-table.ts';
 import { MemberTable } from './member-table.ts';
 import type { KeptRevision } from './revisions.ts';
+import { RowTable } from './row-table.ts';
 import { RunTable } from './runs/run-table.ts';
 import { SectionStates } from './section-states.ts';
 import type { StoredUpdate } from './updates/stored-update.ts';
@@ -44,7 +45,7 @@ export interface State {
   /** The keys of the definitions that only a probe has brought. For screens only, so not in snapshots. */
   readonly probedOnly: Set<string>;
   /** The orders by id, oldest first. */
-  readonly orders: Map<number, Order>;
+  readonly orders: RowTable<number, Order>;
   failures: readonly Failure[];
   locks: readonly ShutdownLock[];
   interrupted: readonly Interrupted[];
@@ -95,7 +96,7 @@ export function emptyState(): State {
     instances: new InstanceTable(),
     runs: new RunTable(),
     probedOnly: new Set(),
-    orders: new Map(),
+    orders: new RowTable(),
     failures: [],
     locks: [],
     interrupted: [],

@@ -3,7 +3,7 @@ import type { PrimitiveConfig } from '../../../model/config.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { concernedBy } from '../../../model/runs/rivals.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
-import { keyOf } from '../instance-key.ts';
+import { fromInstanceKey, keyOf } from '../instance-key.ts';
 
 /** The table in a snapshot. Empty lists are left out, so that a state below `RUNS_LEVEL` has its former text. */
 export interface SavedRuns {
@@ -31,6 +31,8 @@ export class RunTable {
   #list: readonly RunRecord[] | undefined;
   /** Added primitives that have neither had a run, nor a probe on each node. */
   readonly newcomers: Set<ResourceId> = new Set();
+  /** As in `RowTable`. */
+  readonly touched: Set<ResourceId> = new Set();
 
   constructor(saved: SavedRuns = { definitions: [] }) {
     this.#definitions = new Map(saved.definitions);
@@ -105,7 +107,12 @@ export class RunTable {
     this.newcomers.clear();
   }
 
+  #touch(key: string): void {
+    this.touched.add(primitiveOf(fromInstanceKey(key).instance));
+  }
+
   #remove(key: string): void {
+    this.#touch(key);
     const run = this.#runs.get(key);
     this.#ended.delete(key);
     if (run === undefined) return;
@@ -123,11 +130,13 @@ export class RunTable {
   }
 
   define(key: string, definition: PrimitiveConfig | undefined): void {
+    this.#touch(key);
     if (definition !== undefined) this.#definitions.set(key, definition);
   }
 
   /** Drops a definition, unless it is that of a run. */
   dropUnused(key: string): void {
+    this.#touch(key);
     if ((this.last(key)?.custody ?? 'foreign') === 'foreign') this.#definitions.delete(key);
   }
 }
