@@ -66,6 +66,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   tasks: async () => (await import('./tasks.ts')).tasks,
   sites: async () => (await import('./sites.ts')).sites,
   nodes: async () => (await import('./nodes.ts')).manyNodes,
+  many: async () => (await import('./many.ts')).many,
   tickets: async () => (await import('./tickets.ts')).tickets,
   simulator: async () => (await import('./simulator.ts')).simulator,
 };
@@ -81,6 +82,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   handover: machinePackages,
   peers: machinePackages,
   postgresql: machinePackages,
+  many: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],
   containers: [...demoPackages, ...containerPackages],
@@ -96,6 +98,13 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   scheduler: [],
   nodes: [],
   simulator: [],
+};
+
+/** Where a bench has defaults of its own. */
+const defaultsOf: Readonly<Record<string, Partial<Pick<BenchOptions, 'runs' | 'minutes' | 'seconds'>>>> = {
+  hiccups: { runs: 1 },
+  ageing: { minutes: 120 },
+  many: { runs: 3, minutes: 2, seconds: 10 },
 };
 
 /** Those that run a web server by the agents that are asked for. */
@@ -116,6 +125,7 @@ names: ${Object.keys(benches).join(', ')}
 agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
 --set-up NAME,NAME and --event NAME[:SECONDS],NAME: for hiccups
 --set-up holdfast,patroni and --event switchover,kill,replica,power-off,power-off-no-patience: for postgresql
+--set-up floor,plain,health, --event apply,idle,hiccup,standby,power-off,boot, --count N,N and --journals DIR: for many
 --profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 
@@ -130,7 +140,7 @@ function parsed() {
       json: { type: 'boolean', default: false },
       runs: { type: 'string' },
       minutes: { type: 'string' },
-      seconds: { type: 'string', default: '60' },
+      seconds: { type: 'string' },
       after: { type: 'string' },
       floor: { type: 'boolean', default: false },
       perf: { type: 'boolean', default: false },
@@ -139,6 +149,8 @@ function parsed() {
       only: { type: 'string' },
       agent: { type: 'string' },
       'set-up': { type: 'string' },
+      count: { type: 'string', default: '1,10,100,300' },
+      journals: { type: 'string' },
       event: { type: 'string' },
     },
   });
@@ -162,9 +174,10 @@ async function main(): Promise<number> {
   const { values, positionals } = asked;
   const name = positionals[0] ?? '';
   const bench = benches[name];
-  const runs = Number(values.runs ?? (name === 'hiccups' ? 1 : 5));
-  const minutes = Number(values.minutes ?? (name === 'ageing' ? 120 : 10));
-  const seconds = Number(values.seconds);
+  const lengths = { runs: 5, minutes: 10, seconds: 60, ...defaultsOf[name], ...values };
+  const runs = Number(lengths.runs);
+  const minutes = Number(lengths.minutes);
+  const seconds = Number(lengths.seconds);
   const agents = agentsOf(name, values.agent ?? (values.machines ? 'systemd:nginx' : undefined));
   const after = values.after?.split(',').map(Number) ?? [];
   const areNumbers = runs >= 1 && minutes > 0 && seconds > 0 && after.every((it) => it >= 0);
@@ -178,11 +191,12 @@ async function main(): Promise<number> {
     ...(needsMachines ? machinePackages : []),
   ];
   if ((await prepareAsRoot({ packages, say: progress })).length > 0) return exitUnavailable;
-  const { json, profile, floor, perf } = values;
+  const { json, profile, floor, perf, journals } = values;
+  const counts = values.count.split(',').map(Number);
   const only = values.only?.split(',') ?? [];
   const [setUps, events] = [values['set-up']?.split(',') ?? [], values.event?.split(',') ?? []];
   const options = { runs, minutes, seconds, after, floor, perf, agents, only, setUps, events };
-  return await measure(await bench(), { ...options, ...profilesOf(profile) }, json);
+  return await measure(await bench(), { ...options, counts, journals, ...profilesOf(profile) }, json);
 }
 
 function profilesOf(asked: string | undefined): Pick<BenchOptions, 'profiles' | 'pairProfiles'> {

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { LabUsageError } from '../lab/lab-error.ts';
 import type { Measurement } from './measurement.ts';
 
 export type Profile = 'default' | 'fast';
@@ -32,9 +33,13 @@ export interface BenchOptions {
   readonly perf: boolean;
   /** Only scenarios whose metric contains one of these texts; all, where there is none. */
   readonly only: readonly string[];
-  /** The set-ups and the events of `hiccups` and `postgresql`; all, where there is none. */
+  /** The set-ups and the events of `hiccups`, `many` and `postgresql`; all, where there is none. */
   readonly setUps: readonly string[];
   readonly events: readonly string[];
+  /** The numbers of services of `many`. */
+  readonly counts: readonly number[];
+  /** The directory in which `many` keeps the journal of each trial. */
+  readonly journals: string | undefined;
   /** For people: what is under way. */
   readonly progress: (text: string) => void;
   /** Called for each figure as soon as it is known. */
@@ -43,6 +48,13 @@ export interface BenchOptions {
 
 export function isWanted(metric: string, { only }: BenchOptions): boolean {
   return only.length === 0 || only.some((text) => metric.includes(text));
+}
+
+/** The names that are asked for, or all. Throws LabUsageError for an unknown one. */
+export function chosen(asked: readonly string[], known: readonly string[]): readonly string[] {
+  const unknown = asked.find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new LabUsageError(`${unknown}: want ${known.join(', ')}`);
+  return asked.length > 0 ? asked : known;
 }
 
 /** Measures at each time of `after`, counted from now. Processes need less time once their code is compiled. */

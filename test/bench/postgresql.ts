@@ -1,9 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { LabUsageError } from '../lab/lab-error.ts';
 import { type Roles, withDatabase } from '../machines/database/database.ts';
 import { bootLab, killPostmaster, version } from '../machines/database/servers.ts';
 import { measurement } from './measurement.ts';
-import type { BenchOptions } from './options.ts';
+import { type BenchOptions, chosen } from './options.ts';
 import type { Manager } from './postgresql/manager.ts';
 import { withPatroni } from './postgresql/patroni.ts';
 
@@ -75,12 +74,6 @@ export async function postgresql(options: BenchOptions): Promise<void> {
         if (!event.keys) await measure('patroni', manager, event, options);
     });
   }
-}
-
-function chosen(asked: readonly string[], known: readonly string[]): readonly string[] {
-  const unknown = asked.find((name) => !known.includes(name));
-  if (unknown !== undefined) throw new LabUsageError(`${unknown}: want ${known.join(', ')}`);
-  return asked.length > 0 ? asked : known;
 }
 
 async function measure(

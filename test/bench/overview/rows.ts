@@ -42,6 +42,11 @@ const idle = (what: string, figure: string): Row => ({
   what,
   metric: `${figure} of a node (default, systemd:nginx, after 30 s)`,
 });
+const many = (what: string, figure: string): Row => ({
+  what,
+  metric: `plain 100, ${figure}`,
+  beside: { '`ip` and `systemctl` alone': `floor 100, ${figure}` },
+});
 
 export const steps: readonly Step[] = [
   {
@@ -69,6 +74,14 @@ export const steps: readonly Step[] = [
         beside: { 'systemd alone': nginx('resource killed, systemd alone') },
       },
       { what: 'the agent is killed', metric: nginx('agent killed') },
+    ],
+  },
+  {
+    title: '100 services on three nodes',
+    argv: words('many --count 100 --set-up floor,plain --event apply,power-off'),
+    rows: [
+      many('apply, until all answer', 'apply: last answer'),
+      many('power-off of the leader with a third of them', 'power-off: last answer'),
     ],
   },
   {
