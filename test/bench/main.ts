@@ -101,7 +101,9 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
 };
 
 /** Where a bench has defaults of its own. */
-const defaultsOf: Readonly<Record<string, Partial<Pick<BenchOptions, 'runs' | 'minutes' | 'seconds'>>>> = {
+const defaultsOf: Readonly<
+  Record<string, Partial<Pick<BenchOptions, 'runs' | 'minutes' | 'seconds'>>>
+> = {
   hiccups: { runs: 1 },
   ageing: { minutes: 120 },
   many: { runs: 3, minutes: 2, seconds: 10 },
@@ -196,7 +198,11 @@ async function main(): Promise<number> {
   const only = values.only?.split(',') ?? [];
   const [setUps, events] = [values['set-up']?.split(',') ?? [], values.event?.split(',') ?? []];
   const options = { runs, minutes, seconds, after, floor, perf, agents, only, setUps, events };
-  return await measure(await bench(), { ...options, counts, journals, ...profilesOf(profile) }, json);
+  return await measure(
+    await bench(),
+    { ...options, counts, journals, ...profilesOf(profile) },
+    json,
+  );
 }
 
 function profilesOf(asked: string | undefined): Pick<BenchOptions, 'profiles' | 'pairProfiles'> {

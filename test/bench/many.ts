@@ -15,18 +15,27 @@ import { type BenchOptions, chosen } from './options.ts';
 import { figure } from './table.ts';
 
 /** Those that leave the services evenly spread come first: that saves applies. */
-const events: Readonly<Record<string, (trials: Trials, options: BenchOptions) => Promise<Result>>> = {
-  apply: (trials) => trials.apply(),
-  idle: (trials, { after, seconds }) => trials.idle(after[0] ?? 5, seconds),
-  hiccup: (trials) => trials.hiccup(),
-  standby: (trials) => trials.standby(),
-  'power-off': (trials) => trials.powerOff(),
-  boot: (trials) => trials.boot(),
-};
-const onlyOfHoldfast: readonly Figure[] = ['elections', 'failures', 'lines printed', 'memory of the largest node'];
+const events: Readonly<Record<string, (trials: Trials, options: BenchOptions) => Promise<Result>>> =
+  {
+    apply: (trials) => trials.apply(),
+    idle: (trials, { after, seconds }) => trials.idle(after[0] ?? 5, seconds),
+    hiccup: (trials) => trials.hiccup(),
+    standby: (trials) => trials.standby(),
+    'power-off': (trials) => trials.powerOff(),
+    boot: (trials) => trials.boot(),
+  };
+const onlyOfHoldfast: readonly Figure[] = [
+  'elections',
+  'failures',
+  'lines printed',
+  'memory of the largest node',
+];
 
 /** The samples of each metric. */
-type Series = Map<string, { readonly unit: string; readonly target: Target | undefined; readonly samples: number[] }>;
+type Series = Map<
+  string,
+  { readonly unit: string; readonly target: Target | undefined; readonly samples: number[] }
+>;
 
 /** Many small services on three booted machines, with holdfast and with the least that `ip` and `systemctl` need. */
 export async function many(asked: BenchOptions): Promise<void> {
@@ -85,13 +94,19 @@ async function installCluster(lab: Lab): Promise<void> {
 }
 
 async function measure(
-  { trials, setUp, count }: { readonly trials: Trials; readonly setUp: SetUp; readonly count: number },
+  {
+    trials,
+    setUp,
+    count,
+  }: { readonly trials: Trials; readonly setUp: SetUp; readonly count: number },
   series: Series,
   options: BenchOptions,
 ): Promise<void> {
   const { runs, progress, journals } = options;
   const wanted = Object.entries(events).filter(([event]) => options.events.includes(event));
-  const names = (Object.keys(units) as Figure[]).filter((it) => setUp !== 'floor' || !onlyOfHoldfast.includes(it));
+  const names = (Object.keys(units) as Figure[]).filter(
+    (it) => setUp !== 'floor' || !onlyOfHoldfast.includes(it),
+  );
   for (let run = 1; run <= runs; run += 1) {
     for (const [event, trial] of wanted) {
       const { figures, journal } = await trial(trials, options);
@@ -101,7 +116,11 @@ async function measure(
         if (value === undefined) return [];
         const metric = `${title}: ${name}`;
         const samples = [...(series.get(metric)?.samples ?? []), value];
-        series.set(metric, { unit: units[name], target: targetOf(setUp, count, event, name), samples });
+        series.set(metric, {
+          unit: units[name],
+          target: targetOf(setUp, count, event, name),
+          samples,
+        });
         return `${name} ${figure(value)} ${units[name]}`.trimEnd();
       });
       progress(`${title} ${run}/${runs}: ${texts.join(', ')}`);
@@ -126,6 +145,12 @@ function reportAll(series: Series, { report }: BenchOptions): void {
     const base = all.find((it) => it.metric === metric.replace('300', '100'));
     if (base === undefined) continue;
     const title = { name: 'many', metric: `${metric} against 100`, unit: 'times' };
-    report(measurement(title, [median / base.median], metric.startsWith('floor') ? undefined : growthTarget));
+    report(
+      measurement(
+        title,
+        [median / base.median],
+        metric.startsWith('floor') ? undefined : growthTarget,
+      ),
+    );
   }
 }

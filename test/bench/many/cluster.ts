@@ -22,7 +22,12 @@ export function clusterManager(
 ): Manager {
   const running = (): readonly Host[] => lab.hosts.filter(({ state }) => state === 'on');
   const status = async (): Promise<StatusReport> =>
-    (await askAgent<{ readonly status: StatusReport }>(lab.host(running()[0]?.name ?? ''), 'status')).status;
+    (
+      await askAgent<{ readonly status: StatusReport }>(
+        lab.host(running()[0]?.name ?? ''),
+        'status',
+      )
+    ).status;
   const apply = async (wanted: readonly Service[]): Promise<string> => {
     const script = `cat >/srv/cluster.yaml; holdfast apply -f /srv/cluster.yaml --yes --wait=${Math.ceil(limitMs / 1000)}s 2>&1`;
     const options = { input: configOf(wanted, hasHealth), timeoutMs: limitMs + 30_000 };
@@ -45,7 +50,7 @@ export function clusterManager(
     online: async (host) => void (await holdfast(host, 'node', 'online', host.name)),
     recover: () => Promise.resolve(),
     settled,
- watchEvents,
+    watchEvents,
     async steady(leader) {
       const steadyAtMs = Math.max(...(await Promise.all(lab.hosts.map(startOf)))) + STEADY_AFTER_MS;
       const leads = async (): Promise<boolean> => {

@@ -6,9 +6,9 @@ import { askAgent } from './agent-socket.ts';
 const POLL_MS = 1000;
 
 export interface SeenEvents {
- readonly events: readonly ClusterEvent[];
- /** How many the cluster dropped before they were read. */
- readonly missed: number;
+  readonly events: readonly ClusterEvent[];
+  /** How many the cluster dropped before they were read. */
+  readonly missed: number;
 }
 
 /** Ends the watch. */
@@ -20,7 +20,7 @@ export async function watchEvents(host: Host): Promise<EventWatch> {
   const newest = (): number => all.at(-1)?.number ?? 0;
   const read = async (): Promise<void> => {
     const path = `events?after=${newest()}&limit=${EVENTS_KEPT}`;
- const { events } = await askAgent<{ readonly events: readonly ClusterEvent[] }>(host, path);
+    const { events } = await askAgent<{ readonly events: readonly ClusterEvent[] }>(host, path);
     all.push(...events.filter(({ number }) => number > newest()));
   };
   await read();
@@ -30,6 +30,6 @@ export async function watchEvents(host: Host): Promise<EventWatch> {
     clearInterval(timer);
     await read();
     const events = all.filter(({ number }) => number > known);
- return { events, missed: newest() - known - events.length };
+    return { events, missed: newest() - known - events.length };
   };
 }

@@ -17,7 +17,7 @@ export function floorManager(lab: Lab, services: readonly Service[]): Manager {
         await host.execOrThrow(['ip', '-batch', '-'], { input: lines.join('') });
         await Promise.all([
           host.execOrThrow(['systemctl', 'start', ...own.map(({ name }) => name)]),
-runOrThrow(forget.argv, { env: forget.env }),
+          runOrThrow(forget.argv, { env: forget.env }),
         ]);
       }),
     );

@@ -16,6 +16,5 @@ export async function journalSince(lab: Lab, sinceMs: number): Promise<readonly 
   const argv = ['journalctl', '--quiet', '--output=short-unix', `--since=@${sinceMs / 1000}`];
   const hosts = lab.hosts.filter(({ state }) => state === 'on');
   const texts = await Promise.all(hosts.map((host) => host.execOrThrow(argv)));
-  return texts
-    .flatMap((text) => text.match(/^\d.*/gm) ?? []);
+  return texts.flatMap((text) => text.match(/^\d.*/gm) ?? []);
 }

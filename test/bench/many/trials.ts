@@ -83,7 +83,8 @@ export class Trials {
   async hiccup(): Promise<Result> {
     const { lab } = this.#stage;
     await this.#spread();
-    const before = (): Promise<void> => lab.partition([...lab.plan.hosts, 'client'].map((name) => [name]));
+    const before = (): Promise<void> =>
+      lab.partition([...lab.plan.hosts, 'client'].map((name) => [name]));
     const act = async (): Promise<void> => {
       await pause(HICCUP_MS);
       await lab.heal();
@@ -94,7 +95,9 @@ export class Trials {
 
   async powerOff(): Promise<Result> {
     const host = await this.#spread();
-    return this.#leave(host, (own) => host.powerOff().then(() => this.#stage.manager.recover(own, host)));
+    return this.#leave(host, (own) =>
+      host.powerOff().then(() => this.#stage.manager.recover(own, host)),
+    );
   }
 
   async standby(): Promise<Result> {
@@ -156,10 +159,10 @@ export class Trials {
   async #observe(course: Course): Promise<Result & { readonly lastAtMs: number }> {
     const { lab, manager, services, client, limitMs } = this.#stage;
     const { act, awaited = services, notFrom, staying = [] } = course;
- const reporter = lab.hosts.find(({ name, state }) => name !== notFrom && state === 'on');
- if (reporter === undefined) throw new LabError('too many hosts are off');
- const seenEvents = await manager.watchEvents(reporter);
- await course.before?.();
+    const reporter = lab.hosts.find(({ name, state }) => name !== notFrom && state === 'on');
+    if (reporter === undefined) throw new LabError('too many hosts are off');
+    const seenEvents = await manager.watchEvents(reporter);
+    await course.before?.();
     const used = this.#processorWatch();
     const beganMs = Date.now();
     const [answers] = await Promise.all([client({ services: awaited, notFrom, limitMs }), act()]);
@@ -168,19 +171,22 @@ export class Trials {
     const usedMs = used().reduce((total, ms) => total + ms);
     const after = isWhole ? await client({ services, limitMs }) : [...answers, ...staying];
     this.#placed = after;
- const { events, missed } = await seenEvents();
- const journal = [
-`${beganMs / 1000} the clock starts`,
- ...(await journalSince(lab, beganMs)),
- ...events.map(({ atMs, what }) => `${atMs / 1000} event: ${JSON.stringify(what)}`),
-].sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b));
+    const { events, missed } = await seenEvents();
+    const journal = [
+      `${beganMs / 1000} the clock starts`,
+      ...(await journalSince(lab, beganMs)),
+      ...events.map(({ atMs, what }) => `${atMs / 1000} event: ${JSON.stringify(what)}`),
+    ].sort((a, b) => Number.parseFloat(a) - Number.parseFloat(b));
     const lastAtMs = (isWhole ? answers.at(-1)?.atMs : undefined) ?? beganMs + limitMs;
     const figures = {
       ...outcomeOf({ beganMs, answers, staying, after, journal }),
       'last answer': lastAtMs - beganMs,
-      'without an answer': Math.max(awaited.length - answers.length, services.length - after.length),
- failures: events.filter(({ what }) => what.kind === 'failed').length,
- 'events not read': missed > 0 ? missed : undefined,
+      'without an answer': Math.max(
+        awaited.length - answers.length,
+        services.length - after.length,
+      ),
+      failures: events.filter(({ what }) => what.kind === 'failed').length,
+      'events not read': missed > 0 ? missed : undefined,
       'processor time': usedMs,
     };
     return { figures, journal, lastAtMs };
