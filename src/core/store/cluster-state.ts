@@ -273,6 +273,14 @@ export class ClusterState {
     return this.#state.costs;
   }
 
+  get health(): ClusterStatus['health'] {
+    return this.#state.health;
+  }
+
+  get updates(): State['updates'] {
+    return this.#state.updates;
+  }
+
   get hazards(): ClusterStatus['hazards'] {
     return this.#state.hazards;
   }
