@@ -13,6 +13,8 @@ import { PREFIX_LENGTH, type Service } from './services.ts';
 const STEADY_AFTER_MS = 6000;
 /** A new leader is not in the steady state either. */
 const LEADING_MS = 1500;
+/** As after a login. Linux shares the processors by session, and the client is in ours. */
+const ownSession: readonly string[] = ['setsid', '--wait'];
 
 /** The services as groups of a cluster with default settings. */
 export function clusterManager(
@@ -31,7 +33,9 @@ export function clusterManager(
   const apply = async (wanted: readonly Service[]): Promise<string> => {
     const script = `cat >/srv/cluster.yaml; holdfast apply -f /srv/cluster.yaml --yes --wait=${Math.ceil(limitMs / 1000)}s 2>&1`;
     const options = { input: configOf(wanted, hasHealth), timeoutMs: limitMs + 30_000 };
-    const { stdout, exitCode } = await lab.host('alpha').exec(['sh', '-c', script], options);
+    const { stdout, exitCode } = await lab
+      .host('alpha')
+      .exec([...ownSession, 'sh', '-c', script], options);
     // A wait that runs out is a result: the client counts the services without an answer.
     if (exitCode === 0 || exitCode === 124) return stdout;
     throw new LabError(`apply has ended with ${exitCode}: ${stdout.slice(-2000)}`);
@@ -46,7 +50,8 @@ export function clusterManager(
   return {
     apply: () => apply(services),
     clear: () => apply([]).then(settled),
-    standby: async (host) => void (await holdfast(host, 'node', 'standby', host.name)),
+    standby: async (host) =>
+      void (await host.execOrThrow([...ownSession, 'holdfast', 'node', 'standby', host.name])),
     online: async (host) => void (await holdfast(host, 'node', 'online', host.name)),
     recover: () => Promise.resolve(),
     settled,
