@@ -87,7 +87,9 @@ async function installCluster(lab: Lab): Promise<void> {
   await Promise.all(
     lab.hosts.map(async (host) => {
       await host.copyIn(deb, '/srv/holdfast.deb');
-      await host.execOrThrow(['dpkg', '--install', '/srv/holdfast.deb']);
+      // One sync for all files, so that none is written during a trial.
+      const script = 'dpkg --force-unsafe-io --install /srv/holdfast.deb && sync -f /usr';
+      await host.execOrThrow(['setsid', '--wait', 'sh', '-c', script]);
     }),
   );
   await formCluster(lab);
