@@ -1,4 +1,4 @@
-import { howEnded } from '../../base/program-end.ts';
+import { howEnded, type ProgramEnd } from '../../base/program-end.ts';
 import type {
   CommandQuestion,
   Finding,
@@ -10,9 +10,11 @@ import { UserPaths } from '../user-paths/user-paths.ts';
 import { askDns } from './ask-dns.ts';
 import { askHttp } from './ask-http.ts';
 import { askPort } from './ask-port.ts';
-import { attempt, cancelled, failed, type LateAnswer, noAnswer } from './attempt.ts';
+import { type Attempt, attempt, cancelled, failed, type LateAnswer } from './attempt.ts';
 
 const LINE_MAX = 200;
+/** The longest time of a timer. The attempt has the limit of a command. */
+const UNLIMITED_MS = 2 ** 31 - 1;
 /** A mount that works must not be blamed because the question had little time. */
 const REACH_MIN_MS = 500;
 
@@ -29,7 +31,7 @@ export function ask(question: Question, signal?: AbortSignal, late?: LateAnswer)
     case 'dns':
       return attempt(timeoutMs, signal, (run) => askDns(question, run), late);
     case 'command':
-      return askCommand(question, signal);
+      return attempt(timeoutMs, signal, (run) => askCommand(question, run));
   }
 }
 
@@ -48,17 +50,16 @@ async function askAtSocket(
   return await attempt(question.timeoutMs, signal, (run) => askHttp(question, run), late);
 }
 
-async function askCommand(
-  { line, environment = {}, timeoutMs }: CommandQuestion,
-  signal: AbortSignal | undefined,
-): Promise<Finding> {
-  const began = performance.now();
-  const options = { env: environment, timeoutMs, endsWithParent: true, ...(signal && { signal }) };
-  const end = await runProgram(['/bin/sh', '-c', line], options);
-  if (signal?.aborted) return cancelled;
+function askCommand({ line, environment: env = {} }: CommandQuestion, run: Attempt): void {
+  const stop = new AbortController();
+  run.release = () => stop.abort();
+  const options = { env, timeoutMs: UNLIMITED_MS, endsWithParent: true, signal: stop.signal };
+  void runProgram(['/bin/sh', '-c', line], options).then((end) => run.end(findingOf(end)));
+}
+
+function findingOf(end: ProgramEnd): Finding {
   const { exitCode, stdout, stderr } = end;
   if (exitCode === 0) return { kind: 'passed', text: 'exit code 0' };
-  if (end.kind === 'timed-out') return noAnswer('no-answer', timeoutMs, performance.now() - began);
   if (end.kind === 'not-started' || end.kind === 'missing')
     return { kind: 'unasked', cause: 'exhausted', text: `the command ${howEnded(end)}` };
   const [first = ''] = (stderr.trim() || stdout.trim()).split('\n');

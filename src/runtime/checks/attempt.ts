@@ -1,5 +1,6 @@
 import type { FailureCause, Finding, UnaskedCause } from '../../model/health/question.ts';
 import { durationText } from '../../model/text/duration.ts';
+import { TimeLimit } from './time-limit.ts';
 
 /** One question under way. */
 export interface Attempt {
@@ -21,9 +22,6 @@ export interface LateAnswer {
 
 export const cancelled: Finding = { kind: 'unasked', cause: 'cancelled', text: 'cancelled' };
 
-/** The time is counted in steps, so that a stall of this process uses up only one of them. */
-const STEPS = 4;
-
 export function attempt(
   timeoutMs: number,
   signal: AbortSignal | undefined,
@@ -32,40 +30,34 @@ export function attempt(
 ): Promise<Finding> {
   if (signal?.aborted) return Promise.resolve(cancelled);
   const { promise, resolve } = Promise.withResolvers<Finding>();
-  const began = performance.now();
-  let steps = 0;
   let isOver = false;
   let receiver: ((finding: Finding) => void) | undefined = resolve;
   const give = (finding: Finding): void => {
     receiver?.(finding);
     receiver = undefined;
   };
-  const expire = (): void => {
-    const finding = noAnswer(run.silence, timeoutMs, performance.now() - began);
+  const expire = (lateMs: number): void => {
+    const finding = noAnswer(run.silence, timeoutMs, lateMs);
     if (!late || !receiver || run.silence !== 'no-answer') return run.end(finding);
     give(finding);
     receiver = late.take;
     signal?.removeEventListener('abort', cancel);
     setTimeout(cancel, late.withinMs).unref();
   };
-  const timer = setTimeout(() => {
-    if (++steps < STEPS) timer.refresh();
-    // Timers run before sockets are read, immediates after it.
-    else setImmediate(expire);
-  }, timeoutMs / STEPS);
+  const limit = new TimeLimit(timeoutMs, expire);
   const cancel = (): void => run.end(cancelled);
   const run: Attempt = {
     silence: 'no-answer',
     release: () => {},
     report(finding) {
       give(finding);
-      timer.unref();
+      limit.unref();
     },
     end(finding) {
       if (isOver) return;
       isOver = true;
       give(finding);
-      clearTimeout(timer);
+      limit.cancel();
       signal?.removeEventListener('abort', cancel);
       run.release();
     },
@@ -83,8 +75,7 @@ export function attempt(
 const LATE_MS = 100;
 
 /** The finding at the end of the time. A long stall of this process may have stopped the answer as well. */
-export function noAnswer(cause: Attempt['silence'], timeoutMs: number, elapsedMs: number): Finding {
-  const lateMs = Math.round(elapsedMs - timeoutMs);
+function noAnswer(cause: Attempt['silence'], timeoutMs: number, lateMs: number): Finding {
   if (lateMs > Math.max(timeoutMs, LATE_MS)) {
     return { kind: 'unasked', cause: 'stalled', text: `this node stalled for ${lateMs} ms` };
   }
