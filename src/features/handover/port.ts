@@ -6,7 +6,7 @@ import { publishesPorts } from '../wake/model.ts';
 import type { HandoverHost } from './host/handover-host.ts';
 import { Leftovers } from './host/leftovers.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
-import { type HostPlan, handoverProtocol } from './model/protocol.ts';
+import { type DutyChanges, handoverProtocol } from './model/protocol.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new HandoverPort(around) };
 
@@ -14,7 +14,7 @@ export const featurePort: FeaturePort = { open: (around) => new HandoverPort(aro
 const CHECK_LOOKS = 10;
 
 /** Loads the code for the host with the first planned move, and removes what a former agent has left. */
-class HandoverPort implements Port<HostPlan> {
+class HandoverPort implements Port<DutyChanges> {
   readonly protocol: typeof handoverProtocol = handoverProtocol;
   readonly #around: PortAround;
   readonly #leftovers: Leftovers;
@@ -43,13 +43,13 @@ class HandoverPort implements Port<HostPlan> {
     this.#around.feed(handoverProtocol.answer({ kind: 'checked', trouble }));
   }
 
-  perform(plan: HostPlan): void {
+  perform(changes: DutyChanges): void {
     this.#host ??= this.#load();
-    void this.#host.then((host) => host.follow(plan));
+    void this.#host.then((host) => host.follow(changes));
   }
 
   async close(): Promise<void> {
-    await (await this.#host)?.follow({ duties: [], resets: [] });
+    await (await this.#host)?.endAll();
   }
 
   async #load(): Promise<HandoverHost> {

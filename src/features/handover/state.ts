@@ -1,5 +1,6 @@
 import { isSameData } from '../../base/same-data.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { Command } from '../../model/command.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { HANDOVER_LEVEL } from '../../model/levels.ts';
 import { applied, unchanged } from '../../model/outcome.ts';
 import type { MemberStatus } from '../../model/status.ts';
@@ -61,19 +62,37 @@ export const handovers: Section<Handovers, HandoverCommand, Handover> = {
   },
 };
 
-export function handoverKey({ resource, node }: Omit<Name, 'order'>): string {
+export function handoverKey({
+  resource,
+  node,
+}: Readonly<Record<'resource' | 'node', string>>): string {
   return `${resource} ${node}`;
+}
+
+/** The address whose handover a command is about. `ChangedResources` does not report these changes. */
+export function handedBy(entry: Command | undefined): ResourceId | undefined {
+  if (entry?.kind !== 'section' || entry.section !== handovers.name) return undefined;
+  const command = entry.command as HandoverCommand;
+  return (command.kind === 'begin' ? command.handover : command).resource;
 }
 
 interface Facts {
   readonly sections: { of(section: typeof handovers): Handovers };
   member(node: NodeId): MemberStatus | undefined;
+  members(): readonly MemberStatus[];
+}
+
+/** The handovers of one address, including those of lost nodes. */
+export function handoversOf(state: Facts, resource: string): readonly Handover[] {
+  const all = state.sections.of(handovers);
+  if (all.size === 0) return [];
+  return state.members().flatMap(({ node }) => all.get(handoverKey({ resource, node })) ?? []);
 }
 
 /** The handovers of nodes that are still members, newest first. One of a lost node stays in the state until the owner ends it. */
 export function liveHandovers(state: Facts, resource?: string): readonly Handover[] {
-  return [...state.sections.of(handovers).values()]
-    .filter((it) => resource === undefined || it.resource === resource)
+  const all = state.sections.of(handovers);
+  return (resource === undefined ? [...all.values()] : handoversOf(state, resource))
     .filter(({ node, incarnation }) => {
       const member = state.member(node);
       return member?.presence === 'joined' && member.incarnation === incarnation;

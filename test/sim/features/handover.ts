@@ -1,8 +1,8 @@
 import type { Prng } from '../../../src/base/prng.ts';
 import {
   type Duty,
+  type DutyChanges,
   type HostAnswer,
-  type HostPlan,
   handoverProtocol,
 } from '../../../src/features/handover/model/protocol.ts';
 import type { AgentProcess } from '../agent-process.ts';
@@ -18,7 +18,7 @@ export const simulatedFeature: SimulatedFeature = {
 const COUNT_MS = 100;
 
 /** The duties of one host, which end with its agent. Packets are the subject of `test/e2e/handover`. */
-export class HandoverKernel implements SimulatedPort<HostPlan> {
+export class HandoverKernel implements SimulatedPort<DutyChanges> {
   readonly protocol: typeof handoverProtocol = handoverProtocol;
   /** Number of its connections. Undefined: each departure has one, which ends within 300 ms, or none. */
   connections: number | undefined;
@@ -42,9 +42,11 @@ export class HandoverKernel implements SimulatedPort<HostPlan> {
       : [];
   }
 
-  perform({ duties, resets }: HostPlan): void {
+  perform({ duties, ended, resets }: DutyChanges): void {
     const before = this.duties;
-    this.#plan = { agent: this.#host.agent, duties };
+    const all = new Map([...before, ...duties].map((it) => [it.id, it]));
+    for (const id of ended) all.delete(id);
+    this.#plan = { agent: this.#host.agent, duties: [...all.values()] };
     this.resets.push(...resets);
     for (const { id } of duties.filter((it) => before.every((old) => old.id !== it.id))) {
       if (this.manner === 'hangs') continue;
@@ -56,14 +58,15 @@ export class HandoverKernel implements SimulatedPort<HostPlan> {
     }
   }
 
-  #count(id: number, rounds: number): void {
+  #count(id: number, rounds: number, reported?: string): void {
     const duty = this.duties.find((it) => it.id === id);
     if (duty === undefined || !('round' in duty)) return;
     const left = this.connections ?? Number(rounds > 0);
     if (duty.kind === 'close' && this.connections === undefined && rounds < -1)
       return this.#answer({ kind: 'deserted', id });
-    this.#answer({ kind: 'counted', id, round: duty.round, left });
-    this.#after(left === 0 ? 10 : COUNT_MS, id, () => this.#count(id, rounds - 1));
+    const count = `${duty.round} ${left}`;
+    if (count !== reported) this.#answer({ kind: 'counted', id, round: duty.round, left });
+    this.#after(left === 0 ? 10 : COUNT_MS, id, () => this.#count(id, rounds - 1, count));
   }
 
   #after(ms: number, id: number, act: () => void): void {

@@ -1,3 +1,4 @@
+import { isSameData } from '../../../base/same-data.ts';
 import { endsOf } from '../../wake/model.ts';
 import type { Duty, HostAnswer } from '../model/protocol.ts';
 import { busyConnections, openConnections } from './open-connections.ts';
@@ -17,27 +18,36 @@ export class DutyCounts {
   readonly #withForwarded: () => boolean;
   readonly #answer: (answer: HostAnswer) => void;
   #counted: readonly Counted[] = [];
-  readonly #deserted = new Set<number>();
+  /** The last answer for each duty. Only a different one costs a step of the machine. */
+  readonly #reported = new Map<number, HostAnswer>();
   #timer: NodeJS.Timeout | undefined;
   #isCounting = false;
+  #isUrgent = false;
 
   constructor(withForwarded: () => boolean, answer: (answer: HostAnswer) => void) {
     this.#withForwarded = withForwarded;
     this.#answer = answer;
   }
 
-  /** Counts these from now on, beginning immediately. */
+  /** Counts these from now on. A new duty or round is counted immediately. */
   follow(counted: readonly Counted[]): void {
+    const rounds = new Map(this.#counted.map(({ duty }) => [duty.id, duty.round]));
+    const ids = new Set(counted.map(({ duty }) => duty.id));
     this.#counted = counted;
-    for (const id of this.#deserted)
-      if (counted.every(({ duty }) => duty.id !== id)) this.#deserted.delete(id);
+    for (const id of this.#reported.keys()) if (!ids.has(id)) this.#reported.delete(id);
+    if (this.#open.every(({ duty }) => rounds.get(duty.id) === duty.round)) return;
+    this.#isUrgent = true;
     clearTimeout(this.#timer);
     if (!this.#isCounting) void this.#count();
   }
 
+  get #open(): readonly Counted[] {
+    return this.#counted.filter(({ duty }) => this.#reported.get(duty.id)?.kind !== 'deserted');
+  }
+
   async #count(): Promise<void> {
-    const given = this.#counted;
-    const counted = given.filter(({ duty }) => !this.#deserted.has(duty.id));
+    const counted = this.#open;
+    this.#isUrgent = false;
     if (counted.length === 0) return;
     const beganMs = performance.now();
     this.#isCounting = true;
@@ -50,7 +60,7 @@ export class DutyCounts {
       ? everyMs.close
       : everyMs.keep;
     const pauseMs = Math.max(leastMs, (performance.now() - beganMs) / SHARE);
-    this.#timer = setTimeout(() => void this.#count(), given === this.#counted ? pauseMs : 0);
+    this.#timer = setTimeout(() => void this.#count(), this.#isUrgent ? 0 : pauseMs);
     this.#timer.unref();
   }
 
@@ -66,8 +76,12 @@ export class DutyCounts {
       const left = own.filter((it) => !duty.ignored.includes(endsOf(it).peer)).length;
       const { id, round } = duty;
       const isDeserted = duty.kind === 'close' && left === 0 && !hasIdle;
-      if (isDeserted) this.#deserted.add(id);
-      this.#answer(isDeserted ? { kind: 'deserted', id } : { kind: 'counted', id, round, left });
+      const answer: HostAnswer = isDeserted
+        ? { kind: 'deserted', id }
+        : { kind: 'counted', id, round, left };
+      if (isSameData(answer, this.#reported.get(id))) continue;
+      this.#reported.set(id, answer);
+      this.#answer(answer);
     }
   }
 }

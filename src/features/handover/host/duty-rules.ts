@@ -4,6 +4,9 @@ import { NftSession } from '../../../runtime/nft-session.ts';
 import { ruleCommands, type Table, tableCommands } from './duty-tables.ts';
 import { lastingTable } from './leftovers.ts';
 
+/** The line editor of nft is much slower than its parser, so a longer text goes through a file. */
+const LINE_MAX = 4000;
+
 /** The tables of all duties in one session of nft. All but `lastingTable` end with it, and `nft flush ruleset` leaves them alone. */
 export class DutyRules {
   readonly #nft: NftSession;
@@ -29,7 +32,7 @@ export class DutyRules {
     this.#present = new Map(tables.map((table) => [table.name, ruleCommands(table).join('; ')]));
     const gone = [...before.keys()].filter((name) => !this.#present.has(name));
     const changed = tables.filter(({ name }) => this.#present.get(name) !== before.get(name));
-    await this.#run([
+    await this.run([
       // A reload of the firewall may have deleted the lasting table.
       ...gone.flatMap((name) => [
         ...(isLasting(name) ? [`add table ${name}`] : []),
@@ -43,16 +46,18 @@ export class DutyRules {
     ]);
   }
 
-  /** The line editor of nft needs several times longer for a long command than its parser. */
-  async runLong(command: string): Promise<void> {
-    await writeFile(this.#file, `${command}\n`, { mode: 0o600 });
-    await this.#run([`include "${this.#file}"`]).finally(() => rm(this.#file, { force: true }));
+  /** Runs commands in one transaction. */
+  async run(commands: readonly string[]): Promise<void> {
+    if (commands.length === 0) return;
+    const line = commands.join('; ');
+    if (line.length <= LINE_MAX) return await this.#runLine(line);
+    await writeFile(this.#file, `${commands.join('\n')}\n`, { mode: 0o600 });
+    await this.#runLine(`include "${this.#file}"`).finally(() => rm(this.#file, { force: true }));
   }
 
-  async #run(commands: readonly string[]): Promise<void> {
-    if (commands.length === 0) return;
+  async #runLine(line: string): Promise<void> {
     // An error of the kernel comes through another pipe. It has arrived by the end of a second question.
-    for (const text of [commands.join('; '), 'describe meta mark'])
+    for (const text of [line, 'describe meta mark'])
       await Promise.race([this.#failure.promise, this.#nft.run(text)]);
   }
 

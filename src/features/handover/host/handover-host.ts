@@ -11,7 +11,7 @@ import { journal } from '../../../runtime/journal.ts';
 import { onParent, readAddressParameters } from '../../../runtime/resources/address-parameters.ts';
 import { HostDevices } from '../../../runtime/resources/host-devices.ts';
 import { endsOf } from '../../wake/model.ts';
-import type { Duty, HostAnswer, HostPlan } from '../model/protocol.ts';
+import type { Duty, DutyChanges, HostAnswer } from '../model/protocol.ts';
 import { type Counted, DutyCounts } from './duty-counts.ts';
 import { DutyRules } from './duty-rules.ts';
 import { type Place, setFor, silence, type Table, tableName, tablesOf } from './duty-tables.ts';
@@ -38,7 +38,7 @@ interface Active {
 const ELEMENTS_MAX = 2000;
 
 /**
- * Makes the kernel do the duties of the newest plan. A local route never exists without the rule that keeps its address out of
+ * Makes the kernel do the present duties. A local route never exists without the rule that keeps its address out of
  * ARP. After any failure all duties end.
  */
 export class HandoverHost {
@@ -46,22 +46,32 @@ export class HandoverHost {
   readonly #counts: DutyCounts;
   readonly #active = new Map<number, Active>();
   readonly #resets = new Set<number>();
-  #duties: readonly Duty[] = [];
+  readonly #duties = new Map<number, Duty>();
   #isExpecting = false;
   #programs: { readonly rules: DutyRules; readonly ip: IpBatch } | undefined;
   #last: Promise<void> = Promise.resolve();
+  #next: Promise<void> | undefined;
 
   constructor(options: HandoverHostOptions) {
     this.#options = options;
     this.#counts = new DutyCounts(options.hasPublishedPorts, options.answer);
   }
 
-  /** Settles when the kernel follows that plan, or a later one. */
-  follow({ duties, resets, isExpecting = false }: HostPlan): Promise<void> {
-    this.#duties = duties;
-    this.#isExpecting = isExpecting;
+  /** Settles when the kernel has these changes. All that arrive during one transaction share the next one. */
+  follow({ duties, ended, resets, isExpecting = false }: DutyChanges): Promise<void> {
+    for (const duty of duties) this.#duties.set(duty.id, duty);
+    for (const id of ended) this.#duties.delete(id);
     for (const id of resets) this.#resets.add(id);
-    return this.#inTurn(() => this.#change());
+    this.#isExpecting = isExpecting;
+    this.#next ??= this.#inTurn(() => {
+      this.#next = undefined;
+      return this.#change();
+    });
+    return this.#next;
+  }
+
+  endAll(): Promise<void> {
+    return this.follow({ duties: [], ended: [...this.#duties.keys()], resets: [] });
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
@@ -70,12 +80,10 @@ export class HandoverHost {
   }
 
   async #change(): Promise<void> {
-    const duties = this.#duties;
+    const duties = [...this.#duties.values()];
     if (duties.length === 0 && !this.#isExpecting && this.#programs === undefined) return;
     const { rules, ip } = this.#started();
-    const gone = [...this.#active.values()].filter(
-      ({ duty }) => !duties.some(({ id }) => id === duty.id),
-    );
+    const gone = [...this.#active.values()].filter(({ duty }) => !this.#duties.has(duty.id));
     await this.#end(gone, ip);
     const added = duties.filter(({ id }) => !this.#active.has(id));
     const devices = added.length === 0 ? [] : await new HostDevices(ip).look();
@@ -122,32 +130,37 @@ export class HandoverHost {
   async #begin(begun: readonly Active[], rules: DutyRules, ip: IpBatch): Promise<void> {
     const [error] = (await routes('replace', begun.filter(isKeep), ip)).errors.values();
     if (error !== undefined) throw new Error(`ip: ${error}`);
-    for (const item of begun) {
-      const { duty, place } = item;
-      if (item.isLearning) await this.#rememberOwn(item, rules);
-      if (duty.kind !== 'keep' || place.virtualMac === undefined) continue;
-      const endFilter = await acceptFrames(place.device, place.virtualMac);
-      this.#active.set(duty.id, { ...item, endFilter });
-    }
+    const learning = begun.filter(({ isLearning }) => isLearning);
+    if (learning.length > 0) await this.#rememberOwn(learning, rules);
+    await Promise.all(
+      begun.filter(isKeep).map(async (item) => {
+        const { device, virtualMac } = item.place;
+        if (virtualMac === undefined) return;
+        const endFilter = await acceptFrames(device, virtualMac);
+        this.#active.set(item.duty.id, { ...item, endFilter });
+      }),
+    );
   }
 
-  /** If that takes too long, the address arrives without a handover, and the connections of this node must still stay here. */
-  async #rememberOwn(item: Active, rules: DutyRules): Promise<void> {
-    const { duty, place } = item;
-    const found = await openConnections(place.addresses, this.#options.hasPublishedPorts());
+  /** If that takes too long, the addresses arrive without a handover, and the connections of this node must still stay here. */
+  async #rememberOwn(items: readonly Active[], rules: DutyRules): Promise<void> {
+    const addresses = items.flatMap(({ place }) => place.addresses);
+    const found = await openConnections(addresses, this.#options.hasPublishedPorts());
     if (found === undefined) throw new Error('ss does not list the connections');
-    for (const [identity, connections] of found) {
-      const { address } = placeOfIdentity(identity);
-      const elements = [...connections]
-        .map(endsOf)
-        .map(({ peer, peerPort, port }) => [peer, peerPort, address, port].join(' . '));
-      const set = `netdev ${tableName(duty.id)} ${setFor(address)}`;
-      while (elements.length > 0)
-        await rules.runLong(
-          `add element ${set} { ${elements.splice(0, ELEMENTS_MAX).join(', ')} }`,
-        );
+    for (const item of items) {
+      for (const identity of item.place.addresses) {
+        const { address } = placeOfIdentity(identity);
+        const elements = [...(found.get(identity) ?? [])]
+          .map(endsOf)
+          .map(({ peer, peerPort, port }) => [peer, peerPort, address, port].join(' . '));
+        const set = `netdev ${tableName(item.duty.id)} ${setFor(address)}`;
+        while (elements.length > 0)
+          await rules.run([
+            `add element ${set} { ${elements.splice(0, ELEMENTS_MAX).join(', ')} }`,
+          ]);
+      }
+      this.#active.set(item.duty.id, { ...item, isLearning: false });
     }
-    this.#active.set(duty.id, { ...item, isLearning: false });
     await rules.set(this.#tables());
   }
 
@@ -165,8 +178,8 @@ export class HandoverHost {
   }
 
   async #fail(reason: string): Promise<void> {
-    const duties = this.#duties;
-    this.#duties = [];
+    const duties = [...this.#duties.values()];
+    this.#duties.clear();
     this.#isExpecting = false;
     const names = [...new Set(duties.map(({ resource }) => resource))].join(', ');
     if (names !== '') journal('warning', `agent: ${names} moves without a handover: ${reason}`);

@@ -45,10 +45,12 @@ export function quietMsOf(drainMs: number): number {
   return Math.min(5000, Math.max(250, drainMs / 8));
 }
 
-/** It replaces the former plan. */
-export interface HostPlan {
+/** What has changed since the last call. */
+export interface DutyChanges {
+  /** Each is new, or replaces the duty with its id. */
   readonly duties: readonly Duty[];
-  /** Duties that have just ended, and whose remaining connections are reset. */
+  readonly ended: readonly number[];
+  /** Those of the ended duties whose remaining connections are reset. */
   readonly resets: readonly number[];
   /** Clients of another node wait for a move that may end here, so the host starts its programs in advance. */
   readonly isExpecting?: boolean;
@@ -58,10 +60,10 @@ export type HostAnswer =
   | { readonly kind: 'ready'; readonly id: number; readonly mac: string }
   /** The host has nothing of that duty any more. */
   | { readonly kind: 'failed'; readonly id: number }
-  /** For `keep` the open connections, for `close` those with a request in progress. */
+  /** For `keep` the open connections, for `close` those with a request in progress. It holds until the next count. */
   | { readonly kind: 'counted'; readonly id: number; readonly round: number; readonly left: number }
   /** `close` has no connection at all, and lets no new one in. No count follows. */
   | { readonly kind: 'deserted'; readonly id: number }
   | { readonly kind: 'checked'; readonly trouble: string | undefined };
 
-export const handoverProtocol: PortProtocol<HostPlan, HostAnswer> = new PortProtocol('handover');
+export const handoverProtocol: PortProtocol<DutyChanges, HostAnswer> = new PortProtocol('handover');

@@ -1,4 +1,4 @@
-import { addMs, earliest, type Instant } from '../../../base/instant.ts';
+import { addMs, type Instant } from '../../../base/instant.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { PendingProposals } from '../../../core/node/log/pending-proposals.ts';
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
@@ -13,24 +13,17 @@ export class HandoverLog {
   readonly #proposals: PendingProposals;
   /** When each handover may report its next count, by its key. */
   readonly #countAt = new Map<string, Instant>();
-  #deadline: Instant | undefined;
 
   constructor(proposals: PendingProposals) {
     this.#proposals = proposals;
   }
 
-  get deadline(): Instant | undefined {
-    return this.#deadline;
-  }
-
-  /** Proposes what the log lacks of these. */
-  follow(own: readonly Handover[], context: NodeContext): void {
-    this.#deadline = undefined;
-    for (const handover of own) {
-      const logged = loggedIn(context.state, handover);
-      if (logged !== undefined) this.#count(handover, logged, context);
-      else this.#propose({ kind: 'begin', handover }, handover, (it) => it !== undefined, context);
-    }
+  /** Proposes what the log lacks of a handover. Returns when to call it again. */
+  follow(handover: Handover, context: NodeContext): Instant | undefined {
+    const logged = loggedIn(context.state, handover);
+    if (logged !== undefined) return this.#count(handover, logged, context);
+    this.#propose({ kind: 'begin', handover }, handover, (it) => it !== undefined, context);
+    return undefined;
   }
 
   end(handover: Handover, cut: number | undefined, context: NodeContext): void {
@@ -42,20 +35,18 @@ export class HandoverLog {
     this.#propose(command, handover, (it) => it === undefined, context);
   }
 
-  #count(handover: Handover, logged: Handover, context: NodeContext): void {
+  #count(handover: Handover, logged: Handover, context: NodeContext): Instant | undefined {
     const { resource, node, order, left, hasArrived } = handover;
     const isSame = (it: Handover | undefined): boolean =>
       it === undefined || (it.left === left && it.hasArrived === hasArrived);
-    if (isSame(logged) || (left === 0 && !logged.left)) return;
+    if (isSame(logged) || (left === 0 && !logged.left)) return undefined;
     const countAt = this.#countAt.get(handoverKey(handover));
-    if (countAt !== undefined && context.now < countAt) {
-      this.#deadline = earliest(this.#deadline, countAt);
-      return;
-    }
+    if (countAt !== undefined && context.now < countAt) return countAt;
     this.#countAt.set(handoverKey(handover), addMs(context.now, COUNT_MS));
     this.#proposals.drop(proposalKey('count', handover));
     const command = { kind: 'count', resource, node, order, left, hasArrived } as const;
     this.#propose(command, handover, isSame, context);
+    return undefined;
   }
 
   #propose(

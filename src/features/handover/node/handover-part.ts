@@ -1,10 +1,13 @@
-import { canonicalJson } from '../../../base/canonical-json.ts';
+import { Agenda } from '../../../base/agenda.ts';
+import { Basis } from '../../../base/basis.ts';
+import { indexBy } from '../../../base/index-by.ts';
 import { earliest, type Instant } from '../../../base/instant.ts';
 import type { Veto } from '../../../core/executor/executor-io.ts';
+import { ChangedResources } from '../../../core/node/changed-resources.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { PartAround } from '../../../core/node/feature-node.ts';
-import type { NodePart } from '../../../core/node/node-part.ts';
-import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import type { Applied, NodePart } from '../../../core/node/node-part.ts';
+import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import { HANDOVER_LEVEL } from '../../../model/levels.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { works } from '../../../model/status.ts';
@@ -12,16 +15,15 @@ import { type HandedAddress, handedAddresses } from '../model/handed-addresses.t
 import { isPlannedMove } from '../model/planned-move.ts';
 import { handoverProtocol } from '../model/protocol.ts';
 import { type Handover, troubleAttribute } from '../model.ts';
-import { handovers, liveHandovers } from '../state.ts';
+import { handedBy, handoversOf, liveHandovers } from '../state.ts';
 import { type Arrival, lacksServer, Opening, Passing } from './arrival.ts';
-import { Closing, type Departure, Drain } from './departure.ts';
+import { Closing, Departure, Drain } from './departure.ts';
 import { HandoverLog } from './handover-log.ts';
+import { SentDuties } from './sent-duties.ts';
 import type { Side } from './side.ts';
 import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
 
 type Around = Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>;
-
-const NOTHING = canonicalJson([[], false]);
 
 /**
  * Both ends of the planned moves of addresses (docs/dev/adr/0147). The orders are the usual ones: this part only delays them, and
@@ -34,8 +36,15 @@ export class HandoverPart implements NodePart {
   readonly #arrivals = new Map<ResourceId, Arrival>();
   /** The newest order that has begun a side, for each address. An order begins only one. */
   readonly #begun = new Map<ResourceId, number>();
-  #resets: number[] = [];
-  #sent = NOTHING;
+  readonly #changes = new ChangedResources();
+  readonly #config = new Basis();
+  #byPrimitive: ReadonlyMap<ResourceId, ReadonlySet<HandedAddress>> = new Map();
+  readonly #agenda = new Agenda<ResourceId>();
+  /** The orders that wait, for each address that has any. */
+  readonly #waiting = new Map<ResourceId, readonly number[]>();
+  /** The addresses whose clients another node holds back. */
+  readonly #expected = new Set<ResourceId>();
+  readonly #sent = new SentDuties();
   #check: { readonly trouble: string | undefined } | undefined;
 
   constructor(around: Around) {
@@ -43,13 +52,13 @@ export class HandoverPart implements NodePart {
     this.#log = new HandoverLog(around.proposals);
   }
 
-  get #sides(): readonly Side[] {
-    return [...this.#departures.values(), ...this.#arrivals.values()];
+  deadline(): Instant | undefined {
+    return this.#agenda.deadline;
   }
 
-  deadline(): Instant | undefined {
-    if (this.#departures.size + this.#arrivals.size === 0) return undefined;
-    return earliest(this.#log.deadline, ...this.#sides.map(({ deadline }) => deadline));
+  applied({ done }: Applied): void {
+    const resource = handedBy(done?.command);
+    if (resource !== undefined) this.#agenda.mark([resource]);
   }
 
   answered(input: PortAnswer): void {
@@ -57,21 +66,22 @@ export class HandoverPart implements NodePart {
     if (answer === undefined) return;
     if (answer.kind === 'checked') {
       this.#check = answer;
-    } else if (answer.kind === 'counted' || answer.kind === 'deserted') {
-      const departure = [...this.#departures.values()].find(({ id }) => id === answer.id);
-      if (answer.kind === 'counted') departure?.counted(answer.round, answer.left);
-      else departure?.counted(Number.POSITIVE_INFINITY, 0);
-    } else {
-      const side = this.#sides.find(({ id }) => id === answer.id);
-      if (side !== undefined && answer.kind === 'ready') side.mac = answer.mac;
-      else if (side !== undefined) side.isOver = true;
+      return;
     }
+    const side = this.#sent.sideOf(answer.id);
+    if (side === undefined) return;
+    this.#agenda.mark([side.address.resource]);
+    if (answer.kind === 'ready') side.mac = answer.mac;
+    if (answer.kind === 'failed') side.isOver = true;
+    if (!(side instanceof Departure)) return;
+    if (answer.kind === 'counted') side.counted(answer.round, answer.left);
+    if (answer.kind === 'deserted') side.counted(Number.POSITIVE_INFINITY, 0);
   }
 
   /** The executor gets its duties before `advance` of this part runs. */
   vetoes(context: NodeContext): readonly (readonly [order: number, Veto])[] {
     this.#follow(context);
-    return this.#sides.flatMap(({ waiting }) => waiting.map((id) => [id, wait] as const));
+    return [...this.#waiting.values()].flat().map((id) => [id, wait]);
   }
 
   advance(context: NodeContext): void {
@@ -81,52 +91,70 @@ export class HandoverPart implements NodePart {
     if (isMember && this.#check !== undefined && state.level >= HANDOVER_LEVEL)
       this.#around.attributes.setOwn(troubleAttribute, this.#check.trouble, context);
     this.#follow(context);
-    const isExpecting = isMember && this.#isExpecting(context);
-    const hasSides = this.#departures.size + this.#arrivals.size > 0;
-    if (this.#sent === NOTHING && !hasSides && !isExpecting) return;
-    const records = [...this.#departures.values()].flatMap((it) => it.record(context) ?? []);
-    this.#log.follow(records, context);
-    const duties = this.#sides.flatMap(({ duty }) => duty ?? []);
-    const text = canonicalJson([duties, isExpecting]);
-    if (text !== this.#sent)
-      context.emit(handoverProtocol.call({ duties, resets: this.#resets, isExpecting }));
-    [this.#sent, this.#resets] = [text, []];
-  }
-
-  #isExpecting({ state, self }: NodeContext): boolean {
-    if (state.sections.of(handovers).size === 0 || this.#check?.trouble !== undefined) return false;
-    return liveHandovers(state).some(({ mode, node }) => mode === 'hold' && node !== self);
+    const isExpecting = isMember && this.#expected.size > 0 && this.#check?.trouble === undefined;
+    const changes = this.#sent.take(isExpecting);
+    if (changes !== undefined) context.emit(handoverProtocol.call(changes));
   }
 
   #follow(context: NodeContext): void {
-    const { state, self, incarnation, view } = context;
-    const logged = state.sections.of(handovers);
-    if (state.orderCount + logged.size + this.#departures.size + this.#arrivals.size === 0) return;
-    const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !this.#around.assumed();
+    const { state, incarnation, view, now } = context;
     const addresses = handedAddresses(state.config);
-    // Only a planned stop begins a departure, and an arrival needs the departure of another node.
-    const ordered = new Set<ResourceId>();
-    for (const { node, action, reason, instance } of state.orders()) {
-      if (node !== self || action === 'probe') continue;
-      if (action === 'start' ? logged.size > 0 : isPlannedMove(reason))
-        ordered.add(primitiveOf(instance));
+    if (this.#config.isNew(addresses)) this.#configure(addresses);
+    const hasLease = incarnation !== 0 && view?.leaseMs !== undefined && !this.#around.assumed();
+    const changed = this.#changes.take(state, incarnation, hasLease, this.#check);
+    for (const id of changed ?? this.#byPrimitive.keys())
+      for (const { resource } of this.#byPrimitive.get(id) ?? []) this.#agenda.mark([resource]);
+    for (const resource of this.#agenda.take(now)) {
+      const before = this.#sidesOf(resource);
+      this.#visit(resource, hasLease, context);
+      for (const side of before) if (!this.#sidesOf(resource).includes(side)) this.#sent.end(side);
+      this.#publish(resource, context);
     }
-    for (const side of this.#sides) side.isOver ||= !hasLease;
-    const concerned = new Map(this.#sides.map(({ address }) => [address.resource, address]));
-    for (const address of hasLease && ordered.size > 0 ? addresses.values() : []) {
-      const isOrdered = [address.resource, ...address.servers].some((id) => ordered.has(id));
-      if (isOrdered) concerned.set(address.resource, address);
-    }
-    for (const address of concerned.values()) {
-      const seen = whereaboutsOf(address, context);
-      this.#followSides(address.resource, seen, context);
-      if (hasLease && this.#begin(address, seen, context))
-        this.#followSides(address.resource, seen, context);
-    }
+  }
+
+  /** A move that is under way keeps the servers with which it has begun. */
+  #configure(addresses: ReadonlyMap<ResourceId, HandedAddress>): void {
+    const sides = [...this.#departures.values(), ...this.#arrivals.values()];
+    const all = [...addresses.values(), ...sides.map(({ address }) => address)];
+    this.#byPrimitive = indexBy(all, ({ resource, servers }) => [resource, ...servers]);
+    this.#agenda.mark(this.#expected);
     for (const resource of this.#begun.keys())
       if (!addresses.has(resource)) this.#begun.delete(resource);
-    for (const handover of hasLease ? logged.values() : [])
+  }
+
+  #sidesOf(resource: ResourceId): readonly Side[] {
+    return [this.#departures.get(resource) ?? [], this.#arrivals.get(resource) ?? []].flat();
+  }
+
+  #visit(resource: ResourceId, hasLease: boolean, context: NodeContext): void {
+    const { state } = context;
+    const sides = this.#sidesOf(resource);
+    for (const side of sides) side.isOver ||= !hasLease;
+    const moving = sides.at(-1)?.address;
+    if (moving !== undefined) this.#followSides(resource, whereaboutsOf(moving, context), context);
+    if (!hasLease) return;
+    const address = handedAddresses(state.config).get(resource);
+    if (address !== undefined && state.orderCount > 0) {
+      const seen = whereaboutsOf(address, context);
+      if (this.#begin(address, seen, context)) this.#followSides(resource, seen, context);
+    }
+    for (const handover of handoversOf(state, resource))
       if (this.#isUseless(handover, context)) this.#log.end(handover, undefined, context);
+  }
+
+  /** Notes what the host, the log and the executor must know about an address. */
+  #publish(resource: ResourceId, context: NodeContext): void {
+    const sides = this.#sidesOf(resource);
+    for (const side of sides) this.#sent.follow(side);
+    const record = this.#departures.get(resource)?.record(context);
+    const countAt = record && this.#log.follow(record, context);
+    this.#agenda.schedule(resource, earliest(countAt, ...sides.map(({ deadline }) => deadline)));
+    const waiting = sides.flatMap((side) => side.waiting);
+    if (waiting.length > 0) this.#waiting.set(resource, waiting);
+    else this.#waiting.delete(resource);
+    const isHeld = ({ mode, node }: Handover): boolean => mode === 'hold' && node !== context.self;
+    if (liveHandovers(context.state, resource).some(isHeld)) this.#expected.add(resource);
+    else this.#expected.delete(resource);
   }
 
   #followSides(resource: ResourceId, seen: Whereabouts, context: NodeContext): void {
@@ -134,7 +162,6 @@ export class HandoverPart implements NodePart {
     departure?.follow(seen, context);
     if (departure?.isOver) {
       this.#departures.delete(resource);
-      if (departure.resets) this.#resets.push(departure.id);
       const record = departure.record(context);
       if (record !== undefined) this.#log.end(record, departure.cut, context);
     }

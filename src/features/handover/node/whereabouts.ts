@@ -1,6 +1,5 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
-import { rowsOf } from '../../../model/resources/by-primitive.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
 import type { Handover } from '../model.ts';
@@ -31,17 +30,18 @@ export function whereaboutsOf(
   const address = instanceId(resource);
   const isServer = ({ instance }: Pick<Order, 'instance'>): boolean =>
     servers.includes(primitiveOf(instance));
-  const orders = rowsOf(state.facts().orders, [resource, ...servers]).filter(
-    (it) => it.action !== 'probe' && (it.instance === address || isServer(it)),
-  );
+  const rows = [resource, ...servers].map((id) => state.rowsOf(id));
+  const instances = rows.flatMap((it) => it.instances);
+  const orders = rows
+    .flatMap((it) => it.orders)
+    .filter((it) => it.action !== 'probe' && (it.instance === address || isServer(it)))
+    .sort((a, b) => a.id - b.id);
   const here = orders.filter(({ node }) => node === self);
   const ofAddress = here.find((it) => it.instance === address);
   const ofServers = here.filter(isServer);
-  const places = state
-    .members()
-    .filter(({ presence }) => presence === 'joined')
-    .flatMap(({ node }) => state.instance(address, node) ?? [])
-    .filter(works);
+  const places = instances.filter(
+    (it) => it.instance === address && works(it) && state.member(it.node)?.presence === 'joined',
+  );
   return {
     own: places.find(({ node }) => node === self),
     holder: places.find(({ node }) => node !== self),
@@ -50,7 +50,7 @@ export function whereaboutsOf(
     serverStops: ofServers.filter(({ action }) => action === 'stop' || action === 'demote'),
     serverStarts: ofServers.filter(({ action }) => action === 'start'),
     isBusyElsewhere: here.length < orders.length,
-    servers: rowsOf(state.instancesOn(self), servers),
+    servers: instances.filter((it) => it.node === self && isServer(it)),
     others: liveHandovers(state, resource).filter(({ node }) => node !== self),
   };
 }
