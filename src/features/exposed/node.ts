@@ -57,9 +57,11 @@ class PortNewsPart implements NodePart {
     if (isInterrupted(context)) this.#interruptedAt = context.now;
   }
 
-  answered(input: PortAnswer, { self, wallMs: atMs, now }: NodeContext): void {
+  answered(input: PortAnswer, context: NodeContext): void {
     const command = exposedProtocol.answerIn(input);
     if (command === undefined) return;
+    const { self, wallMs: atMs, now } = context;
+    this.advance(context);
     // The port repeats a fault that outlasts an interruption.
     const isEarly =
       this.#interruptedAt !== undefined && msBetween(this.#interruptedAt, now) < LASTING_MS;

@@ -1,3 +1,4 @@
+import { Basis } from '../../base/basis.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
@@ -5,11 +6,12 @@ import { unitOf } from '../../model/kinds/kinds.ts';
 import { isOverloaded } from '../../runtime/is-overloaded.ts';
 import { tcpCounters } from '../../runtime/tcp-counters.ts';
 import { costProtocol } from '../costs/model.ts';
-import { knock, type Reaction, takesConnections, visit } from './host/knock.ts';
+import { knock, type Reaction, visit } from './host/knock.ts';
 import { ListeningSockets } from './host/listening.ts';
 import type { WatchedServer } from './model/watched-servers.ts';
 import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
 import { type Service, servicesIn } from './node/services.ts';
+import { dueQuestions, isKnock, type Question } from './port/due-questions.ts';
 import { FarPort } from './port/far-port.ts';
 import { OwnPorts } from './port/own-ports.ts';
 import { exposed, isKnown } from './state.ts';
@@ -23,17 +25,12 @@ interface Watch {
   readonly far: Map<string, FarPort>;
 }
 
-interface Question {
-  readonly watch: Watch;
-  readonly port: ExposedPort;
-  readonly far: FarPort;
-}
-
 /** Watches the ports of resources without `health`: from inside on the holder of their address, from outside on other nodes. */
 class ExposedWatch implements Port {
   readonly #around: PortAround;
   readonly #sockets = new ListeningSockets();
-  #seen: readonly unknown[] = [];
+  readonly #seen = { services: new Basis(), ports: new Basis() };
+  #byServer: ReadonlyMap<string, readonly ExposedPort[]> = new Map();
   #watches = new Map<string, Watch>();
   #listed = { atMs: -Infinity, established: 0 };
   #isListing = false;
@@ -61,9 +58,7 @@ class ExposedWatch implements Port {
   }
 
   #follow(state: ClusterState, nowMs: number): void {
-    const seen = [state, state.changed, state.configVersion, state.level];
-    if (seen.every((item, at) => item === this.#seen[at])) return;
-    this.#seen = seen;
+    if (!this.#seen.services.isNew(state, state.changed, state.configVersion, state.level)) return;
     const { self } = this.#around;
     const before = this.#watches;
     this.#watches = new Map();
@@ -105,16 +100,17 @@ class ExposedWatch implements Port {
   }
 
   async #askDue(watches: readonly Watch[], nowMs: number): Promise<void> {
-    const due = watches.flatMap((watch) =>
-      this.#portsOf(watch.service).flatMap((port): readonly Question[] => {
+    const all = watches.flatMap((watch) =>
+      this.#portsOf(watch.service).map((port): Question => {
         const far = watch.far.get(placeKey(port)) ?? new FarPort(this.#around.self);
         watch.far.set(placeKey(port), far);
-        return far.isDue(port, watch.service, nowMs) ? [{ watch, port, far }] : [];
+        return { service: watch.service, port, far };
       }),
     );
+    const due = dueQuestions(all, nowMs);
     if (due.length === 0) return;
     for (const { far } of due) far.asked(nowMs);
-    const knocked = due.filter(({ port, watch }) => !takesConnections(port, watch.service.server));
+    const knocked = due.filter(isKnock);
     this.#isAsking = true;
     const knocks = knocked.length === 0 ? [] : knock(knocked.map(({ port }) => port));
     await Promise.all(
@@ -127,16 +123,17 @@ class ExposedWatch implements Port {
     this.#isAsking = false;
   }
 
-  async #reacted({ watch, port, far }: Question, reaction: Reaction): Promise<void> {
-    const { service } = watch;
+  async #reacted({ service, port, far }: Question, reaction: Reaction): Promise<void> {
     const counts = reaction === 'open' || (await hasAllLinks(this.#around, service.holder));
     this.#report(far.reacted(counts ? reaction : 'unknown', port, service, performance.now()));
   }
 
   #portsOf({ server, addresses }: Service): readonly ExposedPort[] {
-    return [...this.#around.state().sections.of(exposed).values()].filter(
-      (port) => port.server === server.primitive.id && addresses.includes(port.address),
-    );
+    const state = this.#around.state();
+    if (this.#seen.ports.isNew(state, state.index))
+      this.#byServer = Map.groupBy(state.sections.of(exposed).values(), (port) => port.server);
+    const ports = this.#byServer.get(server.primitive.id) ?? [];
+    return ports.filter(({ address }) => addresses.includes(address));
   }
 
   #report(news: readonly PortNews[]): void {

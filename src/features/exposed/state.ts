@@ -42,8 +42,9 @@ export function isKnown(state: ExposedPorts, news: PortNews): boolean {
   if (news.kind === 'listens') {
     // Of two resources that share a port, the first one keeps it.
     const keys = new Set(news.places.map(placeKey));
-    const own = [...state].filter(([, { server }]) => server === news.server);
-    return keys.isSubsetOf(state) && own.every(([key]) => keys.has(key));
+    const isKept = (port: ExposedPort): boolean =>
+      port.server !== news.server || keys.has(placeKey(port));
+    return keys.isSubsetOf(state) && state.values().every(isKept);
   }
   const port = state.get(placeKey(news));
   if (port === undefined) return true;

@@ -6,6 +6,7 @@ import { plainAddress } from '../../model/network/address-identity.ts';
 import { networkOf } from '../../model/network/networks.ts';
 import { overlappingOwn, type Place } from '../../runtime/gate/address-forms.ts';
 import { onParent, readAddressParameters } from '../../runtime/resources/address-parameters.ts';
+import { checkCosts, IdleBudget } from '../health/model/idle-budget.ts';
 import { ping } from './host/ping.ts';
 import { type Echo, isSilence, pingProtocol } from './model.ts';
 import { echoesOf, type Target, targetsIn } from './node/targets.ts';
@@ -47,7 +48,14 @@ class AddressPings implements Port {
 
   async #askDue(nowMs: number): Promise<void> {
     this.#isAsking = true;
-    const due = [...this.#runs.values()].filter(({ pinged }) => pinged.begins(nowMs));
+    const budget = new IdleBudget<Pinged>('pings');
+    for (const { target, pinged } of this.#runs.values()) {
+      if (pinged.idleMs !== undefined && !echoesOf(target, this.#around.state()).some(isSilence))
+        budget.add(pinged, { everyMs: pinged.idleMs, cost: checkCosts.program });
+    }
+    const due = [...this.#runs.values()].filter(
+      ({ pinged }) => budget.allows(pinged, pinged.askedMs, nowMs) && pinged.begins(nowMs),
+    );
     await Promise.all(
       due.map(async ({ target, pinged }) =>
         pinged.heard(await this.#ask(target).catch((): Echo => 'unknown')),

@@ -4,6 +4,7 @@ import { healthLine } from '../../../src/features/exposed/model/health-line.ts';
 import { watchedServers } from '../../../src/features/exposed/model/watched-servers.ts';
 import type { ExposedPort } from '../../../src/features/exposed/model.ts';
 import type { Service } from '../../../src/features/exposed/node/services.ts';
+import { dueQuestions } from '../../../src/features/exposed/port/due-questions.ts';
 import { FarPort } from '../../../src/features/exposed/port/far-port.ts';
 import { OwnPorts } from '../../../src/features/exposed/port/own-ports.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
@@ -138,5 +139,32 @@ describe('another node', () => {
     expect(course(beta, database, 'dropped').firstFaultMs).toBe(6000);
     const faults = [{ node: beta, run: 7, cause: 'dropped' } as const];
     expect(course(gamma, { ...database, faults }, 'dropped').firstFaultMs).toBe(0);
+  });
+});
+
+describe('the observer of 34 ports that have started one after the other', () => {
+  /** The number of questions in each second of the last two of five minutes. */
+  function countsOf(port: ExposedPort): readonly number[] {
+    const all = Array.from({ length: 34 }, () => ({ service, port, far: new FarPort(beta) }));
+    return Array.from({ length: 300 }, (_, second) => {
+      const due = dueQuestions(all.slice(0, second), second * 1000);
+      for (const { far } of due) far.asked(second * 1000);
+      return due.length;
+    }).slice(180);
+  }
+  const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b);
+
+  it('visits each one every 8 s, and at most ten at once', () => {
+    const counts = countsOf(known);
+    expect([sum(counts), Math.max(...counts)]).toEqual([34 * 15, 10]);
+  });
+
+  it('visits every 2 s those that another node cannot reach', () => {
+    const faults = [{ node: gamma, run: 7, cause: 'dropped' } as const];
+    expect(sum(countsOf({ ...known, faults }))).toBe(34 * 60);
+  });
+
+  it('knocks at all of them together', () => {
+    expect(countsOf({ ...known, port: 5432 }).filter(Boolean)).toEqual([34, 34]);
   });
 });

@@ -8,6 +8,7 @@ import {
   type HealthCall,
   healthProtocol,
 } from '../../../src/features/health/model/protocol.ts';
+import { Repeats } from '../../../src/features/health/model/repeats.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import type { Happening } from '../../../src/model/event.ts';
 import { type HealthConfig, healthChecks } from '../../../src/model/health/health-checks.ts';
@@ -24,6 +25,9 @@ import type { World } from '../world.ts';
 
 /** The group `front` has a check in one of this many seeds. */
 const SEEDS_APART = 8;
+
+/** A check of this path always passes. It is for the services beside `web`. */
+export const STEADY_PATH = '/steady';
 
 export const sampleHealth: HealthConfig = { check: '/', fall: 2, startPeriodMs: 4000 };
 
@@ -68,7 +72,7 @@ export interface HealthFaults {
   sight?: 'blind' | 'wrong-route' | 'deceived';
 }
 
-type Result = Omit<HealthAnswer, 'id'>;
+type Result = Omit<HealthAnswer, 'key' | 'id'>;
 
 const passed = { kind: 'passed', text: 'status 200' } as const;
 const hostsOf = new WeakMap<World, HealthHost[]>();
@@ -83,10 +87,13 @@ function holderOfAddress(world: World): number | undefined {
 export class HealthHost implements SimulatedPort<HealthCall> {
   readonly protocol: typeof healthProtocol = healthProtocol;
   faults: HealthFaults = {};
+  /** Number of the checks so far, by the key of their call. */
+  readonly counts: Map<string, number> = new Map();
   readonly #host: PortHost;
   readonly #around: Surroundings;
   readonly #prng: Prng;
   readonly #askings = new Map<string, Asking>();
+  readonly #repeats = new Repeats();
   #hanging: object | undefined;
   #restartedMs: number | undefined;
   /** When each run of the server was first asked. */
@@ -121,6 +128,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
   }
 
   perform({ key, asking }: HealthCall): void {
+    this.#repeats.follow({ key, asking });
     if (asking === undefined) return void this.#askings.delete(key);
     this.#askings.set(key, asking);
     const { agent, index } = this.#host;
@@ -133,10 +141,12 @@ export class HealthHost implements SimulatedPort<HealthCall> {
       const { repeat, id } = asking;
       const isQuiet =
         repeat !== undefined && result.finding.kind === 'passed' && result.agoMs <= repeat.withinMs;
-      if (isQuiet) after(repeat.everyMs, ask);
-      else after(result.agoMs, () => this.#report(asking, result));
+      const { now } = this.#around.queue;
+      this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
+      if (isQuiet) after(this.#repeats.next(key, now + result.agoMs) - now, ask);
+      else after(result.agoMs, () => this.#report(key, asking, result));
       if (lateAfterMs === undefined) return;
-      const late = { id, finding: passed, agoMs: lateAfterMs, lateFor: key };
+      const late = { id, finding: passed, agoMs: lateAfterMs, key, isLate: true };
       this.#around.world.onHost(index, lateAfterMs, () => {
         if (this.#host.agent === agent) agent?.deliver(healthProtocol.answer(late));
       });
@@ -144,13 +154,14 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     after(asking.delayMs, ask);
   }
 
-  #report({ id, instance }: Asking, result: Result): void {
+  #report(key: string, { id, instance }: Asking, result: Result): void {
     const { agent } = this.#host;
     const isPassed = result.finding.kind === 'passed';
     if (instance && isPassed) this.#restartedMs = undefined;
     const restartedAgoMs =
       instance && this.#restartedMs && this.#around.queue.now - this.#restartedMs;
-    agent?.deliver(healthProtocol.answer({ id, ...result, restartedAgoMs }));
+    const isAfterGap = this.#repeats.takeGap(key);
+    agent?.deliver(healthProtocol.answer({ key, id, ...result, restartedAgoMs, isAfterGap }));
     if (instance === undefined || result.finding.kind === 'unasked') return;
     const sign = {
       resource: primitiveOf(instance),
@@ -161,6 +172,7 @@ export class HealthHost implements SimulatedPort<HealthCall> {
 
   #ask({ question, peer, lateMs = 0 }: Asking): Result & { readonly lateAfterMs?: number } {
     const { timeoutMs } = question;
+    if ('path' in question && question.path === STEADY_PATH) return { finding: passed, agoMs: 2 };
     const { world, network } = this.#around;
     const { index } = this.#host;
     const { sight, isSaturated } = this.faults;

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { whyLines } from '../../../src/cli/commands/why.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
@@ -132,12 +132,14 @@ describe('a server that needs seconds until its first answer', () => {
   it('is not stopped if it answers between the verdict and the stop', () => {
     const { cluster, owner, front } = costly();
     port(owner).hang();
-    cluster.simulation.waitFor(
-      15_000,
-      () => front.events.some(({ kind }) => kind === 'failed'),
-      0.1,
-    );
-    port(owner).resume();
+    const isFailed = (): boolean => front.events.some(({ kind }) => kind === 'failed');
+    // The last check can begin in the instant of the verdict, which polling would miss.
+    const perform = vi.spyOn(port(owner), 'perform').mockImplementation((call) => {
+      if (isFailed()) port(owner).resume();
+      HealthHost.prototype.perform.call(port(owner), call);
+    });
+    cluster.simulation.waitFor(15_000, () => port(owner).serves);
+    perform.mockRestore();
     cluster.run(3000);
     expect(front.events.map(happeningText)).toContainEqual(expect.stringMatching(/^stop web/));
     expect([front.starts('web'), front.problems()]).toEqual([[], []]);

@@ -25,11 +25,27 @@ export class FarPort {
     this.#self = self;
   }
 
-  /** While all is well, only the first observer asks. */
-  isDue(port: ExposedPort, { server, observers, run }: Service, nowMs: number): boolean {
+  get askedMs(): number {
+    return this.#askedMs;
+  }
+
+  /** Whether the port was open at the last try, and no node doubts it. */
+  isIdle({ wasOpen, faults }: ExposedPort, { run }: Service): boolean {
+    const wasFine = this.#askedMs > -Infinity && this.#failing === undefined;
+    return wasOpen && wasFine && faults.every((fault) => fault.run !== run);
+  }
+
+  isDue(port: ExposedPort, service: Service, nowMs: number): boolean {
+    const pauseMs = this.pauseMs(port, service);
+    // The looks come once a second, a little early or late.
+    return pauseMs !== undefined && nowMs - this.#askedMs >= pauseMs - 500;
+  }
+
+  /** Undefined: all is well, so only the first observer asks. */
+  pauseMs(port: ExposedPort, { server, observers, run }: Service): number | undefined {
     const isFaulty = port.faults.some((fault) => fault.run === run);
     const hasReported = port.faults.some((it) => it.run === run && it.node === this.#self);
-    if (port.wasOpen && !isFaulty && observers[0] !== this.#self) return false;
+    if (port.wasOpen && !isFaulty && observers[0] !== this.#self) return undefined;
     const pauses = takesConnections(port, server) ? pausesMs.visit : pausesMs.knock;
     const failures = this.#failing?.count ?? 0;
     let pauseMs = isFaulty ? pauses.faulty : pauses.usual;
@@ -37,8 +53,7 @@ export class FarPort {
     if (this.#unknowns >= FIRST_TRIES)
       pauseMs = port.wasOpen ? pausesMs.knock.usual : pausesMs.closed;
     if (!port.wasOpen && failures >= FIRST_TRIES) pauseMs = pausesMs.closed;
-    // The looks come once a second, a little early or late.
-    return nowMs - this.#askedMs >= pauseMs - 500;
+    return pauseMs;
   }
 
   asked(nowMs: number): void {

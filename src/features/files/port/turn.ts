@@ -7,6 +7,7 @@ import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { namesText } from '../../../model/readiness/lacks.ts';
 import { works } from '../../../model/status.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import { suspicionProtocol } from '../../health/model/protocol.ts';
 import type { Worker } from '../host/worker.ts';
 import { holdersOf, isWorking } from '../model/push.ts';
 import { batchesFor, changesBetween, ownChanges, type Tree } from '../model/tree.ts';
@@ -129,7 +130,9 @@ export class Turn {
       ({ server }) => server === resource,
     );
     const verdictMs = health === undefined ? 0 : health.fall * (health.everyMs + health.timeoutMs);
-    const endsAt = performance.now() + Math.min(WATCH_MS + verdictMs, WATCH_MAX_MS);
+    const forMs = Math.min(WATCH_MS + verdictMs, WATCH_MAX_MS);
+    if (health !== undefined) around.feed(suspicionProtocol.answer({ server: resource, forMs }));
+    const endsAt = performance.now() + forMs;
     const sinceMs = newestFailureMs(resource, around);
     while (performance.now() < endsAt) {
       await after(POLL_MS);

@@ -2,10 +2,17 @@ import type { Finding } from '../../../model/health/question.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { ask } from '../../../runtime/checks/ask.ts';
+import { busyMs } from '../../../runtime/checks/busy-time.ts';
 import { isOverloaded } from '../../../runtime/is-overloaded.ts';
 import type { Resources } from '../../../runtime/resources/resources.ts';
 import { costProtocol } from '../../costs/model.ts';
-import { type Asking, type HealthCall, healthProtocol } from '../model/protocol.ts';
+import {
+  type Asking,
+  type HealthAnswer,
+  type HealthCall,
+  healthProtocol,
+} from '../model/protocol.ts';
+import { Repeats } from '../model/repeats.ts';
 import { controlled } from './controls.ts';
 
 interface Running {
@@ -21,6 +28,7 @@ export class Asker {
   readonly #feed: (answer: PortAnswer) => void;
   readonly #resources: Pick<Resources, 'restartedAtMs'>;
   readonly #running = new Map<string, Running>();
+  readonly #repeats = new Repeats();
 
   constructor(feed: (answer: PortAnswer) => void, resources: Pick<Resources, 'restartedAtMs'>) {
     this.#feed = feed;
@@ -32,6 +40,7 @@ export class Asker {
     clearTimeout(before?.timer);
     before?.stop.abort();
     this.#running.delete(key);
+    this.#repeats.follow({ key, asking });
     if (asking === undefined) return;
     const running: Running = {
       key,
@@ -53,28 +62,29 @@ export class Asker {
   async #ask(asking: Asking, running: Running): Promise<void> {
     const { id, question, repeat, peer, lateMs, instance } = asking;
     const { signal } = running.stop;
-    const began = performance.now();
+    const { key } = running;
+    const [began, busyBefore] = [performance.now(), busyMs()];
+    const answer = (found: Omit<HealthAnswer, 'key' | 'id' | 'agoMs'>): void => {
+      const times = { agoMs: performance.now() - began, busyMs: busyMs() - busyBefore };
+      this.#feed(healthProtocol.answer({ key, id, ...times, ...found }));
+    };
     const take = (late: Finding): void => {
-      const answer = { id, finding: late, agoMs: performance.now() - began, lateFor: running.key };
-      if (late.kind === 'passed' && this.#running.has(running.key))
-        this.#feed(healthProtocol.answer(answer));
+      if (late.kind === 'passed' && this.#running.has(key)) answer({ finding: late, isLate: true });
     };
     const finding = await ask(question, signal, lateMs ? { withinMs: lateMs, take } : undefined);
     if (signal.aborted) return;
     if (finding.kind === 'passed') running.passedAtMs = began;
     const now = performance.now();
-    if (finding.kind === 'passed' && repeat !== undefined && now - began <= repeat.withinMs) {
-      // All checks with the same interval share one wake-up. A timer may fire a moment early.
-      const { everyMs } = repeat;
-      return this.#askAfter(everyMs - ((now + EARLY_MS) % everyMs) + EARLY_MS, asking, running);
-    }
+    const waitedMs = now - began - (busyMs() - busyBefore);
+    if (finding.kind === 'passed' && repeat !== undefined && waitedMs <= repeat.withinMs)
+      return this.#askAfter(this.#repeats.next(key, now + EARLY_MS) - now, asking, running);
     const result =
-      finding.kind === 'failed' ? await controlled(question, finding, peer) : { finding };
+      finding.kind === 'failed' ? await controlled(question, finding, peer, signal) : { finding };
     if (signal.aborted) return;
     const restartedAtMs = (instance && this.#resources.restartedAtMs(instance)) ?? 0;
     const endMs = performance.now();
     const restartedAgoMs = restartedAtMs > running.passedAtMs ? endMs - restartedAtMs : undefined;
-    this.#feed(healthProtocol.answer({ id, ...result, agoMs: endMs - began, restartedAgoMs }));
+    answer({ ...result, restartedAgoMs, isAfterGap: this.#repeats.takeGap(key) });
     if (instance === undefined || result.finding.kind === 'unasked') return;
     const kind = finding.kind === 'passed' ? 'answers' : 'silent';
     this.#feed(
@@ -83,4 +93,5 @@ export class Asker {
   }
 }
 
+/** A timer may fire this much before its time. */
 const EARLY_MS = 5;

@@ -29,6 +29,7 @@ export async function controlled(
   question: Question,
   finding: Failed,
   peer: readonly Endpoint[] | undefined,
+  signal: AbortSignal,
 ): Promise<Controlled> {
   const { cause } = finding;
   // Connections are accepted by the kernel, which needs no turn on a processor.
@@ -46,7 +47,11 @@ export async function controlled(
       : { kind: 'port', to, timeoutMs: CONTROL_MS };
   const text = await ownFault(probe, to, peer !== undefined);
   if (text !== undefined) return { finding: { kind: 'unasked', cause: 'no-route', text } };
-  return { finding, isSaturated, isVague: peer !== undefined && !(await isWayOpen(to.host, peer)) };
+  return {
+    finding,
+    isSaturated,
+    isVague: peer !== undefined && !(await isWayOpen(to.host, peer, signal)),
+  };
 }
 
 async function staysSaturated(): Promise<boolean> {
@@ -95,9 +100,15 @@ function countFromNow(isRemote: boolean): () => boolean {
 }
 
 /** Whether packets for the floating address reach its node: another port reacts there, or at a node address with the same MAC. */
-async function isWayOpen(address: string, peer: readonly Endpoint[]): Promise<boolean> {
+async function isWayOpen(
+  address: string,
+  peer: readonly Endpoint[],
+  signal: AbortSignal,
+): Promise<boolean> {
   const [{ port } = { port: undefined }] = peer;
   if (port !== undefined && (await reacts({ host: address, port }))) return true;
+  // The checks of a lost node are cancelled by now, and two programs for each of them would delay the failover.
+  if (signal.aborted) return false;
   const [[route], neighbours] = await Promise.all([
     ip('route', 'get', address),
     ip('neighbour', 'show'),

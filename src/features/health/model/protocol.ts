@@ -1,6 +1,7 @@
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import type { InstanceId, ResourceId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
+import type { Account } from './idle-budget.ts';
 
 export interface Asking {
   readonly id: number;
@@ -11,6 +12,8 @@ export interface Asking {
    * healthy service costs no step of the machine.
    */
   readonly repeat?: { readonly everyMs: number; readonly withinMs: number } | undefined;
+  /** The budget that may slow the repetitions down. */
+  readonly account?: Account | undefined;
   /** An answer within this time after the timeout is reported too. */
   readonly lateMs?: number | undefined;
   /** For a server on this node. */
@@ -26,12 +29,18 @@ export interface HealthCall {
 }
 
 export interface HealthAnswer {
+  /** That of its call. */
+  readonly key: string;
   readonly id: number;
   readonly finding: Finding;
   /** The question was asked this long ago. */
   readonly agoMs: number;
-  /** For an answer after the timeout: the key of its call, which may have another asking by now. */
-  readonly lateFor?: string | undefined;
+  /** The part of that time in which the agent was busy, and so may have delayed the check itself. */
+  readonly busyMs?: number | undefined;
+  /** It came after the timeout, so its key may have another asking by now. */
+  readonly isLate?: boolean | undefined;
+  /** The budget has left checks out since the last answer, so the server may have failed unnoticed. */
+  readonly isAfterGap?: boolean | undefined;
   /** systemd has restarted the server this long ago, and no check has passed since. */
   readonly restartedAgoMs?: number | undefined;
   /** The time ran out while the processors of this host were saturated. */
@@ -41,3 +50,11 @@ export interface HealthAnswer {
 }
 
 export const healthProtocol: PortProtocol<HealthCall, HealthAnswer> = new PortProtocol('health');
+
+/** A port has changed a running server on this node, and relies on checks at the full rate to find any harm. */
+export interface Suspicion {
+  readonly server: ResourceId;
+  readonly forMs: number;
+}
+
+export const suspicionProtocol: PortProtocol<never, Suspicion> = new PortProtocol('suspicion');

@@ -87,7 +87,14 @@ export class CheckSeries {
   }
 
   take(
-    { finding, agoMs, isSaturated, isVague = false }: HealthAnswer,
+    {
+      finding,
+      agoMs,
+      busyMs = 0,
+      isSaturated,
+      isVague = false,
+      isAfterGap,
+    }: Omit<HealthAnswer, 'key'>,
     timing: Timing,
     now: Instant,
   ): void {
@@ -98,7 +105,9 @@ export class CheckSeries {
     if (finding.kind === 'passed') {
       const rise = this.#hasPassed && this.#seen?.kind === 'failing' ? timing.rise : 1;
       this.#hasPassed = true;
-      if (agoMs > timing.timeoutMs / 2)
+      // `since` of a passing row proves that the server answered while other nodes failed, so the row must have no gap.
+      if (isAfterGap) this.#row = undefined;
+      if (agoMs - busyMs > timing.timeoutMs / 2)
         this.#strained(Math.min(longestMs, SLOW_FACTOR * agoMs), now);
       return this.#add({ kind: 'passing', since: now, text }, { ...timing, rise });
     }

@@ -16,10 +16,11 @@ import {
   type Sighting,
   workingCopies,
 } from '../../../model/health/health-status.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { type Patience, patienceWithServer } from '../../../model/patience/patience.ts';
 import { isPlainStop } from '../../../model/status.ts';
 import { awaitsAnswer } from '../../../model/updates/update-status.ts';
+import type { Account } from '../model/idle-budget.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
 import { CheckSeries, resultOf, STRAIN_FACTOR } from './check-series.ts';
 import { Judge, roundMs } from './judge.ts';
@@ -44,8 +45,10 @@ const sides: readonly Side[] = ['own', 'other', 'trial', 'last'];
 interface Watch {
   readonly target: Target;
   readonly series: CheckSeries;
-  /** The question that the port has; `doubt` is the one that was known when it was put. */
-  asking: { readonly id: number; readonly doubt: number; readonly isQuiet: boolean } | undefined;
+  /** The question that the port has; `doubt` is the one that was known when it was put. Only a repeated one has an `account`. */
+  asking:
+    | { readonly id: number; readonly doubt: number; readonly account: Account | undefined }
+    | undefined;
   /** The last doubt after which a check has passed. */
   confirmed: number;
 }
@@ -70,6 +73,7 @@ export class CheckWork {
   #answeredUnder: number | undefined;
   /** When systemd has last restarted the own server without an order. */
   #restartedAt: Instant | undefined;
+  #suspectUntil: Instant | undefined;
   #deadline: Instant | undefined;
 
   constructor(check: HealthCheck, nextId: () => number) {
@@ -82,6 +86,15 @@ export class CheckWork {
     return this.#deadline;
   }
 
+  /** What is done about an outage also depends on other resources, and on the time of day. */
+  get isDown(): boolean {
+    return this.#status?.incidents.some(({ isDown }) => isDown) === true;
+  }
+
+  suspect(until: Instant): void {
+    this.#suspectUntil = until;
+  }
+
   /** The state has changed, or the contact with other nodes. After an interruption all series of checks begin again. */
   follow(check: HealthCheck, state: ClusterState, context: NodeContext): void {
     const { self, now } = context;
@@ -89,8 +102,8 @@ export class CheckWork {
       check.everyMs !== this.#check.everyMs || check.timeoutMs !== this.#check.timeoutMs;
     this.#check = check;
     this.#placement = placementOf(check, state);
-    this.#status = healthOf(state.facts(), check.subject);
-    this.#sightings = currentSightings(this.#status, state.facts());
+    this.#status = healthOf(state, check.subject);
+    this.#sightings = currentSightings(this.#status, { members: state.members() });
     const { servers, holder, observers } = this.#placement;
     const doubt = this.#presentDoubt();
     const own = servers.find(({ server }) => server.node === self);
@@ -111,9 +124,14 @@ export class CheckWork {
     else if (this.#doubt === 0 || isMoved) this.#doubtedAt = now;
     const isNews = doubt !== 0 && doubt !== this.#doubt;
     this.#doubt = doubt;
+    if ((this.#suspectUntil ?? now) <= now) this.#suspectUntil = undefined;
     for (const [side, watch] of this.#watches) {
+      const account = watch.asking?.account;
       const isOutdated =
-        watch.asking?.isQuiet === true && (isRetimed || (isNews && this.#isAsked(side, context)));
+        account !== undefined &&
+        (isRetimed ||
+          account !== this.#account(side, watch, state) ||
+          (isNews && this.#isAsked(side, context)));
       if (watch.asking === undefined || isOutdated) this.#ask(side, watch, state, context);
     }
   }
@@ -129,7 +147,8 @@ export class CheckWork {
     for (const [side, watch] of this.#watches) {
       const { asking, series } = watch;
       const isSignOfLife =
-        answer.lateFor === this.#key(side) &&
+        answer.isLate === true &&
+        answer.key === this.#key(side) &&
         series.last?.kind !== 'passing' &&
         answer.agoMs <= msBetween(series.begunAt, context.now);
       if (asking === undefined || (asking.id !== answer.id && !isSignOfLife)) continue;
@@ -150,7 +169,7 @@ export class CheckWork {
   /** What the log lacks, by keys that name the subject of each report. */
   wanted(state: ClusterState, context: NodeContext): ReadonlyMap<string, Wanted> {
     const wanted = new Map<string, Wanted>();
-    this.#deadline = undefined;
+    this.#deadline = this.#suspectUntil;
     for (const side of sides) {
       const watch = this.#watches.get(side);
       const vantage = watch?.series.hasPassed ? watch.target.vantage : undefined;
@@ -203,8 +222,9 @@ export class CheckWork {
     const last = this.#watches.get('last')?.series.last;
     if (instance === undefined || (last !== undefined && last.kind !== 'passing')) return [];
     const veto: Veto = last ? { kind: 'refused', reason: 'it answers again' } : { kind: 'wait' };
-    return [...state.orders()]
-      .filter((order) => order.node === self && order.instance === instance && isPlainStop(order))
+    return state
+      .ordersFor(instance, self)
+      .filter(isPlainStop)
       .map(({ id }) => [id, veto]);
   }
 
@@ -221,7 +241,7 @@ export class CheckWork {
     )
       return undefined;
     const incident = incidentOf(
-      healthOf(state.facts(), this.#check.subject),
+      healthOf(state, this.#check.subject),
       target.isCopy ? node : undefined,
     );
     if (incident === undefined || !isStopping(incident) || incident.isOutside) return undefined;
@@ -238,8 +258,8 @@ export class CheckWork {
   /** The copies in their turn of an update that have answered. Those of one node share its ports, so one answers for all. */
   #firstAnswers(state: ClusterState): readonly (HealthNews & { readonly kind: 'answers' })[] {
     const watch = this.#watches.get('own');
+    if (state.updates === undefined || watch?.series.hasPassed !== true) return [];
     const facts = state.facts();
-    if (facts.updates === undefined || watch?.series.hasPassed !== true) return [];
     return workingCopies(this.#check.server, facts).flatMap(({ instance, node, assignment }) =>
       node === watch.target.server.node && assignment && awaitsAnswer(facts, instance, assignment)
         ? [{ kind: 'answers', instance, assignment } as const]
@@ -307,10 +327,25 @@ export class CheckWork {
     const question = questionOf({ ...this.#check, timeoutMs }, target.address);
     const peer = side === 'other' ? (state.member(target.server.node)?.addresses ?? []) : undefined;
     const id = this.#nextId();
-    watch.asking = { id, doubt, isQuiet: timing.repeat !== undefined };
+    const account = timing.repeat && this.#account(side, watch, state);
+    watch.asking = { id, doubt, account };
     const instance = side === 'own' ? target.server.instance : undefined;
-    const asking = { id, question, ...timing, peer, instance, lateMs: this.#lateMs(state, target) };
+    const lateMs = this.#lateMs(state, target);
+    const asking = { id, question, ...timing, account, peer, instance, lateMs };
     context.emit(healthProtocol.call({ key: this.#key(side), asking }));
+  }
+
+  /** The times of a verdict and of an update assume the full rate, so only a server that nothing is suspected of is asked less often. */
+  #account(side: Side, { target }: Watch, state: ClusterState): Account {
+    const { server, written, floating } = this.#check;
+    const isSuspect =
+      this.#doubt !== 0 ||
+      this.#sightings.some(isFailing) ||
+      this.#suspectUntil !== undefined ||
+      (this.#status?.incidents.length ?? 0) > 0 ||
+      state.updates?.some(({ primitives }) => primitives.includes(server));
+    if (isSuspect || (side !== 'other' && written.everyMs !== undefined)) return 'exempt';
+    return side === 'other' || (target.isCopy && floating !== undefined) ? 'others' : 'own';
   }
 
   /** How long after its timeout an answer is still a sign of life. A written timeout is final. */
@@ -394,6 +429,11 @@ export class CheckWork {
     this.#deadline = earliest(this.#deadline, this.#judge.deadline());
     return ruling;
   }
+}
+
+/** The subject of the check that has made a call with this key. */
+export function subjectOf(key: string): ResourceId {
+  return key.slice(0, key.lastIndexOf(' ')) as ResourceId;
 }
 
 /** The reports of a node that is silent or behind may be old. */

@@ -70,7 +70,7 @@ export class StandbyCheck {
     const { check, target, series } = this.#watch;
     const { seen } = series;
     const { node } = target.server;
-    const status = healthOf(context.state.facts(), check.subject);
+    const status = healthOf(context.state, check.subject);
     const logged = standbyPortOf(status, node);
     if (seen?.kind === 'passing') {
       const wasLeft =
@@ -91,7 +91,7 @@ export class StandbyCheck {
     const peer = state.member(node)?.addresses ?? [];
     const [first] = peer;
     if (first === undefined) return;
-    const isKnown = mustBeOpen(healthOf(state.facts(), check.subject), node, state.level);
+    const isKnown = mustBeOpen(healthOf(state, check.subject), node, state.level);
     const isPassing = series.last?.kind === 'passing' && series.seen?.kind === 'passing';
     const port = isPassing ? 'open' : isKnown ? 'closed' : 'unknown';
     // No client waits for this check, so it gives a busy host all the time that the others may get.
@@ -103,7 +103,7 @@ export class StandbyCheck {
     const { timeoutMs: _, ...timing } = series.next(slow, false, now);
     this.#askedId = this.#nextId();
     const asking = { id: this.#askedId, question: questionOf(slow, first.host), ...timing, peer };
-    context.emit(healthProtocol.call({ key: this.#key, asking }));
+    context.emit(healthProtocol.call({ key: this.#key, asking: { ...asking, account: 'others' } }));
   }
 }
 
@@ -125,9 +125,9 @@ function targetOf(
   const target = at < 0 || asked.length < 2 ? undefined : asked[(at + 1) % asked.length];
   if (target === undefined || isSilent(context, target.server.node)) return undefined;
   const { node } = target.server;
-  const status = healthOf(state.facts(), check.subject);
+  const status = healthOf(state, check.subject);
   // The node of a server finds its recovery sooner than another one.
-  const failsItself = currentSightings(status, state.facts()).some(
+  const failsItself = currentSightings(status, { members: state.members() }).some(
     (it) => it.by === node && it.node === node && isFailing(it),
   );
   const isProven = !target.isCopy && isOpen(standbyPortOf(status, node));

@@ -1,12 +1,11 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { HealthCheck } from '../../../model/health/health-checks.ts';
-import { type Vantage, workingCopies } from '../../../model/health/health-status.ts';
+import type { Vantage } from '../../../model/health/health-status.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { runNumberOf } from '../../../model/lease/released.ts';
 import { missingConnections } from '../../../model/network/connections.ts';
-import { rowsOf } from '../../../model/resources/by-primitive.ts';
 import { promotedMaxOf } from '../../../model/resources/resources.ts';
-import type { InstanceStatus } from '../../../model/status.ts';
+import { type InstanceStatus, works } from '../../../model/status.ts';
 import { drainingNodes } from '../../handover/state.ts';
 
 /** Number of other nodes that ask a service. */
@@ -35,12 +34,13 @@ export interface Placement {
 
 export function placementOf(check: HealthCheck, state: ClusterState): Placement {
   const { floating, ownAddress } = check;
-  const facts = state.facts();
-  const changing = rowsOf(facts.orders, [check.server, floating?.resource ?? check.server]).filter(
-    ({ action }) => action !== 'probe',
-  );
+  const changing = [check.server, floating?.resource ?? check.server]
+    .flatMap((id) => state.rowsOf(id).orders)
+    .filter(({ action }) => action !== 'probe');
   const running = (id: ResourceId): readonly Target['server'][] =>
-    workingCopies(id, facts)
+    state
+      .rowsOf(id)
+      .instances.filter((it) => works(it) && state.member(it.node)?.presence === 'joined')
       .map((status) => ({ ...status, assignment: runNumberOf(status) }))
       .filter(
         (status): status is Target['server'] =>

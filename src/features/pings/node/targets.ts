@@ -32,7 +32,6 @@ export function targetsIn(state: ClusterState): readonly Target[] {
   const addresses = known.get(config) ?? addressesOf(config);
   known.set(config, addresses);
   if (addresses.length === 0) return [];
-  const { instances, orders } = state.facts();
   // The ports of a farm are asked too rarely to replace the pings.
   const ports = [...state.sections.of(exposed).values()].filter(
     ({ server }) => watchedServers(state).get(server)?.declared === undefined,
@@ -41,6 +40,7 @@ export function targetsIn(state: ClusterState): readonly Target[] {
     state.member(node)?.presence === 'joined' &&
     missingConnections(state.member(node)?.attributes).length === 0;
   return addresses.flatMap(({ resource, address }) => {
+    const { instances, orders } = state.rowsOf(resource);
     const isOwn = ({ instance }: { readonly instance: string }): boolean => instance === resource;
     const run = instances.find((it) => isOwn(it) && works(it) && it.outside === undefined);
     if (run === undefined || !isConnected(run.node) || orders.some(isOwn)) return [];

@@ -20,9 +20,19 @@ export class Pinged {
     return this.#silences > 0 && this.#silences < TRIES ? undefined : this.#last;
   }
 
+  get askedMs(): number {
+    return this.#askedMs;
+  }
+
+  /** The time between two pings, while nothing is wrong. */
+  get idleMs(): number | undefined {
+    if (this.echo === 'answers') return pausesMs.usual;
+    return this.echo === 'unknown' ? pausesMs.unknown : undefined;
+  }
+
   /** Returns whether a ping is due, which then counts as begun. */
   begins(nowMs: number): boolean {
-    const steadyMs = this.echo === 'unknown' ? pausesMs.unknown : pausesMs.usual;
+    const steadyMs = this.idleMs ?? pausesMs.usual;
     if (nowMs - this.#askedMs < (this.echo === undefined ? pausesMs.suspect : steadyMs))
       return false;
     this.#askedMs = nowMs;

@@ -65,3 +65,9 @@ test('failures between which the node could not see are no series', () => {
   const blind = { kind: 'unasked', cause: 'no-route', text: 'blind' } as const;
   expect([passed, silent, blind, silent].map((it) => run.check(it)).at(-1)).toBe('passing');
 });
+
+test('an answer that the agent has read late does not make the server slow', () => {
+  const run = new Run();
+  run.check(passed, { agoMs: 400, busyMs: 390 });
+  expect(run.next.repeat).toBeDefined();
+});
