@@ -1,3 +1,4 @@
+import { indexBy } from '../../base/index-by.ts';
 import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -21,6 +22,8 @@ export const featurePort: FeaturePort = { open: (around) => new WakePort(around)
 
 /** Number of nodes that keep the connections of a holder. In a larger cluster the next holder asks them. */
 const KEEPERS_MAX = 4;
+/** Each call of `wakeClients` starts programs. The next one gathers addresses for this time for each call that still runs. */
+const GATHER_MS = 50;
 
 /**
  * Wakes the clients of the former holder of each floating address that this node takes. It follows the operations and not
@@ -34,7 +37,9 @@ class WakePort implements Port {
   #config: ClusterConfig | undefined;
   #view: HeartView | undefined;
   #hasPublishedPorts = false;
-  #listed: Promise<void> = Promise.resolve();
+  #nextLook: NodeJS.Immediate | undefined;
+  /** Number of the calls of `wakeClients` that have not ended. */
+  #waking = 0;
   /** The addresses that start in one moment are woken together. */
   #orphans: Map<string, ReadonlySet<Connection>> | undefined;
   /** The connections that a former holder still serves after a planned move. They are woken after its drain. */
@@ -74,7 +79,8 @@ class WakePort implements Port {
     if (isHeld) this.#held.set(instance, addressesIn(parameters));
     else this.#held.delete(instance);
     // The next start of the takeover goes first.
-    setImmediate(() => this.look());
+    clearImmediate(this.#nextLook);
+    this.#nextLook = setImmediate(() => this.look());
   }
 
   receive(from: NodeId, message: PortMessage): void {
@@ -116,7 +122,7 @@ class WakePort implements Port {
     const released = [...known].filter((address) => !held.has(address));
     if (taken.length + released.length === 0) return;
     this.#share.release(released);
-    this.#listed = this.#own.follow([...held]);
+    this.#own.follow([...held]);
     if (taken.length > 0) this.#share.take(taken);
   }
 
@@ -134,8 +140,11 @@ class WakePort implements Port {
   }
 
   #wakeSoon(connections: Connections): void {
-    if (this.#orphans === undefined) setImmediate(() => this.#wake());
-    if (this.#orphans === undefined) [this.#orphans, this.#draining] = [this.#draining, new Map()];
+    if (this.#orphans === undefined) {
+      if (this.#waking === 0) setImmediate(() => this.#wake());
+      else setTimeout(() => this.#wake(), this.#waking * GATHER_MS);
+      [this.#orphans, this.#draining] = [this.#draining, new Map()];
+    }
     for (const [address, some] of connections) {
       this.#orphans.set(address, new Set([...(this.#orphans.get(address) ?? []), ...some]));
     }
@@ -144,8 +153,9 @@ class WakePort implements Port {
   #wake(): void {
     const orphans = this.#orphans ?? new Map<string, ReadonlySet<Connection>>();
     this.#orphans = undefined;
+    const holders = indexBy(this.#held.keys(), (instance) => this.#held.get(instance) ?? []);
     for (const [address, connections] of orphans) {
-      const [instance] = [...this.#held].find(([, held]) => held.includes(address)) ?? [];
+      const [instance] = holders.get(address) ?? [];
       const isPassed = drainingNodes(this.#around.state(), instance).some(this.#isHeard);
       if (isPassed) this.#draining.set(address, connections);
       if (isPassed || instance === undefined) orphans.delete(address);
@@ -156,13 +166,18 @@ class WakePort implements Port {
     const where = orphans.size === 1 ? first : `${first} and ${orphans.size - 1} more`;
     const what = `${count} ${count === 1 ? 'connection' : 'connections'} to the former holder of ${where}`;
     journal('info', `agent: waking the clients of ${what}`);
+    this.#waking += 1;
     wakeClients(orphans, {
-      ready: this.#listed,
+      ready: this.#own.whenListed(),
       isDead: (address, connection) => this.#share.isDead(address, connection),
-    }).catch(({ message }: Error) => {
-      const remedy = 'that needs the package nftables and Linux 5.12';
-      journal('warning', `agent: the clients of ${what} were not woken; ${remedy}: ${message}`);
-    });
+    })
+      .catch(({ message }: Error) => {
+        const remedy = 'that needs the package nftables and Linux 5.12';
+        journal('warning', `agent: the clients of ${what} were not woken; ${remedy}: ${message}`);
+      })
+      .finally(() => {
+        this.#waking -= 1;
+      });
   }
 }
 

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isListDue } from '../../../src/features/wake/host/change-signs.ts';
 import { readConnections } from '../../../src/features/wake/host/connection-list.ts';
+import { batchesOf } from '../../../src/features/wake/host/wake-clients.ts';
+import { connectionOf } from '../../../src/features/wake/model.ts';
 import {
   ConnectionShare,
   type WakeMessage,
@@ -121,4 +123,17 @@ describe('the lists between nodes', () => {
     const nodes = new Nodes().take('a').take('b', 'alive');
     expect(nodes.woken).toEqual([]);
   });
+});
+
+it('wakes the clients of 100 addresses with one set of rules, and a second port of an address with another', () => {
+  const to = (...ports: number[]) =>
+    new Set(ports.map((port, at) => connectionOf(`${port}`, '192.0.2.7', `${40_000 + at}`)));
+  const connections = new Map(
+    Array.from({ length: 99 }, (_, at) => [`198.51.100.${at}`, to(9000 + at)]),
+  );
+  const batches = batchesOf(connections.set(ip, to(80, 443, 443)));
+  expect(batches.map((clients) => [clients.length, clients[0]?.port])).toEqual([
+    [101, 443],
+    [1, 80],
+  ]);
 });

@@ -24,15 +24,20 @@ export class OwnConnections {
     this.#options = options;
   }
 
-  /** Settles when the connections of these addresses have been listed. */
-  follow(addresses: readonly string[]): Promise<void> {
+  /** The next look lists the connections of these addresses, so many starts in a row share one list. */
+  follow(addresses: readonly string[]): void {
     this.#addresses = addresses;
+    this.#listed = undefined;
     if (addresses.length > 0) this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
     else {
       clearInterval(this.#timer);
       this.#timer = undefined;
     }
-    // Addresses that start together share one list.
+  }
+
+  /** Settles when the connections of the present addresses have been listed. */
+  whenListed(): Promise<void> {
+    if (this.#listed !== undefined) return Promise.resolve();
     this.#next ??= (this.#running ?? new Promise(setImmediate)).then(() => {
       this.#next = undefined;
       return this.#list(this.#signs());
@@ -54,15 +59,16 @@ export class OwnConnections {
   }
 
   #list(signs: Signs): Promise<void> | undefined {
-    if (this.#addresses.length === 0) return undefined;
+    const addresses = this.#addresses;
+    if (addresses.length === 0) return undefined;
     const { hasPublishedPorts, onListed } = this.#options;
     const atMs = performance.now();
-    this.#running = listConnections(this.#addresses, hasPublishedPorts()).then((found) => {
+    this.#running = listConnections(addresses, hasPublishedPorts()).then((found) => {
       this.#running = undefined;
       this.#listed = undefined;
       if (found === undefined) return;
       const count = [...found.values()].reduce((sum, { size }) => sum + size, 0);
-      this.#listed = { ...signs, count, atMs };
+      if (addresses === this.#addresses) this.#listed = { ...signs, count, atMs };
       onListed(found);
     });
     return this.#running;

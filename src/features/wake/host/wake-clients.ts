@@ -12,7 +12,7 @@ export interface WakeOptions {
   readonly isDead: (address: string, connection: Connection) => boolean;
 }
 
-interface Client extends ReturnType<typeof endsOf> {
+export interface Client extends ReturnType<typeof endsOf> {
   readonly address: string;
   readonly connection: Connection;
 }
@@ -28,7 +28,7 @@ const REPEAT_MS = 1100;
 const SLICE = 100;
 /** Between the slices of all passes but the first, so that they leave the processor to the service. */
 const REST_MS = 5;
-/** Each port takes rules of its own. Further ones are single connections, such as those of FTP. */
+/** Each port of an address takes rules of its own. Further ones are single connections, such as those of FTP. */
 const PORTS_MAX = 64;
 
 /**
@@ -51,23 +51,26 @@ const onlyAck = '@th,104,8 set 0x10';
  */
 export async function wakeClients(connections: Connections, options: WakeOptions): Promise<void> {
   const announced = pause(ANNOUNCED_MS);
-  const ports = byPort(connections);
-  const [busiest, most = []] = ports[0] ?? [];
+  const batches = batchesOf(connections);
+  const [most = []] = batches;
   const threads = SynThread.forSegments(most.length);
   const dead = (clients: readonly Client[]): readonly Client[] =>
     clients.filter(({ address, connection }) => options.isDead(address, connection));
   await withPortRules('wake', async (rules) => {
-    await Promise.all([rules.set([]), announced, options.ready, untilListening(busiest)]);
+    await Promise.all([rules.set([]), announced, options.ready, untilListening(most[0]?.port)]);
     // The first pass reaches all clients without a firewall.
     for (const [pass, numbers] of [...numberPairs, ...numberPairs].entries()) {
       if (pass === numberPairs.length) await pause(REPEAT_MS);
       const rest = pass === 0 ? nextTurn : () => pause(REST_MS);
-      for (const [port, clients] of ports) {
-        await rules.set(rewrites(port, clients, numbers));
+      for (const clients of batches) {
+        const wanted = rewrites(clients, numbers);
+        await rules.set(wanted);
+        // nft answers before the kernel has a long list of rules. The kernel has it when nft answers again.
+        if (wanted.length > 1) await rules.set(wanted);
         await sendTo(
           dead(clients),
           rules.port,
-          pass === 0 && port === busiest ? threads : [],
+          pass === 0 && clients === most ? threads : [],
           rest,
         );
       }
@@ -77,14 +80,31 @@ export async function wakeClients(connections: Connections, options: WakeOptions
   });
 }
 
-/** The port with the most clients comes first. */
-function byPort(connections: Connections): readonly (readonly [number, readonly Client[]])[] {
+/**
+ * The clients that can share one set of rules. A rule finds the port by the address, so a batch has one port of each address. The
+ * port with the most clients comes first.
+ */
+export function batchesOf(connections: Connections): readonly (readonly Client[])[] {
   const clients = [...connections].flatMap(([address, some]) =>
     [...some].map((connection) => ({ address, connection, ...endsOf(connection) })),
   );
-  return [...Map.groupBy(clients, ({ port }) => port)]
-    .sort(([, a], [, b]) => b.length - a.length)
-    .slice(0, PORTS_MAX);
+  const ranked = [...Map.groupBy(clients, sourceOf).values()].flatMap((some) => {
+    const ports = [...Map.groupBy(some, ({ port }) => port).values()];
+    return [
+      ...ports
+        .sort((a, b) => b.length - a.length)
+        .slice(0, PORTS_MAX)
+        .entries(),
+    ];
+  });
+  ranked.sort(([, a], [, b]) => b.length - a.length);
+  return [...Map.groupBy(ranked, ([rank]) => rank).values()].map((batch) =>
+    batch.flatMap(([, some]) => some),
+  );
+}
+
+function sourceOf({ address }: Client): string {
+  return placeOfIdentity(address).address;
 }
 
 async function untilListening(port: number | undefined): Promise<void> {
@@ -99,12 +119,13 @@ async function untilListening(port: number | undefined): Promise<void> {
  * Rules that turn a SYN into an ACK from the port of the service. Connection tracking would keep an entry that is in the way
  * of the client's next connection.
  */
-function rewrites(port: number, clients: readonly Client[], numbers: string): readonly string[] {
-  const addresses = new Set(clients.map(({ address }) => placeOfIdentity(address).address));
-  const changes = `notrack tcp sport set ${port} ${numbers} ${noOptions} ${onlyAck}`;
-  return fromAddresses([...addresses]).map(
-    (source) => `${source} tcp flags & (syn | ack) == syn ${changes}`,
-  );
+function rewrites(clients: readonly Client[], numbers: string): readonly string[] {
+  return [...Map.groupBy(clients, ({ port }) => port)].flatMap(([port, some]) => {
+    const changes = `notrack tcp sport set ${port} ${numbers} ${noOptions} ${onlyAck}`;
+    return fromAddresses([...new Set(some.map(sourceOf))]).map(
+      (source) => `${source} tcp flags & (syn | ack) == syn ${changes}`,
+    );
+  });
 }
 
 /** This thread and each further one take an equal share. */
