@@ -1,7 +1,9 @@
 import type { Topic } from '../../api/declared/declaration.ts';
+import { cached } from '../../base/cached.ts';
 import type { HeartView } from '../../core/membership/heart-protocol.ts';
 import type { FeaturePort, Port, PortAround, PortMessage } from '../../daemon/port.ts';
-import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
@@ -109,16 +111,18 @@ class AnnouncePort implements Port {
   /** A lost node is left out: its announcement would take all clients away from the owner. */
   #otherOwners(): readonly NodeId[] {
     const state = this.#around.state();
-    const primitives = state.config === undefined ? [] : allPrimitives(state.config);
-    const floating = new Set(
-      primitives.filter(({ agent }) => kindOf(agent).setsAddresses).map(({ id }) => id),
-    );
-    return this.#others().filter(
-      (node) =>
-        state.member(node)?.presence === 'joined' &&
-        state
-          .instancesOn(node)
-          .some(({ instance, role }) => role !== 'stopped' && floating.has(primitiveOf(instance))),
-    );
+    const addresses = state.config === undefined ? [] : addressesIn(state.config);
+    const missing = new Set(this.#others().filter((it) => state.member(it)?.presence === 'joined'));
+    const owners: NodeId[] = [];
+    for (const { id } of addresses) {
+      if (missing.size === 0) break;
+      for (const { node, role } of state.rowsOf(id).instances)
+        if (role !== 'stopped' && missing.delete(node)) owners.push(node);
+    }
+    return owners;
   }
 }
+
+const addressesIn = cached((config: ClusterConfig) =>
+  allPrimitives(config).filter(({ agent }) => kindOf(agent).setsAddresses),
+);

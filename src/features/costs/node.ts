@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { isInterrupted, type NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
@@ -5,6 +6,7 @@ import type { PendingProposals } from '../../core/node/log/pending-proposals.ts'
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { isCostNews } from '../../core/store/costs.ts';
+import type { ClusterConfig } from '../../model/config.ts';
 import { healthChecks, questionKey } from '../../model/health/health-checks.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import type { OperationResult } from '../../model/operation.ts';
@@ -68,10 +70,11 @@ class CostMeter implements NodePart {
   }
 }
 
+const checksByServer = cached((config: ClusterConfig) =>
+  Map.groupBy(healthChecks(config), ({ server }) => server),
+);
+
 function questionsTo(resource: ResourceId, { config }: ClusterState): string {
-  const checks = config === undefined ? [] : healthChecks(config);
-  return checks
-    .filter(({ server }) => server === resource)
-    .map(questionKey)
-    .join();
+  const checks = config && checksByServer(config).get(resource);
+  return (checks ?? []).map(questionKey).join();
 }

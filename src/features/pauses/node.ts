@@ -1,10 +1,10 @@
-import { Basis } from '../../base/basis.ts';
+import { ChangedResources } from '../../core/node/changed-resources.ts';
 import type { NodeContext } from '../../core/node/context.ts';
 import type { FeatureNode } from '../../core/node/feature-node.ts';
 import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
-import type { InstanceId } from '../../model/ids.ts';
+import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import {
   areSameHazards,
   hazardProtocol,
@@ -19,8 +19,8 @@ export const featureNode: FeatureNode = { part: ({ proposals }) => new HazardRep
 /** Puts the hazards that the host has found into the log, for the instances that this node owns. */
 class HazardReports implements NodePart {
   readonly #proposals: PendingProposals;
-  readonly #found = new Map<InstanceId, InstanceHazards>();
-  readonly #basis = new Basis();
+  readonly #found = new Map<ResourceId, Map<InstanceId, InstanceHazards>>();
+  readonly #changes = new ChangedResources();
 
   constructor(proposals: PendingProposals) {
     this.#proposals = proposals;
@@ -29,17 +29,22 @@ class HazardReports implements NodePart {
   answered(input: PortAnswer, context: NodeContext): void {
     const found = hazardProtocol.answerIn(input);
     if (found === undefined) return;
-    this.#found.set(found.instance, found);
+    const id = primitiveOf(found.instance);
+    this.#found.set(id, (this.#found.get(id) ?? new Map()).set(found.instance, found));
     this.#proposals.drop(`hazards ${found.instance}`);
     this.#report(found, context);
   }
 
   advance(context: NodeContext): void {
     const { state, self } = context;
-    if (!this.#basis.isNew(state, state.changed)) return;
-    for (const [instance, found] of this.#found) {
-      if (state.lastRun(instance, self) === undefined) this.#found.delete(instance);
-      else this.#report(found, context);
+    for (const id of this.#changes.take(state) ?? this.#found.keys()) {
+      const copies = this.#found.get(id);
+      if (copies === undefined) continue;
+      for (const [instance, found] of copies) {
+        if (state.lastRun(instance, self) === undefined) copies.delete(instance);
+        else this.#report(found, context);
+      }
+      if (copies.size === 0) this.#found.delete(id);
     }
   }
 

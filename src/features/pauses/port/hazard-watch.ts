@@ -34,6 +34,7 @@ export class HazardWatch {
   readonly #watched = new Map<InstanceId, Watched>();
   /** Instances that have begun since the last round. The log may not show that yet. */
   readonly #begun = new Set<InstanceId>();
+  readonly #unsurveyed: InstanceId[] = [];
   #isGateOpen = false;
 
   constructor(around: PortAround) {
@@ -48,8 +49,9 @@ export class HazardWatch {
     if (action !== 'start' && action !== 'adopt') return;
     this.#watched.delete(instance);
     this.#begun.add(instance);
-    // The next start of a failover goes first.
-    setImmediate(() => void this.#survey([instance]));
+    // The next start of a failover goes first, and starts that end together share one survey.
+    if (this.#unsurveyed.push(instance) === 1)
+      setImmediate(() => void this.#survey(this.#unsurveyed.splice(0)));
   }
 
   look(): void {
