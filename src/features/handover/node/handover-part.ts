@@ -40,7 +40,7 @@ export class HandoverPart implements NodePart {
   readonly #config = new Basis();
   #byPrimitive: ReadonlyMap<ResourceId, ReadonlySet<HandedAddress>> = new Map();
   readonly #agenda = new Agenda<ResourceId>();
-  /** The orders that wait, for each address that has any. */
+  /** The orders that wait, by their address. */
   readonly #waiting = new Map<ResourceId, readonly number[]>();
   /** The addresses whose clients another node holds back. */
   readonly #expected = new Set<ResourceId>();
