@@ -19,13 +19,20 @@ export function limitTimer(
   onLate: () => void,
 ): () => void {
   const lastAt = performance.now() + PATIENCE_FACTOR * limitMs;
+  const dueAt = performance.now() + limitMs;
   let idleLooks = 0;
   const look = (): void => {
     idleLooks = isAtWork(session) ? 0 : idleLooks + 1;
     if (idleLooks >= IDLE_LOOKS || performance.now() >= lastAt) onLate();
     else timer = setTimeout(look, idleLooks === 0 ? Math.min(AGAIN_MS, limitMs) : LOOK_MS);
   };
-  let timer = setTimeout(isPatient ? look : onLate, limitMs);
+  // After a stall of this process, the exit of the program and then the end of its output have yet to be read.
+  const confirm = (): void => {
+    const isStalled = performance.now() > dueAt + LOOK_MS;
+    if (isStalled) timer = setTimeout(onLate, LOOK_MS);
+    else onLate();
+  };
+  let timer = setTimeout(isPatient ? look : confirm, limitMs);
   return () => clearTimeout(timer);
 }
 

@@ -177,8 +177,14 @@ export class SystemdBus {
    */
   async #isHeldBack(unit: string, patience: Patience): Promise<boolean> {
     const paths = await Promise.all([unit, ownUnit].map((name) => this.loadUnit(name, patience)));
-    const units = await Promise.all(paths.map((path) => this.#unitAndJob(path, patience)));
-    return units.some(([, job]) => job === 'stop' || job === 'restart');
+    const jobs = await Promise.all(paths.map((path) => this.#jobOf(path, patience)));
+    return jobs.some((job) => job === 'stop' || job === 'restart');
+  }
+
+  /** Most units have no job, and that one property costs systemd far less than all of them. */
+  async #jobOf(path: string, patience: Patience): Promise<string | undefined> {
+    const { Job } = (await this.#someProperties(path, unitInterface, ['Job'], patience)) ?? {};
+    return Number(listIn(Job)[0]) === 0 ? undefined : (await this.#unitAndJob(path, patience))[1];
   }
 
   /** Makes systemd read its unit files again. */
