@@ -1,7 +1,7 @@
 import './with-counter.ts';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
-import { PendingOrders } from '../../src/core/store/order-guard.ts';
+import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { refused } from '../../src/model/outcome.ts';
 import { Cluster } from '../sim/support/cluster.ts';
@@ -37,7 +37,14 @@ test('a leader whose own entry is refused slows down, and every node says so whi
 
 test('the same is said of orders that the store keeps refusing', () => {
   const cluster = new Cluster({ nodes: 3 }).start();
-  const bug = vi.spyOn(PendingOrders.prototype, 'at').mockReturnValue({ id: 0 } as never);
+  const { apply } = ClusterState.prototype;
+  const bug = vi
+    .spyOn(ClusterState.prototype, 'apply')
+    .mockImplementation(function (command, index) {
+      if (command.kind !== 'order') return apply.call(this, command, index);
+      const orders = command.orders.map((it) => ({ ...it, incarnation: 0 }));
+      return apply.call(this, { ...command, orders }, index);
+    });
   onTestFinished(() => bug.mockRestore());
   cluster.askAndWait(0, { kind: 'restart', resource: resourceId('db'), by: 'test' }, 500);
   cluster.run(8000);

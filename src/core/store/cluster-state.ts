@@ -159,6 +159,23 @@ export class ClusterState {
     return { instances: sortedBy(instances.of(primitive), keyOf), orders: orders.of(primitive) };
   }
 
+  /** The rows of the changed primitives on one node. Orders are sorted by their ids. */
+  rowsOn(node: NodeId, changes: Changes): Pick<ClusterStatus, 'instances' | 'orders'> {
+    const { instances, orders } = this.#state;
+    const isThere = (row: { readonly node: NodeId }): boolean => row.node === node;
+    return {
+      instances: changes ? instances.within(changes).filter(isThere) : instances.on(node),
+      orders: orders
+        .within(changes)
+        .filter(isThere)
+        .sort((a, b) => a.id - b.id),
+    };
+  }
+
+  ordersWithin(changes: Changes): readonly Order[] {
+    return this.#state.orders.within(changes);
+  }
+
   ordersFor(instance: InstanceId, node: NodeId): readonly Order[] {
     return this.#state.orders
       .of(primitiveOf(instance))
@@ -271,6 +288,10 @@ export class ClusterState {
 
   get costs(): ClusterStatus['costs'] {
     return this.#state.costs;
+  }
+
+  get failures(): ClusterStatus['failures'] {
+    return this.#state.failures;
   }
 
   get health(): ClusterStatus['health'] {

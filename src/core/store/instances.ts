@@ -38,7 +38,7 @@ import { noteRestored } from './maintenance/former-restoration.ts';
 import { noteKilled, noteSuccessor } from './maintenance/lease-kills.ts';
 import { noteArrival, noteUnfinished } from './migrations.ts';
 import { listenersTo } from './notices.ts';
-import { PendingOrders, whyNotOrdered } from './order-guard.ts';
+import { whyNotOrdered } from './order-guard.ts';
 import {
   failureOf,
   hasProbeFailed,
@@ -75,14 +75,13 @@ type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
  */
 export function order(state: State, command: Of<'order'>, agoMs?: number): Outcome {
   let changed = false;
-  const pending = new PendingOrders(state.orders.values());
   /** The number that each order of the list got. */
   const ids: (number | undefined)[] = [];
   for (const { after: places, ...wanted } of command.orders) {
     const before = places?.map((place) => ids[place]);
     const why = before?.includes(undefined)
       ? `${wanted.action} ${wanted.instance} on ${wanted.node}: what comes before it was refused`
-      : whyNotOrdered(state, wanted, pending);
+      : whyNotOrdered(state, wanted);
     if (why !== undefined) {
       ids.push(undefined);
       record(state, command.atMs, { kind: 'refused', text: why });
@@ -105,7 +104,6 @@ export function order(state: State, command: Of<'order'>, agoMs?: number): Outco
       atMs: command.atMs,
     };
     state.orders.set(id, given);
-    pending.add(given);
     if (bringsDefinition(state, wanted)) keepDefinition(state, wanted);
     noteOrder(state, given);
     noteNewStart(state, given);

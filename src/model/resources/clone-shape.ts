@@ -1,3 +1,4 @@
+import { cached } from '../../base/cached.ts';
 import type { CloneConfig, ClusterConfig } from '../config.ts';
 import { type InstanceId, isExclusive, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import { nodesThatMayRun } from '../rules/may-run.ts';
@@ -18,16 +19,22 @@ export interface CloneShape {
   readonly interleave: boolean;
 }
 
+const clonesIn = cached(
+  ({ resources }: ClusterConfig): ReadonlyMap<ResourceId, CloneConfig> =>
+    new Map(
+      resources
+        .filter((it) => it.kind === 'clone')
+        .flatMap((clone) => primitivesOf(clone).map(({ id }) => [id, clone] as const)),
+    ),
+);
+
 /** The shape of the clone that copies a primitive; undefined where none does. `members`: of the cluster, for the number of copies. */
 export function cloneShapeOf(
   config: ClusterConfig,
   primitive: ResourceId,
   members: readonly NodeId[] = [],
 ): CloneShape | undefined {
-  const clone = config.resources.find(
-    (resource): resource is CloneConfig =>
-      resource.kind === 'clone' && primitivesOf(resource).some((item) => item.id === primitive),
-  );
+  const clone = clonesIn(config).get(primitive);
   if (clone === undefined) return warmShapeOf(config, primitive, members);
   const { promotable, maxPerNode, interleave, unique = false, notify = false } = clone;
   return {

@@ -1,4 +1,5 @@
 import { sortedEntries, sortedTexts } from '../../../base/order.ts';
+import { SortedRows } from '../../../base/sorted-rows.ts';
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { concernedBy } from '../../../model/runs/rivals.ts';
@@ -28,7 +29,7 @@ export class RunTable {
   readonly #definitions: Map<string, PrimitiveConfig>;
   /** The entries of `#runs` under each resource in their `concernedBy`. */
   readonly #byResource = new Map<ResourceId, Map<string, RunRecord>>();
-  #list: readonly RunRecord[] | undefined;
+  readonly #sorted = new SortedRows(this.#runs);
   /** Added primitives that have neither had a run, nor a probe on each node. */
   readonly newcomers: Set<ResourceId> = new Set();
   /** As in `RowTable`. */
@@ -53,8 +54,7 @@ export class RunTable {
 
   /** All that may run, sorted by key. The same object until the next change. */
   get list(): readonly RunRecord[] {
-    this.#list ??= sortedValues(this.#runs);
-    return this.#list;
+    return this.#sorted.list;
   }
 
   get ended(): readonly RunRecord[] {
@@ -79,7 +79,7 @@ export class RunTable {
     const key = keyOf(run);
     this.#remove(key);
     this.#runs.set(key, run);
-    this.#list = undefined;
+    this.#sorted.touch(key);
     for (const id of concernedBy(run)) {
       this.#byResource.set(id, (this.#byResource.get(id) ?? new Map()).set(key, run));
     }
@@ -117,7 +117,7 @@ export class RunTable {
     this.#ended.delete(key);
     if (run === undefined) return;
     this.#runs.delete(key);
-    this.#list = undefined;
+    this.#sorted.touch(key);
     for (const id of concernedBy(run)) {
       const runs = this.#byResource.get(id);
       if (runs?.delete(key) && runs.size === 0) this.#byResource.delete(id);

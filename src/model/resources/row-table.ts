@@ -1,14 +1,19 @@
-import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { type InstanceId, primitiveOf, type ResourceId } from '../ids.ts';
 
 /** Rows about instances, with an index by primitive. A key always belongs to the same instance. */
 export class RowTable<Key, Row extends { readonly instance: InstanceId }> extends Map<Key, Row> {
   readonly #byPrimitive = new Map<ResourceId, Key[]>();
-  /** The primitives with a changed row, until `ChangeJournal` collects them. */
+  /** The primitives with a changed row, until a reader clears this set. */
   readonly touched: Set<ResourceId> = new Set();
 
   /** The rows of a primitive, in the order of the table. */
   of(primitive: ResourceId): readonly Row[] {
     return this.#byPrimitive.get(primitive)?.map((key) => this.get(key) as Row) ?? [];
+  }
+
+  /** The rows of these primitives, or all. */
+  within(primitives: ReadonlySet<ResourceId> | undefined): readonly Row[] {
+    return primitives ? [...primitives].flatMap((id) => this.of(id)) : [...this.values()];
   }
 
   fill(entries: Iterable<readonly [Key, Row]>): this {
