@@ -3,11 +3,14 @@ import type { InstanceId, NodeId } from '../../model/ids.ts';
 import type { Plan, PlannedAction } from '../../model/plan.ts';
 import type { ClusterStatus } from '../../model/status.ts';
 
-/** Maximum number of orders of a node at a time, so that a takeover does not start everything simultaneously. */
+/** Maximum number of slow orders of a node at a time, so that a takeover does not start everything simultaneously. */
 export const ORDERS_PER_NODE = 32;
 
+/** The same for probes and quick orders. Each further round of them would cost a plan. */
+const LIGHT_PER_NODE = 1000;
+
 /** With this number of quick orders no further order may follow another one: a new plan comes first. */
-export const CHAIN_MAX = 128;
+export const CHAIN_MAX = 1000;
 
 /** The default of the option `migrations-at-once`. */
 const MIGRATIONS_PER_NODE = 2;
@@ -22,6 +25,8 @@ interface QuickOrder {
 export interface OrderLimits {
   /** Orders that a node works on at the same time. Default: `ORDERS_PER_NODE`. */
   readonly perNodeMax?: number;
+  /** The same for probes and quick orders, which are counted apart. */
+  readonly lightMax?: number | undefined;
   /** Live migrations in which a node takes part at the same time. Default: `MIGRATIONS_PER_NODE`. */
   readonly migrationsMax?: number | undefined;
   /**
@@ -44,6 +49,7 @@ export function nextOrders(
   status: ClusterStatus,
   {
     perNodeMax = ORDERS_PER_NODE,
+    lightMax = Math.max(perNodeMax, LIGHT_PER_NODE),
     migrationsMax = MIGRATIONS_PER_NODE,
     isQuick = () => false,
     isWithheld = () => false,
@@ -53,8 +59,13 @@ export function nextOrders(
   for (const member of status.members) {
     if (member.presence === 'joined') incarnations.set(member.node, member.incarnation);
   }
-  const busy = new Map<NodeId, number>();
-  for (const order of status.orders) busy.set(order.node, (busy.get(order.node) ?? 0) + 1);
+  const [light, slow] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
+  const countsFor = (it: Pick<NewOrder, 'action' | 'instance'>): Map<NodeId, number> =>
+    it.action === 'probe' || isQuick(it.instance) ? light : slow;
+  for (const order of status.orders) {
+    const busy = countsFor(order);
+    busy.set(order.node, (busy.get(order.node) ?? 0) + 1);
+  }
   const migrating = status.orders.flatMap(endsOf);
   const isFull = (node: NodeId): boolean =>
     migrating.filter((end) => end === node).length >= migrationsMax;
@@ -71,13 +82,15 @@ export function nextOrders(
     // An instance has one order at a time: a start waits until its probe or stop is answered.
     if (before.some((item) => item?.instance === instance)) continue;
     const isFirst = before.length === 0;
+    const busy = countsFor(action);
     const load = busy.get(node) ?? 0;
-    if (isFirst ? load >= perNodeMax : quick.size >= CHAIN_MAX) continue;
+    if (!isFirst && quick.size >= CHAIN_MAX) continue;
+    if (busy === slow ? load >= perNodeMax : isFirst && load >= lightMax) continue;
     if (action.action === 'migrate-to') {
       if (endsOf(action).some(isFull)) continue;
       migrating.push(...endsOf(action));
     }
-    if (isFirst) busy.set(node, load + 1);
+    busy.set(node, load + 1);
     if (isQuick(instance)) quick.set(id, { place: orders.length, node, instance });
     const after = before.flatMap((item) => item?.place ?? []);
     orders.push({ ...orderFor(action, incarnation), ...(isFirst ? {} : { after }) });

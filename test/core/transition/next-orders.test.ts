@@ -96,6 +96,8 @@ describe('the orders that a plan allows now', () => {
       instance: instanceId(`r${i}`),
     }));
     expect(nextOrders(plan(...many), world().state.facts())).toHaveLength(ORDERS_PER_NODE);
+    const probes = many.map((it) => ({ ...it, action: 'probe' as const }));
+    expect(nextOrders(plan(...probes), world().state.facts())).toHaveLength(many.length);
   });
 });
 

@@ -10,7 +10,7 @@ import type { RaftConfiguration } from '../../raft/entry.ts';
 import { FED_HEARTBEAT_MS } from '../../raft/feeding.ts';
 import type { PeerStatus, RaftStatus } from '../../raft/status.ts';
 import { reportsProgress } from '../../store/feature-store.ts';
-import { nextOrders } from '../../transition/next-orders.ts';
+import { nextOrders, ORDERS_PER_NODE } from '../../transition/next-orders.ts';
 import { canVote, isBehind, isLarge, later, type NodeContext, type Unstamped } from '../context.ts';
 import { savedState } from '../log/saved-state.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
@@ -31,9 +31,9 @@ const IN_STEP_ENTRIES = 100;
 
 /** In a large cluster the voter set is checked only this often. */
 const LARGE_LOOK_MS = 200;
-/** In a large cluster: the number of orders in one entry, which must fit into a message, … */
+/** The number of orders in one entry, which must fit into a message. */
 const ORDERS_MAX = 2000;
-/** … the number of open orders from which on answers are collected for a plan, and the time for that and for joins, … */
+/** In a large cluster: the number of open orders from which on answers are collected for a plan, and the time for that and for joins, … */
 const BUSY_ORDERS = 100;
 const COLLECT_MS = 250;
 /** … and the number of workers to which the leader sends their orders itself, so that a failover depends on no other voter. */
@@ -46,6 +46,8 @@ const LOOK_AGAIN_MS = 60_000;
 const REFUSED_LOOK_MS = 1000;
 /** While a series of orders is carried out, a new plan is made at most this often. */
 const SERIES_LOOK_MS = 100;
+/** A plan takes time for each instance on each node, so the rest after it grows with their number. A few need none. */
+const [REST_EACH_MS, REST_MIN_MS, REST_MAX_MS] = [0.5, 25, 1000] as const;
 
 /** What a node does while it leads: it schedules, and it maintains the voter set. */
 export class Leadership implements NodePart {
@@ -194,6 +196,8 @@ export class Decisions {
   #lookAt: Instant | undefined;
   /** Grows with each plan that led to orders; unique together with the log index of the orders. */
   #decision = 0;
+  /** With many resources: before this time, routine reports lead to no new plan. */
+  #restUntil: Instant | undefined;
 
   deadline(): Instant | undefined {
     // A command that is not applied yet leads to a new plan when it is, however late that may be.
@@ -214,6 +218,8 @@ export class Decisions {
     if (this.#underWay !== undefined && index >= this.#underWay) this.#underWay = undefined;
     if (isOneOfMany(command, context)) {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, COLLECT_MS));
+    } else if (this.#restUntil !== undefined && isRoutineReport(command, context)) {
+      this.#lookAt = earliest(this.#lookAt, this.#restUntil);
     } else if (command.kind === 'result' && goesOn(context, command.order)) {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, SERIES_LOOK_MS));
     } else if (command.kind === 'order' && areRefused(context, command.decision)) {
@@ -229,6 +235,11 @@ export class Decisions {
     const planned = planNow(context);
     if (planned === undefined) return;
     const { plan } = planned;
+    const restMs = Math.min(
+      isLarge(context) ? 0 : REST_MAX_MS,
+      context.state.instanceCount * REST_EACH_MS,
+    );
+    this.#restUntil = restMs < REST_MIN_MS ? undefined : later(context, restMs);
     const recheckMs = (plan.recheckAtMs ?? Number.POSITIVE_INFINITY) - context.wallMs;
     this.#lookAt = addMs(context.now, Math.min(Math.max(recheckMs, 10), LOOK_AGAIN_MS));
     for (const done of plan.wishesDone) {
@@ -250,8 +261,9 @@ export class Decisions {
       migrationsMax: context.state.config?.options.migrationsMax,
       isQuick: quickOf(context),
       isWithheld,
+      lightMax: isLarge(context) ? ORDERS_PER_NODE : undefined,
     });
-    const orders = isLarge(context) ? all.slice(0, ORDERS_MAX) : all;
+    const orders = all.slice(0, ORDERS_MAX);
     if (orders.length === 0) return;
     const nodes = new Set(
       orders.filter(({ action }) => action !== 'probe').map(({ node }) => node),
@@ -300,8 +312,15 @@ function isOneOfMany({ kind }: Command, context: NodeContext): boolean {
   return kind === 'join' || (kind === 'result' && context.state.orderCount >= BUSY_ORDERS);
 }
 
+/** Each of many services causes these. A failure, a lost node, a command and the last open result are acted on immediately. */
+function isRoutineReport(command: Command, { state }: NodeContext): boolean {
+  if (command.kind === 'result') return state.orderCount > 0;
+  if (command.kind === 'order') return !areRefused({ state }, command.decision);
+  return ['cost', 'hazards', 'health', 'seen', 'adopted', 'run-released'].includes(command.kind);
+}
+
 /** Whether the log contains none of the orders of a decision. */
-function areRefused({ state }: NodeContext, decision: number): boolean {
+function areRefused({ state }: Pick<NodeContext, 'state'>, decision: number): boolean {
   for (const order of state.orders()) if (order.decision === decision) return false;
   return true;
 }
