@@ -492,6 +492,8 @@ export class Agent {
       case 'send':
         this.#peerGate.send(effect.to, effect.message);
         return;
+      case 'await-turn':
+        return void setImmediate(() => this.#driver.feed({ kind: 'turn-ended' }));
       case 'check-disk':
         void this.#writeCheck
           .run()

@@ -39,6 +39,7 @@ export function machineStart(options: MachineStartOptions): NodeStart {
     prng: new Prng(Math.floor(now * 1000) ^ node.number),
     now,
     wallOffsetMs,
+    hasTurns: true,
     processors: availableParallelism(),
     // Grows from one agent process to the next on one boot.
     firstOperation: Math.floor(now),

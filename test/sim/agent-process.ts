@@ -14,6 +14,9 @@ import type { ResourceRunner } from './resource-runner.ts';
 import type { HostPorts } from './simulated-feature.ts';
 import { type ProcessSurroundings, SimulatedProcess } from './simulated-process.ts';
 
+/** Inputs within this time share a turn of the event loop. */
+const TURN_MS = 0.2;
+
 export interface AgentOutlets {
   readonly self: NodeId;
   readonly runner: ResourceRunner;
@@ -36,6 +39,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
   invitedUnits: readonly string[] = [];
   readonly #machine: AgentMachine;
   readonly #clock: HostClock;
+  readonly #queue: ProcessSurroundings['queue'];
   readonly #outlets: AgentOutlets;
   /** The incarnation in which the heart has paused the gate. */
   #pausedIn: number | undefined;
@@ -45,6 +49,7 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
     this.#machine = machine;
     this.#clock = surroundings.clock;
     this.#outlets = outlets;
+    this.#queue = surroundings.queue;
   }
 
   /** What a client that asks now would get; undefined: no answer. */
@@ -104,6 +109,9 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
     switch (effect.kind) {
       case 'send':
         this.#outlets.send(effect.to, effect.message);
+        break;
+      case 'await-turn':
+        this.#queue.after(TURN_MS, () => this.deliver({ kind: 'turn-ended' }));
         break;
       case 'check-disk':
         this.#outlets.checkDisk();

@@ -590,6 +590,7 @@ export class Host {
       now: this.clock.now(),
       wallOffsetMs: this.clock.wallOffsetMs,
       firstOperation: this.#firstOperation,
+      hasTurns: true,
       // The timeout for which the others wait just that long.
       watchdogMs: this.#world.watchdogMs && this.#world.watchdogMs / watchdogWaitMs(1),
       sawHalt: this.#sawHalt,

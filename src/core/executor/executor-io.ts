@@ -1,6 +1,6 @@
 import type { Instant } from '../../base/instant.ts';
 import type { MonitorConfig, PrimitiveConfig } from '../../model/config.ts';
-import type { InstanceId, NodeId } from '../../model/ids.ts';
+import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { CloneShape } from '../../model/resources/clone-shape.ts';
 import type { InstanceRole, NoticeType, Order } from '../../model/status.ts';
@@ -109,6 +109,11 @@ export interface Duties {
   readonly gatePaused?: boolean;
   /** Number of operations that may be in their first seconds at the same time. */
   readonly operationsMax: number;
+  /**
+   * The lists below are only about these primitives, and the previous duties of all others still hold. Then no notification is under
+   * way, and of the other fields only `gateOpen` and `awaitsGuard` may have changed.
+   */
+  readonly only?: ReadonlySet<ResourceId> | undefined;
   /** Orders for this incarnation that are not yet answered in the log, oldest first. */
   readonly orders: readonly OrderedWork[];
   readonly owned: readonly OwnedInstance[];

@@ -4,7 +4,7 @@
  * the stop and the start of a local restart begin before their orders (`local-restart.ts`).
  *
  * Its main input is `duties`, computed from the applied log and the state of the gate. New duties replace the former
- * ones completely. An order passes through these states on its node:
+ * ones, for all resources or for those that have changed. An order passes through these states on its node:
  *
  *   waiting --may begin--> running --result--> answered --no longer in the duties--> forgotten
  *
@@ -21,15 +21,19 @@
  *  - One agent process begins an order once and answers it once. A restarted agent knows only the log, and begins an
  *    order without an answer again: operations must be idempotent.
  *  - Every instance in the duties has a queue.
+ *  - A step visits only the queues that its input concerns, or that are due. So a queue that waits is on the list of its obstacle.
  *
  * Results, reports and duties that come late or twice are ignored, and never break an invariant. `assertInvariants`
  * checks all of them in tests and in the simulator.
  */
 
+import { Agenda } from '../../base/agenda.ts';
 import { assert, unreachable } from '../../base/assert.ts';
 import { addMs, earliest, type Instant } from '../../base/instant.ts';
 import type { Machine } from '../../base/machine.ts';
-import { type InstanceId, isExclusive } from '../../model/ids.ts';
+import { type InstanceId, isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import type { Operation } from '../../model/operation.ts';
+import { RowTable } from '../../model/resources/row-table.ts';
 import type { Order } from '../../model/status.ts';
 import type { Duties, ExecutorEffect, ExecutorInput } from './executor-io.ts';
 import { InstanceQueue } from './instance-queue.ts';
@@ -84,12 +88,18 @@ const noDuties: Duties = {
 
 /** One queue for each instance, so that a slow one does not delay the others. */
 export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
-  readonly #queues = new Map<InstanceId, InstanceQueue>();
+  readonly #queues = new RowTable<InstanceId, InstanceQueue>();
+  /** The instances whose queues may be able to begin something in this step. */
+  readonly #ready = new Set<InstanceId>();
+  /** Those that wait for an open gate. */
+  readonly #gated = new Set<InstanceId>();
+  readonly #agenda = new Agenda<InstanceId>();
+  readonly #stirred = new Set<ResourceId>();
   /** The queue that waits for the result of an operation, by the id of the operation. */
   readonly #operations = new Map<number, InstanceQueue>();
   readonly #notices = new Notices();
   readonly #noticeWaits = new NoticeWaits();
-  readonly #chains = new OrderChains();
+  readonly #chains = new OrderChains((instance) => this.#ready.add(instance));
   readonly #pace = new Pace();
   readonly #leaseStops = new LeaseStops();
   #duties: Duties = noDuties;
@@ -102,10 +112,19 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
 
   /** Checks everything: for tests and the simulator. */
   assertInvariants(): void {
-    for (const queue of this.#queues.values()) queue.assertInvariants();
+    for (const queue of this.#queues.values()) {
+      queue.assertInvariants();
+      const isWatched = (this.#agenda.deadline ?? Infinity) <= (queue.deadline() ?? Infinity);
+      assert(isWatched || this.#ready.has(queue.instance), 'executor: a deadline would be missed');
+    }
     for (const { instance } of [...this.#duties.owned, ...this.#duties.absent]) {
       assert(this.#queues.has(instance), 'executor: an instance without a queue');
     }
+  }
+
+  /** The primitives whose queues have worked since the last duties. The next duties must include them. */
+  get stirred(): ReadonlySet<ResourceId> {
+    return this.#stirred;
   }
 
   /** The stops that are under way, also those of a former incarnation. */
@@ -119,15 +138,30 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     return [...this.#queues.values()].some((queue) => queue.hasUnorderedStart);
   }
 
+  isBusy(instance: InstanceId): boolean {
+    return this.#queues.get(instance)?.isBusy === true;
+  }
+
+  /** Takes the queue of an instance that is not busy for an operation without an order. The caller emits it, and judges its result. */
+  beginErrand(make: (id: number) => Operation, now: Instant): Operation {
+    const operation = make(this.#nextOperation++);
+    const queue = this.#queueOf(operation.instance);
+    queue.beginErrand(operation, now);
+    this.#operations.set(operation.id, queue);
+    this.#agenda.schedule(queue.instance, queue.deadline());
+    return operation;
+  }
+
   /** The next duties come from another state, whose orders may have the ids of former ones. */
   abandonOrders(): void {
-    for (const queue of this.#queues.values()) queue.abandonOrders();
+    for (const queue of this.#queues.values()) {
+      queue.abandonOrders();
+      this.#ready.add(queue.instance);
+    }
   }
 
   deadline(): Instant | undefined {
-    let first = earliest(this.#noticeWaits.deadline(), this.#pace.deadline());
-    for (const queue of this.#queues.values()) first = earliest(first, queue.deadline());
-    return first;
+    return earliest(this.#noticeWaits.deadline(), this.#pace.deadline(), this.#agenda.deadline);
   }
 
   step(input: ExecutorInput, now: Instant): readonly ExecutorEffect[] {
@@ -144,6 +178,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
         this.#pace.ended(input.operation);
         if (queue?.runs(input.operation)) {
           if (queue.isChecking && isActive(input.result)) this.#leaseStops.survived(queue.instance);
+          this.#stir(queue.instance);
           const followed = queue.finish(input.result, now);
           this.#chains.answered(followed);
           effects.push(...followed);
@@ -152,11 +187,13 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
         break;
       }
       case 'ended':
+        this.#stir(input.instance);
         effects.push(
           ...(this.#queues.get(input.instance)?.ended(input.detail, input.certain, now) ?? []),
         );
         break;
       case 'restart':
+        this.#stir(input.instance);
         this.#queues.get(input.instance)?.restart(input.assignment, input.action);
         break;
       default:
@@ -173,6 +210,9 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     const isReopened =
       hasGate(duties) && !hasGate(before) && duties.incarnation === before.incarnation;
     this.#duties = duties;
+    this.#stirred.clear();
+    if (duties.gateOpen) for (const instance of this.#gated) this.#ready.add(instance);
+    if (duties.gateOpen) this.#gated.clear();
     this.#leaseStops.follow(duties, now);
     const effects: ExecutorEffect[] = [];
     const owned = new Map(duties.owned.map((item) => [item.instance, item]));
@@ -194,12 +234,14 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
       else this.#queueOf(item.instance).notice(item);
     }
     this.#noticeWaits.follow(duties.orders, now);
-    for (const { order, work } of this.#chains.follow(duties.orders)) {
+    for (const { order, work } of this.#chains.follow(duties)) {
       const operation = orderedOperation(this.#nextOperation++, order, work);
       effects.push({ kind: 'prepare', operation });
     }
     const pendings = new Set(duties.orders.map((item) => item.order.instance));
-    for (const [instance, queue] of this.#queues) {
+    for (const queue of this.#queues.within(duties.only)) {
+      const { instance } = queue;
+      this.#ready.add(instance);
       const pending = pendings.has(instance);
       queue.followPause(duties.gatePaused === true, now);
       if (!hasGate(duties)) queue.forgetRestart();
@@ -219,32 +261,43 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     return queue;
   }
 
+  #stir(instance: InstanceId): void {
+    this.#ready.add(instance);
+    this.#stirred.add(primitiveOf(instance));
+  }
+
   #advance(effects: ExecutorEffect[], now: Instant): void {
+    for (const instance of this.#agenda.take(now)) this.#ready.add(instance);
+    for (const instance of this.#pace.admit(this.#duties.operationsMax, now))
+      this.#visit(instance, effects, now);
+    for (const instance of this.#ready) this.#visit(instance, effects, now);
+  }
+
+  #visit(instance: InstanceId, effects: ExecutorEffect[], now: Instant): void {
     const { incarnation, gateOpen, gateShut, operationsMax } = this.#duties;
-    this.#pace.beginRound(now);
-    for (const [instance, queue] of [...this.#queues]) {
-      const begun = queue.advance({
-        incarnation,
-        gateOpen,
-        gateShut,
-        now,
-        mayBegin: (order, isExclusive) =>
-          (gateOpen || !isExclusive) && !isAwaited(order) && this.#chains.mayBegin(order),
-        hasRoom: (operation) => this.#pace.hasRoom(operation, operationsMax),
-        nextId: () => this.#nextOperation++,
-      });
-      this.#chains.answered(begun);
-      for (const effect of begun) {
-        effects.push(effect);
-        if (effect.kind !== 'operate') continue;
-        const { id } = effect.operation;
-        this.#operations.set(id, queue);
-        this.#pace.begun(effect.operation, now);
-        // Round robin: an instance that has just begun an operation comes last in the next round.
-        this.#queues.delete(instance);
-        this.#queues.set(instance, queue);
-        if (queue.delivering !== undefined) this.#notices.begun(id, queue.delivering);
-      }
+    const queue = this.#queues.get(instance);
+    this.#ready.delete(instance);
+    if (queue === undefined) return this.#agenda.schedule(instance, undefined);
+    const begun = queue.advance({
+      ...{ incarnation, gateOpen, gateShut, now },
+      mayBegin: (order, isExclusive) => {
+        if (gateOpen || !isExclusive) return !isAwaited(order) && this.#chains.mayBegin(order);
+        this.#gated.add(instance);
+        return false;
+      },
+      hasRoom: (operation) => this.#pace.hasRoom(operation, operationsMax),
+      nextId: () => this.#nextOperation++,
+    });
+    this.#agenda.schedule(instance, queue.deadline());
+    this.#chains.answered(begun);
+    for (const effect of begun) {
+      effects.push(effect);
+      if (effect.kind === 'answer') this.#stir(instance);
+      if (effect.kind !== 'operate') continue;
+      const { id } = effect.operation;
+      this.#operations.set(id, queue);
+      this.#pace.begun(effect.operation, now);
+      if (queue.delivering !== undefined) this.#notices.begun(id, queue.delivering);
     }
   }
 }

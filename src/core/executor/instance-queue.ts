@@ -91,6 +91,8 @@ interface Running {
   readonly notice?: Notice;
   /** Set for a step of a local restart, until an order takes it over. */
   readonly restart?: LocalRestart;
+  /** Another part of the node has asked for it. */
+  readonly isErrand?: true;
   readonly answerBy: Instant;
   cancelled: boolean;
   /** It has stood still in a pause. */
@@ -185,10 +187,17 @@ export class InstanceQueue {
     assert(this.#running === undefined || this.#next === undefined, 'executor: a stop runs twice');
   }
 
+  get isBusy(): boolean {
+    return (this.#running ?? this.#next) !== undefined;
+  }
+
+  beginErrand(operation: Operation, now: Instant): void {
+    this.#run(operation, { isErrand: true }, now);
+  }
+
   /** Nothing runs, waits or is owned: the queue may be deleted. */
   get idle(): boolean {
-    const isBusy =
-      this.#running !== undefined || this.#next !== undefined || this.#notices.length > 0;
+    const isBusy = this.isBusy || this.#notices.length > 0;
     const isPlaced = this.#owned !== undefined || this.#absent !== undefined;
     return !isBusy && this.#waiting === undefined && !isPlaced;
   }
@@ -406,7 +415,7 @@ export class InstanceQueue {
     const isCheck = running.task === undefined;
     const isAsked = this.#waiting !== undefined || this.#isToDemote || this.#restart !== undefined;
     const isBound =
-      running.operation.action === 'notify' || (running.demotion ?? running.restart) !== undefined;
+      running.operation.action !== 'monitor' || (running.demotion ?? running.restart) !== undefined;
     if (!isCheck || isBound || running.cancelled || !isAsked) return [];
     running.cancelled = true;
     return [{ kind: 'cancel', operation: running.operation.id }];
@@ -538,7 +547,7 @@ export class InstanceQueue {
 
   #run(
     operation: Operation,
-    cause: Pick<Running, 'task' | 'checked' | 'isForAbsent' | 'demotion' | 'notice' | 'restart'>,
+    cause: Omit<Running, 'operation' | 'answerBy' | 'cancelled'>,
     now: Instant,
   ): ExecutorEffect {
     assert(this.#running === undefined, 'executor: a second operation of one instance');
@@ -560,6 +569,7 @@ export class InstanceQueue {
     const running = this.#running;
     assert(running !== undefined, 'executor: only a running operation is answered');
     this.#running = undefined;
+    if (running.isErrand) return [];
     if (running.restart !== undefined)
       return this.#finishStep(running.restart, running, result, now);
     const hasSucceeded = result.status === 'done' && result.exitCode === 0;

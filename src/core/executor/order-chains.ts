@@ -1,5 +1,7 @@
+import type { InstanceId } from '../../model/ids.ts';
+import { RowTable } from '../../model/resources/row-table.ts';
 import type { Order } from '../../model/status.ts';
-import type { ExecutorEffect, OrderedWork, Work } from './executor-io.ts';
+import type { Duties, ExecutorEffect, Work } from './executor-io.ts';
 
 /**
  * Knows which orders have succeeded, for the orders that come after them. Results that this process has seen count
@@ -7,17 +9,27 @@ import type { ExecutorEffect, OrderedWork, Work } from './executor-io.ts';
  * that come after it.
  */
 export class OrderChains {
-  #orders: ReadonlyMap<number, Order> = new Map();
+  readonly #orders = new RowTable<number, Order>();
+  /** The instances that wait for an order, by its id. */
+  readonly #waiting = new Map<number, Set<InstanceId>>();
+  readonly #onFreed: (instance: InstanceId) => void;
   readonly #succeeded = new Set<number>();
   readonly #prepared = new Set<number>();
 
+  /** `onFreed`: an order that an instance has waited for is over. */
+  constructor(onFreed: (instance: InstanceId) => void) {
+    this.#onFreed = onFreed;
+  }
+
   /** Takes over the orders in the log. Returns starts that follow soon and were not returned before. */
-  follow(
-    orders: readonly OrderedWork[],
-  ): readonly { readonly order: Order; readonly work: Work }[] {
-    this.#orders = new Map(orders.map(({ order }) => [order.id, order]));
-    for (const known of [this.#succeeded, this.#prepared]) {
-      for (const id of known) if (!this.#orders.has(id)) known.delete(id);
+  follow({ orders, only }: Duties): readonly { readonly order: Order; readonly work: Work }[] {
+    const before = this.#orders.within(only);
+    for (const { id } of before) this.#orders.delete(id);
+    for (const { order } of orders) this.#orders.set(order.id, order);
+    for (const { id } of before.filter((it) => !this.#orders.has(it.id))) {
+      this.#succeeded.delete(id);
+      this.#prepared.delete(id);
+      this.#free(id);
     }
     return orders.flatMap(({ order, work }) => {
       const isNew = order.after !== undefined && !this.#prepared.has(order.id);
@@ -32,11 +44,22 @@ export class OrderChains {
     for (const effect of effects) {
       if (effect.kind !== 'answer') continue;
       const { status, exitCode } = effect.result;
-      if (status === 'done' && exitCode === 0) this.#succeeded.add(effect.order.id);
+      const { id } = effect.order;
+      if (status !== 'done' || exitCode !== 0 || !this.#orders.has(id)) continue;
+      this.#succeeded.add(id);
+      this.#free(id);
     }
   }
 
-  mayBegin({ after }: Order): boolean {
-    return (after ?? []).every((id) => this.#succeeded.has(id) || !this.#orders.has(id));
+  mayBegin({ after, instance }: Order): boolean {
+    const open = after?.find((id) => !this.#succeeded.has(id) && this.#orders.has(id));
+    if (open !== undefined)
+      this.#waiting.set(open, (this.#waiting.get(open) ?? new Set()).add(instance));
+    return open === undefined;
+  }
+
+  #free(id: number): void {
+    for (const instance of this.#waiting.get(id) ?? []) this.#onFreed(instance);
+    this.#waiting.delete(id);
   }
 }

@@ -1,4 +1,5 @@
-import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import { addMs, type Instant } from '../../base/instant.ts';
+import type { InstanceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation } from '../../model/operation.ts';
 
@@ -14,23 +15,31 @@ const urgent: readonly Operation['action'][] = ['stop', 'kill', 'demote', 'notif
 export class Pace {
   /** Until when an operation counts, by its id. */
   readonly #beginnings = new Map<number, Instant>();
-  #isFull = false;
+  /** The instances that have found no room, oldest first. */
+  readonly #line = new Set<InstanceId>();
 
   /** When there is room again at the latest, if an operation waits for it. */
   deadline(): Instant | undefined {
-    return this.#isFull ? earliest(...this.#beginnings.values()) : undefined;
+    return this.#line.size > 0 ? this.#beginnings.values().next().value : undefined;
   }
 
-  /** A queue that finds no room asks again in each later round. */
-  beginRound(now: Instant): void {
-    this.#isFull = false;
-    for (const [id, until] of this.#beginnings) if (until <= now) this.#beginnings.delete(id);
+  /** Yields the instances that have waited, for as long as there is room. */
+  *admit(operationsMax: number, now: Instant): Iterable<InstanceId> {
+    for (const [id, until] of this.#beginnings) {
+      if (until > now) break;
+      this.#beginnings.delete(id);
+    }
+    for (const instance of this.#line) {
+      if (this.#beginnings.size >= operationsMax) return;
+      this.#line.delete(instance);
+      yield instance;
+    }
   }
 
-  hasRoom({ agent, action }: Operation, operationsMax: number): boolean {
+  hasRoom({ agent, action, instance }: Operation, operationsMax: number): boolean {
     if (kindOf(agent).isInstant || urgent.includes(action)) return true;
     if (this.#beginnings.size < operationsMax) return true;
-    this.#isFull = true;
+    this.#line.add(instance);
     return false;
   }
 

@@ -54,6 +54,7 @@ import { TopicWatch } from './topic-watch.ts';
 import { WitnessRole } from './witness-role.ts';
 import { Attributes } from './work/attributes.ts';
 import { Connections } from './work/connections.ts';
+import { Errands } from './work/errands.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
 import { ManualStarts } from './work/manual-starts.ts';
@@ -226,8 +227,9 @@ export class NodeAssembly {
       (context) => this.pair.mayLeave(context),
     );
     const troubles = new Troubles(now);
-    const releases = new OwnReleases(start, around, this.interim);
-    const observer = new Observer(start, around, releases);
+    const errands = new Errands(this.work.executor, this.interim);
+    const releases = new OwnReleases(errands, around, this.interim);
+    const observer = new Observer(errands, around, releases);
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
@@ -235,10 +237,12 @@ export class NodeAssembly {
       this.formerInterim,
       new InterimRequests(this.interim, this.switches, this.proposals),
       this.switches,
-      ...(start.isSharedWitness ? [] : [new OutsideProbes(start, this.runs, this.interim)]),
       ...(start.isSharedWitness
         ? []
-        : [releases, observer, new OwnArming(start, around, observer, releases)]),
+        : [new OutsideProbes(start, errands, this.runs, this.interim)]),
+      ...(start.isSharedWitness
+        ? []
+        : [releases, observer, new OwnArming(errands, around, observer, releases)]),
       this.runs,
       failures,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),

@@ -29,6 +29,8 @@ import type { PeerMessage } from './peer-message.ts';
 export type NodeInput =
   /** The deadline has passed. */
   | { readonly kind: 'wake' }
+  /** The answer to `await-turn`. */
+  | { readonly kind: 'turn-ended' }
   | { readonly kind: 'message'; readonly from: NodeId; readonly message: PeerMessage }
   | { readonly kind: 'stream'; readonly peer: NodeId; readonly up: boolean }
   /** A peer refuses this node, because the cluster has removed it. */
@@ -70,6 +72,8 @@ export type NodeInput =
   | { readonly kind: 'wall-clock'; readonly offsetMs: number };
 
 export type NodeEffect =
+  /** The machine has put off work, and needs `turn-ended` after the inputs that are ready now. */
+  | { readonly kind: 'await-turn' }
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: PeerMessage }
   | { readonly kind: 'persist'; readonly ticket: number; readonly write: DiskWrite }
   /** Makes a small durable write beside the log; answered by `disk-checked`, unless the disk hangs. */
@@ -220,6 +224,8 @@ export interface NodeStart {
   readonly isSharedWitness?: boolean;
   /** The heart runs in this process, as on a witness. It reports each change, but seldom without one. */
   readonly isHeartEmbedded?: boolean;
+  /** The driver carries out `await-turn`. */
+  readonly hasTurns?: boolean;
   readonly logLimits?: LogLimits;
 }
 

@@ -13,6 +13,7 @@ import type { Raft } from '../raft/raft.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import { ClientRequests } from './client-requests.ts';
 import { abstains, forHost, type NodeContext, type Unstamped } from './context.ts';
+import { sortOf } from './input-sorts.ts';
 import { DiskQueue } from './log/disk-queue.ts';
 import { needsWholeLog } from './log/log-health.ts';
 import { openRaft } from './log/open-raft.ts';
@@ -34,7 +35,7 @@ import { mayWrite } from './work/shared-witness-work.ts';
  *    applied to the state, messages and writes go to the driver.
  * 2. Every part compares the applied state with what it has done so far (`advance`), again and again until nothing
  *    changes. So the parts are level-triggered: they need not see each change, and they also work after a restart, a
- *    snapshot or a change of leader.
+ *    snapshot or a change of leader. Results and entries that arrive together share this stage (`input-sorts.ts`).
  * 3. The collected effects are returned.
  *
  * After its start a node goes through these states:
@@ -61,6 +62,10 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   #isDirty = true;
   /** In the present step, raft or a part had more to do than to send heartbeats. */
   #hasNews = false;
+  /** The parts have yet to act on an input, at the end of this turn of the event loop. */
+  #isPutOff = false;
+  #followedIndex = 0;
+  #deadline: Instant | undefined;
   #appliedByRaft = 0;
   /** Index of the last proposal. */
   #proposed: number | undefined;
@@ -82,18 +87,27 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   deadline(): Instant | undefined {
     const context = this.#context;
-    return this.#acting.reduce(
+    if (this.#isPutOff) return this.#deadline;
+    this.#deadline = this.#acting.reduce(
       (first, part) => earliest(first, part.deadline?.(context)),
       this.#raft.deadline(),
     );
+    return this.#deadline;
   }
 
   step(input: NodeInput, now: Instant): readonly NodeEffect[] {
     this.#now = now;
     if (!this.#hasSentHello) this.#helloHeart();
+    const sort = sortOf(input);
+    // No part gets an input of its own while it has not seen the applied state.
+    const mayJoin = sort === 'log' || (sort === 'host' && this.state.index === this.#followedIndex);
+    if (this.#isPutOff && !mayJoin) this.#follow();
     this.#hasNews = false;
     this.#take(input);
-    if (this.#isDirty || this.#hasNews || !isRoutine(input)) this.#follow();
+    if (this.#start.hasTurns && (sort === 'log' || sort === 'host')) {
+      if (!this.#isPutOff) this.#out.push({ kind: 'await-turn' });
+      this.#isPutOff = true;
+    } else if (this.#isDirty || this.#hasNews || sort !== 'routine') this.#follow();
     const out = this.#out;
     this.#out = [];
     return out;
@@ -108,6 +122,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   /** The answer to a request that only reads, without a step: the simulator can ask and leave its run as it is. */
   peek(request: ApiRequest, now: Instant): ApiResponse | undefined {
+    if (this.#isPutOff) return undefined;
     const before = this.#now;
     this.#now = now;
     const answer = this.#clients.read(request, this.#context);
@@ -157,6 +172,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     switch (input.kind) {
       case 'wake':
         return this.#wake();
+      case 'turn-ended':
+        return;
       case 'message':
         return takePeerMessage(input.from, input.message, this.#parts, this.#context);
       case 'stream':
@@ -308,6 +325,8 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       }
       case 'apply':
         for (const entry of effect.entries) this.#apply(entry);
+        // Of the contents of sections, this machine depends only on its own proposals.
+        if (this.#parts.proposals.settle(this.state, this.#now)) this.#isDirty = true;
         return;
       case 'restore':
         this.#parts.log.restore(effect.snapshot);
@@ -347,9 +366,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   #apply(entry: Entry): void {
     const done = this.#parts.log.apply(entry);
-    // Of the contents of sections, this machine depends only on its own proposals.
-    const isSettled = this.#parts.proposals.settle(this.#parts.log.state);
-    if (isSettled || this.#parts.log.state.changed === entry.index) this.#isDirty = true;
+    if (this.#parts.log.state.changed === entry.index) this.#isDirty = true;
     for (const part of this.#parts.all) part.applied?.({ entry, done }, this.#context);
   }
 
@@ -381,6 +398,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
 
   /** Each part compares the applied state with its own work, until nothing more changes. */
   #follow(): void {
+    [this.#isPutOff, this.#followedIndex] = [false, this.state.index];
     for (let round = 0; this.#isDirty; round += 1) {
       assert(round < 100, 'node: a step never settles');
       this.#isDirty = false;
@@ -486,20 +504,6 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
       },
     };
   }
-}
-
-/** Comes several times a second while nothing happens. Then nothing follows from it, unless there is news. */
-function isRoutine(input: NodeInput): boolean {
-  return (
-    input.kind === 'wake' ||
-    input.kind === 'disk-checked' ||
-    (input.kind === 'message' && input.message.kind.startsWith('echo')) ||
-    (input.kind === 'message' &&
-      input.message.kind === 'raft' &&
-      (input.message.message.kind === 'heartbeat' ||
-        input.message.message.kind === 'heartbeat-reply')) ||
-    (input.kind === 'heart' && input.message.kind === 'ping')
-  );
 }
 
 function isDue(at: Instant | undefined, now: Instant): boolean {

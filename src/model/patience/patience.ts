@@ -84,6 +84,14 @@ export function patienceWithConnection(
 }
 
 /** The bounds do not apply to a written time. */
+/** The primitives whose patience depends on the costs of this one. */
+export function measuredWith(
+  config: ClusterConfig | undefined,
+  id: ResourceId,
+): readonly ResourceId[] {
+  return (config && traitsIn(config).get(id)?.measured) ?? [];
+}
+
 function longest(
   all: readonly (Patience | undefined)[],
   minMs: number,

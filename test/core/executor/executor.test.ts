@@ -924,3 +924,32 @@ function randomDuties(prng: Prng, nextOrder: number): Given {
   const absent = [web, db].filter((instance) => owned[0]?.[0] !== instance && prng.chance(0.3));
   return { orders, owned, absent, failed: prng.chance(0.2), gateOpen: prng.chance(0.7) };
 }
+
+describe('an operation without an order', () => {
+  const errand = (action) =>
+    executor.beginErrand((id) => ({ id, instance: web, action, timeoutMs: 5000 }) as Operation, now);
+
+  it('holds a stop back while it adopts the instance', () => {
+    const adoption = errand('adopt');
+    expect(give({ orders: [order(1, 'stop')] })).toEqual([]);
+    expect(begun(done(adoption, result(0))).action).toBe('stop');
+  });
+
+  it('is cancelled by an order if it only looks', () => {
+    const probe = errand('monitor');
+    expect(give({ orders: [order(1, 'start')] })).toEqual([{ kind: 'cancel', operation: probe.id }]);
+    expect(begun(done(probe, result(1, 'cancelled'))).action).toBe('start');
+  });
+
+  it('never begins beside another one', () => {
+    give({ orders: [order(1, 'start')] });
+    expect(() => errand('release')).toThrow('a second operation');
+  });
+});
+
+it('keeps the duties of other resources, and begins their orders when the gate opens', () => {
+  const first = { ...duties({ orders: [order(1, 'start')], gateOpen: false }), awaitsGuard: true };
+  expect(operations(executor.step({ kind: 'duties', duties: first }, now))).toEqual([]);
+  const next = { ...duties({}), only: new Set([primitiveOf(db)]) };
+  expect(begun(executor.step({ kind: 'duties', duties: next }, now)).instance).toBe(web);
+});

@@ -92,7 +92,7 @@ export interface InterimHost {
  * Invariant: instances that may not overlap are never touched here (`mayOverlap`).
  */
 export class InterimWork implements NodePart {
-  readonly #executor: Executor;
+  readonly executor: Executor;
   readonly #proposals = new PendingProposals();
   readonly #reports = new Reports(this.#proposals);
   readonly #preparations = new OwnPreparations(this.#proposals, FIRST_ID);
@@ -116,7 +116,7 @@ export class InterimWork implements NodePart {
   readonly #settings = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, Settings>>();
 
   constructor(firstOperation: number, host: InterimHost) {
-    this.#executor = new Executor(FIRST_ID + firstOperation);
+    this.executor = new Executor(FIRST_ID + firstOperation);
     this.#host = host;
     this.#events = new InterimEvents(host.record);
   }
@@ -161,7 +161,7 @@ export class InterimWork implements NodePart {
 
   /** Instances whose stop has outlasted the time alone. It would undo what the ordinary executor does with them meanwhile. */
   get stillStopping(): readonly InstanceId[] {
-    return this.#interim === undefined ? this.#executor.stops.map(({ instance }) => instance) : [];
+    return this.#interim === undefined ? this.executor.stops.map(({ instance }) => instance) : [];
   }
 
   report(context: NodeContext): InterimReport | undefined {
@@ -196,12 +196,7 @@ export class InterimWork implements NodePart {
   deadline(context: NodeContext): Instant | undefined {
     const interim = this.#interim;
     const own = interim === undefined ? this.#beginAt(context) : interim.deadline(context);
-    return earliest(
-      own,
-      this.#executor.deadline(),
-      this.#preparations.deadline(),
-      this.#way.lookAt,
-    );
+    return earliest(own, this.executor.deadline(), this.#preparations.deadline(), this.#way.lookAt);
   }
 
   wake(context: NodeContext): void {
@@ -222,7 +217,7 @@ export class InterimWork implements NodePart {
   }
 
   take(input: ExecutorInput, context: NodeContext): void {
-    for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
+    for (const effect of this.executor.step(input, context.now)) this.#perform(effect, context);
     this.#applyReports(context);
   }
 
@@ -452,7 +447,7 @@ export class InterimWork implements NodePart {
       { kind: 'duties', duties: { incarnation, ...gate, operationsMax: 1, ...nothing } },
       context,
     );
-    this.#executor.abandonOrders();
+    this.executor.abandonOrders();
     this.#preparations.advance({ ...context, incarnation: 0 });
     this.#interim = undefined;
     this.#proposals.clear();

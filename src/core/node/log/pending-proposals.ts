@@ -14,6 +14,8 @@ interface Proposal {
   readonly settled: (state: ClusterState) => boolean;
   readonly addedAt: Instant;
   sendAt: Instant;
+  /** When it was last sent on the present stream. */
+  sentAt?: Instant | undefined;
 }
 
 /**
@@ -62,11 +64,19 @@ export class PendingProposals implements NodePart {
     }));
   }
 
-  /** Drops the proposals whose effect is in the state. Returns whether there were any. */
-  settle(state: ClusterState): boolean {
+  /**
+   * Drops the proposals whose effect is in the state. Returns whether there were any. Those that were sent after them are still in
+   * the queue of a busy leader at `now`, and a repetition would only make that queue longer.
+   */
+  settle(state: ClusterState, now?: Instant): boolean {
     const before = this.#proposals.size;
+    let sentAt: Instant | undefined;
     for (const [key, proposal] of this.#proposals) {
-      if (proposal.settled(state)) this.#proposals.delete(key);
+      if (proposal.settled(state)) {
+        this.#proposals.delete(key);
+        sentAt ??= proposal.sentAt;
+      } else if (now !== undefined && (proposal.sentAt ?? -Infinity) >= (sentAt ?? Infinity))
+        proposal.sendAt = addMs(now, REPEAT_MS);
     }
     return this.#proposals.size < before;
   }
@@ -78,13 +88,14 @@ export class PendingProposals implements NodePart {
 
   /** What was sent to the leader may be lost, because its stream was broken. */
   repeat(now: Instant): void {
-    for (const proposal of this.#proposals.values()) proposal.sendAt = now;
+    for (const proposal of this.#proposals.values())
+      [proposal.sendAt, proposal.sentAt] = [now, undefined];
   }
 
   /** `hasAges`: the commands say how long they have waited, which older programs would not apply in the same way. */
   due(now: Instant, hasAges = false): readonly Command[] {
     const due = [...this.#proposals.values()].filter(({ sendAt }) => sendAt <= now);
-    for (const proposal of due) proposal.sendAt = addMs(now, REPEAT_MS);
+    for (const proposal of due) [proposal.sendAt, proposal.sentAt] = [addMs(now, REPEAT_MS), now];
     return due.map(({ command, addedAt }) =>
       hasAges ? aged(command, Math.round(msBetween(addedAt, now))) : command,
     );
@@ -94,10 +105,10 @@ export class PendingProposals implements NodePart {
     const { raft, now, self } = context;
     const { leader } = raft;
     if (leader === undefined) return;
-    for (const command of this.due(now, context.state.level >= HISTORY_LEVEL)) {
-      if (leader === self) context.append(command);
-      else context.send(leader, { kind: 'propose', command });
-    }
+    const due = this.due(now, context.state.level >= HISTORY_LEVEL);
+    if (leader !== self)
+      for (const command of due) context.send(leader, { kind: 'propose', command });
+    else if (due.length > 0) context.append(...due);
   }
 }
 

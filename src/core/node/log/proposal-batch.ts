@@ -4,12 +4,11 @@ import type { NodeId } from '../../../model/ids.ts';
 import { isLarge, later, type NodeContext } from '../context.ts';
 import type { Applied, NodePart } from '../node-part.ts';
 
-/** After a batch, proposals are collected for this time. The first one after a quiet time waits for nothing. */
+/** After a batch, a large cluster collects proposals for this time. The first one after a quiet time waits for nothing. */
 const COLLECT_MS = 10;
 
 /**
- * The proposals of other nodes, at the leader. When a large cluster starts, thousands of joins and results of probes arrive
- * within a second: they share one write and one message to each follower.
+ * The proposals of other nodes, at the leader. Those that arrive together share one write and one message to each follower.
  */
 export class ProposalBatch implements NodePart {
   #commands: Command[] = [];
@@ -24,8 +23,7 @@ export class ProposalBatch implements NodePart {
   /** Only the leader can append it; the sender repeats the proposal until the log shows it. */
   take(command: Command, context: NodeContext): void {
     if (context.raft.role !== 'leader') return;
-    if (!isLarge(context)) context.appendNow(command);
-    else if (!this.#isRepeatedJoin(command)) this.#commands.push(command);
+    if (!isLarge(context) || !this.#isRepeatedJoin(command)) this.#commands.push(command);
   }
 
   applied({ done }: Applied): void {
@@ -47,7 +45,7 @@ export class ProposalBatch implements NodePart {
     if (this.#commands.length === 0 || now < (this.#collectUntil ?? now)) return;
     const commands = this.#commands;
     this.#commands = [];
-    this.#collectUntil = later(context, COLLECT_MS);
+    this.#collectUntil = later(context, isLarge(context) ? COLLECT_MS : 0);
     const joins = commands.filter((command) => command.kind === 'join');
     if (context.appendNow(...commands) === undefined) return;
     for (const { node, previous } of joins) this.#joins.set(node, previous);

@@ -168,7 +168,7 @@ export class FenceController implements NodePart {
     const { actingConfig: config, changed } = state;
     const [known, at] = this.#stops.of ?? [];
     if (known !== state || at !== changed) {
-      const found = config === undefined ? [] : failuresToFence(config, state.facts());
+      const found = config?.fencing === undefined ? [] : failuresToFence(config, state.facts());
       this.#stops = { of: [state, changed], found };
     }
     return this.#stops.found;

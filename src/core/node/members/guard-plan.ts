@@ -1,8 +1,7 @@
-import { Basis } from '../../../base/basis.ts';
 import { sortedTexts } from '../../../base/order.ts';
 import { beyondLeaseIn } from '../../../model/agents/beyond-lease.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { type InstanceId, isExclusive } from '../../../model/ids.ts';
+import { type InstanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { unitOf } from '../../../model/kinds/kinds.ts';
 import { hazardsOf, type InstanceHazards } from '../../../model/lease/hazards.ts';
 import { isOnlyPaused, leaseLostOption } from '../../../model/lease/lease-lost.ts';
@@ -13,6 +12,7 @@ import type { GuardEntry } from '../../membership/heart-protocol.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
 import { featureNodes } from '../feature-node.ts';
+import { type ChangedRows, OwnRows } from '../own-rows.ts';
 import { workOf } from '../work/instance-work.ts';
 
 type Here = Pick<NodeContext, 'state' | 'self'>;
@@ -21,8 +21,11 @@ type Here = Pick<NodeContext, 'state' | 'self'>;
 export class GuardPlan {
   /** Copies that this node has demoted without a lease, each with its assignment. */
   readonly #demoted = new Map<InstanceId, number>();
-  readonly #stopsBasis = new Basis();
-  #stops: readonly InstanceId[] = [];
+  #demotions = 0;
+  readonly #assumed = new OwnRows(unitEntries);
+  readonly #usual = new OwnRows((rows) =>
+    this.#withStops([...unitEntries(rows), ...this.#promotedEntries(rows)], rows),
+  );
   /** What the host has found counts before the log has it, because a node without a lease cannot write to the log. */
   #unpausable: readonly InstanceHazards[] = [];
 
@@ -37,36 +40,34 @@ export class GuardPlan {
 
   demoted(instance: InstanceId, assignment: number): void {
     this.#demoted.set(instance, assignment);
+    this.#demotions += 1;
   }
 
   /** `interim`: runs some instances without a quorum, by a state of its own. */
   entries(context: Here, interim?: Pick<InterimWork, 'state' | 'takes'>): readonly GuardEntry[] {
-    const usual = this.#withStops(
-      [...unitEntries(context), ...this.#promotedEntries(context)],
-      context,
-    );
+    const usual = this.#usual.in(context, this.#unpausable, this.#demotions);
     if (interim?.state === undefined) return usual;
     const isInterim = ({ instance }: GuardEntry): boolean => interim.takes(instance);
-    const assumed = unitEntries({ state: interim.state, self: context.self });
+    const assumed = this.#assumed.in({ state: interim.state, self: context.self });
     return [...usual.filter((entry) => !isInterim(entry)), ...assumed.filter(isInterim)];
   }
 
   /** Marks the instances that a pause does not spare. */
-  #withStops(entries: readonly GuardEntry[], here: Here): readonly GuardEntry[] {
+  #withStops(entries: readonly GuardEntry[], here: ChangedRows): readonly GuardEntry[] {
     const { state, self } = here;
     const { config, level } = state;
     if (config === undefined || !pausesAny(state)) return entries;
-    if (this.#stopsBasis.isNew(state, state.changed, config, this.#unpausable)) {
-      const instances = heldInstances(here).filter((instance) => {
-        const work = workOf(state, instance, self);
-        if (work === undefined || !isBound(instance, work.shape) || work.isKept) return false;
-        const found = hazardsOf({ hazards: this.#unpausable }, instance);
-        return !work.isOnlyPaused || !isOnlyPaused(config, work.primitive.id, level, found);
-      });
-      this.#stops = [...instances, ...featureNodes.flatMap((it) => it.unpaused?.(state) ?? [])];
-    }
+    const stops = heldInstances(here).filter((instance) => {
+      const work = workOf(state, instance, self);
+      if (work === undefined || !isBound(instance, work.shape) || work.isKept) return false;
+      const found = hazardsOf({ hazards: this.#unpausable }, instance);
+      return !work.isOnlyPaused || !isOnlyPaused(config, work.primitive.id, level, found);
+    });
+    const others = featureNodes
+      .flatMap((it) => it.unpaused?.(state) ?? [])
+      .filter((place) => here.changes?.has(primitiveOf(place)) ?? true);
     const all = new Map(entries.map((entry) => [entry.instance, entry]));
-    for (const instance of this.#stops)
+    for (const instance of [...stops, ...others])
       all.set(instance, { instance, controlGroups: [], ...all.get(instance), stops: true });
     return [...all.values()];
   }
@@ -74,14 +75,14 @@ export class GuardPlan {
   /**
    * Copies that are promoted, or may be soon, and run outside the gate: without a lease they must not stay promoted.
    */
-  #promotedEntries({ state, self }: Here): readonly GuardEntry[] {
+  #promotedEntries({ state, self, instances, orders }: ChangedRows): readonly GuardEntry[] {
     const changing = new Set<InstanceId>();
-    for (const { instance, node, action } of state.orders()) {
-      if (node !== self || (action !== 'promote' && action !== 'demote')) continue;
+    for (const { instance, action } of orders) {
+      if (action !== 'promote' && action !== 'demote') continue;
       changing.add(instance);
       if (action === 'promote') this.#demoted.delete(instance); // From here on it may be promoted again.
     }
-    const promoted = state.instancesOn(self).filter(({ instance, role, assignment }) => {
+    const promoted = instances.filter(({ instance, role, assignment }) => {
       const isDemoted = assignment !== undefined && this.#demoted.get(instance) === assignment;
       return role === 'promoted' && !isDemoted;
     });
@@ -110,11 +111,9 @@ export function pausesAny({ config, level }: Here['state']): boolean {
 }
 
 /** The instances that this node owns or starts. */
-function heldInstances({ state, self }: Here): readonly InstanceId[] {
-  const owned = state.instancesOn(self).filter(({ assignment }) => assignment !== undefined);
-  const starting = [...state.orders()].filter(
-    ({ node, action }) => node === self && action === 'start',
-  );
+function heldInstances({ instances, orders }: ChangedRows): readonly InstanceId[] {
+  const owned = instances.filter(({ assignment }) => assignment !== undefined);
+  const starting = orders.filter(({ action }) => action === 'start');
   return [...new Set([...owned, ...starting].map(({ instance }) => instance))];
 }
 
@@ -126,7 +125,7 @@ function isUnitWithRoles(instance: InstanceId, { state, self }: Here): boolean {
 }
 
 /** Systemd units, and everything that cannot be stopped at all. */
-function unitEntries(here: Here): readonly GuardEntry[] {
+function unitEntries(here: ChangedRows): readonly GuardEntry[] {
   const { state, self } = here;
   return heldInstances(here)
     .filter((instance) => isExclusive(instance) || isUnitWithRoles(instance, here))

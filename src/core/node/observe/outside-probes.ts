@@ -8,13 +8,12 @@ import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
+import type { Errands } from '../work/errands.ts';
 import { workOf } from '../work/instance-work.ts';
 import type { OwnRuns } from '../work/own-runs.ts';
 
 /** Most nodes have joined again by then, and the cluster has ordered its own probes. */
 const FIRST_MS = 500;
-/** Ids of operations differ from those of both executors. */
-const FIRST_ID = 2 ** 41;
 
 /**
  * The applied log orders no monitors for two kinds of instances that may be running: copies of plain clones while their node is
@@ -25,7 +24,7 @@ const FIRST_ID = 2 ** 41;
 export class OutsideProbes implements NodePart {
   readonly #interim: Pick<InterimWork, 'takes'>;
   readonly #runs: Pick<OwnRuns, 'isStopped'>;
-  #nextId: number;
+  readonly #errands: Errands;
   #left: InstanceId[] = [];
   #running: number | undefined;
   /** When the next round begins; undefined: none is needed, or one is under way. */
@@ -38,7 +37,8 @@ export class OutsideProbes implements NodePart {
   #startedAlone: readonly InstanceId[];
 
   constructor(
-    { firstOperation, disk }: NodeStart,
+    { disk }: NodeStart,
+    errands: Errands,
     runs: Pick<OwnRuns, 'isStopped'>,
     interim: Pick<InterimWork, 'takes'>,
   ) {
@@ -46,7 +46,7 @@ export class OutsideProbes implements NodePart {
     this.#startedAlone = (disk.unreported ?? []).flatMap(({ what }) =>
       what.kind === 'alone-started' && !isExclusive(what.instance) ? [what.instance] : [],
     );
-    this.#nextId = FIRST_ID + firstOperation;
+    this.#errands = errands;
     this.#runs = runs;
   }
 
@@ -80,15 +80,19 @@ export class OutsideProbes implements NodePart {
       );
     }
     if (!this.#isNeeded || this.#running !== undefined || this.#roundAt !== undefined) return;
+    // The result of any other operation reaches the table too.
+    this.#left = this.#left.filter((id) => !this.#errands.isBusy(id));
     const instance = this.#left.pop();
     const work = instance && workOf(state, instance, self);
     if (instance === undefined || work === undefined) {
       this.#roundAt = later(context, AGE_LIMIT_MS);
       return;
     }
-    this.#running = this.#nextId++;
-    const operation = probeOperation(this.#running, { instance, incarnation }, work);
-    context.emit({ kind: 'operate', operation });
+    this.#running = this.#errands.begin(
+      instance,
+      (id) => probeOperation(id, { instance, incarnation }, work),
+      context,
+    );
   }
 }
 
@@ -104,8 +108,7 @@ function plainCopies(context: NodeContext): readonly InstanceId[] {
 function unorderedCopies(context: NodeContext): readonly InstanceId[] {
   const { state, self, incarnation, raft } = context;
   if (incarnation === 0 || raft.leader !== undefined) return [];
-  const isOrdered = (id: InstanceId): boolean =>
-    [...state.orders()].some(({ instance, node }) => instance === id && node === self);
+  const isOrdered = (id: InstanceId): boolean => state.ordersFor(id, self).length > 0;
   return unprobedCopies(context).filter((id) => isPlain(id, context) && !isOrdered(id));
 }
 

@@ -18,6 +18,7 @@ import type { Veto } from '../../executor/executor-io.ts';
 import type { NodeContext } from '../context.ts';
 import type { ConnectionFacts, ConnectionNeeds } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
+import { OwnRows } from '../own-rows.ts';
 import type { Attributes } from './attributes.ts';
 
 /** The key of the connection to the addresses of `reach`, which belongs to no device. */
@@ -41,6 +42,9 @@ export class Connections implements NodePart {
   #neededFor: readonly unknown[] = [];
   #needs = '';
   #facts: ConnectionFacts | undefined;
+  readonly #stops = new OwnRows(({ orders }) =>
+    orders.filter((it) => isPlainStop(it) && lostConnection(it.reason)),
+  );
   readonly #connections = new Map<string, SteadyConnection>();
 
   constructor(attributes: Attributes) {
@@ -84,11 +88,12 @@ export class Connections implements NodePart {
   }
 
   /** A stop for a lost connection does not begin while that is back, and is declined as soon as the log shows its return. */
-  vetoes({ state, self }: NodeContext): readonly (readonly [order: number, Veto])[] {
+  vetoes(context: NodeContext): readonly (readonly [order: number, Veto])[] {
+    const { state, self } = context;
     if (this.#connections.size === 0 || state.level < PATIENCE_LEVEL) return [];
     const member = state.member(self);
-    return [...state.orders()].flatMap((order): readonly (readonly [number, Veto])[] => {
-      const lost = order.node === self && isPlainStop(order) && lostConnection(order.reason);
+    return this.#stops.in(context).flatMap((order): readonly (readonly [number, Veto])[] => {
+      const lost = lostConnection(order.reason);
       if (!lost || lost.node !== self || lost.what !== undefined) return [];
       if (this.#connections.get(lost.device ?? REACH)?.isThere !== true) return [];
       const logged = missingConnections(member?.attributes).find((it) => it.device === lost.device);

@@ -12,6 +12,7 @@ import type {
   OwnedInstance,
   Work,
 } from '../../executor/executor-io.ts';
+import type { Changes } from '../../store/change-journal.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { noticeTypeOf } from '../../store/notified.ts';
 import { featureNodes } from '../feature-node.ts';
@@ -21,13 +22,14 @@ import { membersOf, workOf } from './instance-work.ts';
 const OPERATIONS_PER_PROCESSOR = 4;
 const OPERATIONS_MIN = 8;
 
-/** The work that the applied log requires of this incarnation of a node (R11: not of older ones). */
+/** The work that the applied log requires of this incarnation of a node (R11: not of older ones). `only`: as in `Duties`. */
 export function dutiesOf(
   state: ClusterState,
   self: NodeId,
   incarnation: number,
   gate: Pick<Duties, 'gateOpen' | 'awaitsGuard' | 'gateShut' | 'gatePaused'>,
   processors = 1,
+  only?: Changes,
 ): Duties {
   const operationsMax =
     state.config?.options.operationsAtOnce ??
@@ -36,15 +38,18 @@ export function dutiesOf(
     return { incarnation, ...gate, operationsMax, orders: [], owned: [], absent: [], notices: [] };
   }
   const work = (instance: InstanceId): Work | undefined => workOf(state, instance, self);
-  const delays = featureNodes.flatMap((feature) => feature.delays?.(state, self) ?? []);
-  const orders = [...state.orders()]
-    .filter((order) => order.node === self && order.incarnation === incarnation)
+  const { instances: own, orders: ordered } = state.rowsOn(self, only);
+  const delays =
+    ordered.length === 0
+      ? []
+      : featureNodes.flatMap((feature) => feature.delays?.(state, self) ?? []);
+  const orders = ordered
+    .filter((order) => order.incarnation === incarnation)
     .map((order) => ({
       order,
       work: withHandOver(state, order, withCopies(state, work(order.instance))),
       ...delayOf(order, delays),
     }));
-  const own = state.instancesOn(self);
   const owned = own.flatMap((status): OwnedInstance[] => {
     const { instance, role, assignment, failed } = status;
     const found = assignment === undefined ? undefined : work(instance);
@@ -65,8 +70,8 @@ export function dutiesOf(
           own.filter((it) => !state.isReleased(it.instance)),
           work,
         );
-  const notices = noticesFor(state, self, owned);
-  return { incarnation, ...gate, operationsMax, orders, owned, absent, notices };
+  const notices = only ? [] : noticesFor(state, self, owned);
+  return { incarnation, ...gate, operationsMax, only, orders, owned, absent, notices };
 }
 
 function delayOf(
@@ -159,12 +164,11 @@ function cloneView(state: ClusterState, id: ResourceId): CloneView {
   const isJoined = (node: NodeId): boolean => state.member(node)?.presence === 'joined';
   const { config } = state;
   const nodes = membersOf(state);
+  const { instances, orders } = state.rowsOf(id);
   const clone = config?.resources.find((item) => primitivesOf(item).some((of) => of.id === id));
-  const copies = state
-    .facts()
-    .instances.filter((item) => primitiveOf(item.instance) === id && isJoined(item.node));
+  const copies = instances.filter((item) => isJoined(item.node));
   return {
-    orders: [...state.orders()].filter((order) => primitiveOf(order.instance) === id),
+    orders,
     promoted: copies.filter((item) => item.role === 'promoted'),
     unpromoted: copies.filter((item) => item.role === 'started'),
     stopped: copies.filter((item) => item.role === 'stopped'),

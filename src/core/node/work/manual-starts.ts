@@ -1,4 +1,6 @@
 import { Basis } from '../../../base/basis.ts';
+import { cached } from '../../../base/cached.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
 import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { onFailOf } from '../../../model/resources/on-fail.ts';
@@ -9,6 +11,7 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import { assume } from '../alone/interim-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
+import { OwnRows } from '../own-rows.ts';
 import type { Reports } from './reports.ts';
 
 /**
@@ -20,6 +23,7 @@ export class ManualStarts implements NodePart {
   readonly #reports: Pick<Reports, 'appeared' | 'possible' | 'revived'>;
   readonly #assumed: () => ClusterState | undefined;
   readonly #basis = new Basis();
+  readonly #failed = new OwnRows(({ instances }) => instances.filter(({ failed }) => failed));
   /** The servers that may be started, with their units. */
   #invited: ReadonlyMap<ResourceId, string> = new Map();
   /** Those of them that were started, and are not yet the cluster's. */
@@ -81,27 +85,23 @@ export class ManualStarts implements NodePart {
   #revivable(context: NodeContext): readonly InstanceId[] {
     const { state, self } = context;
     if (!this.#isCurrent(context) || this.#assumed() !== undefined) return [];
-    return state
-      .instancesOn(self)
-      .flatMap(({ instance, failed }) =>
-        failed && state.mayRevive(instance, self) ? instance : [],
-      );
+    return this.#failed
+      .in(context)
+      .flatMap(({ instance }) => (state.mayRevive(instance, self) ? instance : []));
   }
 
   /** The scheduler decides on the facts without these failures, so a stop, a ban or a standby still refuses the start. */
   #startable(state: ClusterState, context: NodeContext): ReadonlyMap<ResourceId, string> {
     const { self, wallMs } = context;
-    const { config } = state;
-    const waiting = (config?.resources ?? [])
-      .filter(isWarm)
-      .flatMap(serversOf)
-      .flatMap(({ id, agent }) => {
-        const unit = fullUnitOf(agent);
-        if (!config || unit === undefined || isWorking(id, state, context)) return [];
-        const own = state.facts().failures.filter((it) => it.node === self && isOf(it, id));
-        const isRetried = own.every((it) => (onFailOf(config, it) ?? 'restart') === 'restart');
-        return isRetried && (own.length > 0 || this.#started.has(id)) ? [[id, unit] as const] : [];
-      });
+    const { config, failures: all } = state;
+    if (all.length + this.#started.size === 0) return new Map();
+    const waiting = (config ? warmServers(config) : []).flatMap(({ id, agent }) => {
+      const unit = fullUnitOf(agent);
+      if (!config || unit === undefined || isWorking(id, state, context)) return [];
+      const own = all.filter((it) => it.node === self && isOf(it, id));
+      const isRetried = own.every((it) => (onFailOf(config, it) ?? 'restart') === 'restart');
+      return isRetried && (own.length > 0 || this.#started.has(id)) ? [[id, unit] as const] : [];
+    });
     const input = waiting.length === 0 ? undefined : state.schedulerInput(wallMs);
     if (input === undefined) return new Map();
     // The plan would delay the recovery that is in progress, and is not needed before its end.
@@ -130,10 +130,14 @@ export class ManualStarts implements NodePart {
   }
 }
 
+const warmServers = cached(({ resources }: ClusterConfig) =>
+  resources.filter(isWarm).flatMap(serversOf),
+);
+
 function isOf({ instance }: { readonly instance: InstanceId }, resource: ResourceId): boolean {
   return primitiveOf(instance) === resource;
 }
 
 function isWorking(resource: ResourceId, state: ClusterState, { self }: NodeContext): boolean {
-  return state.instancesOn(self).some((it) => isOf(it, resource) && isIntact(it));
+  return state.rowsOf(resource).instances.some((it) => it.node === self && isIntact(it));
 }

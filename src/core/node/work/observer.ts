@@ -13,7 +13,7 @@ import {
   sightingOf,
 } from '../../../model/lease/outside.ts';
 import { DISARM_LEVEL } from '../../../model/levels.ts';
-import type { OperationResult } from '../../../model/operation.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { type InstanceStatus, isAlive } from '../../../model/status.ts';
 import type { Work } from '../../executor/executor-io.ts';
@@ -22,8 +22,8 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { PartAround } from '../feature-node.ts';
 import type { PendingProposals } from '../log/pending-proposals.ts';
-import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
+import type { Errands } from './errands.ts';
 import { workOf } from './instance-work.ts';
 import type { OwnReleases } from './own-releases.ts';
 
@@ -35,8 +35,6 @@ const EACH_ADDRESS_MS = 25;
 const REST_FACTOR = 3;
 /** Number of such probes at a time, so that one that hangs does not hold up the others; and for the last round. */
 const [PROGRAMS_MAX, LAST_PROGRAMS_MAX] = [2, 8] as const;
-/** Ids of operations differ from those of other parts. */
-const FIRST_ID = 2 ** 42;
 
 interface Observed {
   readonly isInstant: boolean;
@@ -66,19 +64,21 @@ export class Observer implements NodePart {
   readonly #basis = new Basis();
   readonly #probes = new Map<number, Probe>();
   #observed = new Map<InstanceId, Observed>();
-  #nextId: number;
+  readonly #errands: Errands;
+  /** The number of probes under way that run a program. */
+  #programs = 0;
   #restUntil: Instant | undefined;
   /** The index of the phase `ending`, and the incarnation: each begins a new round. */
   #round: number | undefined;
 
   constructor(
-    { firstOperation }: NodeStart,
+    errands: Errands,
     { proposals, mayStart }: Pick<PartAround, 'proposals' | 'mayStart'>,
     releases: Pick<OwnReleases, 'isReleasing'>,
   ) {
     this.#hasLease = mayStart;
     this.#releases = releases;
-    this.#nextId = FIRST_ID + firstOperation;
+    this.#errands = errands;
     this.#proposals = proposals;
   }
 
@@ -98,15 +98,10 @@ export class Observer implements NodePart {
 
   /** Undefined: it waits for the end of a probe. */
   #dueAt(instance: InstanceId, { isInstant, dueAt, sighting }: Observed): Instant | undefined {
-    if (this.#releases.isReleasing(instance)) return undefined;
-    let programs = 0;
-    for (const probe of this.#probes.values()) {
-      if (probe.instance === instance) return undefined;
-      if (!probe.isInstant) programs += 1;
-    }
+    if (this.#releases.isReleasing(instance) || this.#errands.isBusy(instance)) return undefined;
     if (isInstant) return dueAt;
     const isAwaited = this.#round !== undefined && sighting === undefined;
-    if (programs >= (isAwaited ? LAST_PROGRAMS_MAX : PROGRAMS_MAX)) return undefined;
+    if (this.#programs >= (isAwaited ? LAST_PROGRAMS_MAX : PROGRAMS_MAX)) return undefined;
     return isAwaited ? dueAt : latest(dueAt, this.#restUntil ?? dueAt);
   }
 
@@ -121,16 +116,21 @@ export class Observer implements NodePart {
       const work = workOf(state, instance, self);
       if (work === undefined) continue;
       this.#observed.set(instance, observed);
-      const id = this.#nextId++;
       const { isInstant } = observed;
-      this.#probes.set(id, { instance, isInstant, observed, begunAt: now });
       const monitor = this.#hasLease(incarnation)
         ? repairingMonitor(instance, work, context)
         : undefined;
-      const operation = monitor
-        ? { ...monitorOperation(id, instance, work, incarnation, monitor), exclusive: false }
-        : probeOperation(id, { instance, incarnation }, work);
-      context.emit({ kind: 'operate', operation });
+      const make = (id: number): Operation =>
+        monitor
+          ? { ...monitorOperation(id, instance, work, incarnation, monitor), exclusive: false }
+          : probeOperation(id, { instance, incarnation }, work);
+      this.#probes.set(this.#errands.begin(instance, make, context), {
+        instance,
+        isInstant,
+        observed,
+        begunAt: now,
+      });
+      if (!isInstant) this.#programs += 1;
     }
     for (const probe of this.#probes.values()) probe.wasPaused ||= context.isPaused;
   }
@@ -158,6 +158,7 @@ export class Observer implements NodePart {
   operationEnded(id: number, result: OperationResult, context: NodeContext): void {
     const probe = this.#probes.get(id);
     this.#probes.delete(id);
+    if (probe?.isInstant === false) this.#programs -= 1;
     const observed = probe && this.#observed.get(probe.instance);
     if (probe === undefined || observed !== probe.observed) return;
     const { now } = context;
@@ -212,11 +213,13 @@ function observedOn(state: ClusterState, self: NodeContext['self']): readonly In
   if (config === undefined || level < DISARM_LEVEL) return [];
   const stranded = new Set(state.strandedFor(self));
   if (!hasOutside && !hasMaintenance(config) && stranded.size === 0) return [];
-  const { orders, interrupted = [] } = state.facts();
+  const { interrupted = [] } = state.facts();
   const isBusy = ({ instance }: InstanceStatus): boolean =>
-    orders.some(
-      (order) => order.instance === instance && [order.node, order.peer].includes(self),
-    ) || interrupted.some((item) => item.instance === instance && item.node === self);
+    state
+      .rowsOf(primitiveOf(instance))
+      .orders.some(
+        (order) => order.instance === instance && [order.node, order.peer].includes(self),
+      ) || interrupted.some((item) => item.instance === instance && item.node === self);
   const isLeftAlone = ({ instance, outside, failed }: InstanceStatus): boolean =>
     isInMaintenance(config, instance, self) ||
     stranded.has(instance) ||

@@ -3,21 +3,17 @@ import { kindOf } from '../../../model/kinds/kinds.ts';
 import type { Disarmed, Unreleased } from '../../../model/lease/disarmed.ts';
 import { staysInGate } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
-import type { Veto } from '../../executor/executor-io.ts';
 import { handOverOperation } from '../../executor/operations.ts';
 import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { NodeContext } from '../context.ts';
 import type { PartAround } from '../feature-node.ts';
-import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import { Currency } from './currency.ts';
+import type { Errands } from './errands.ts';
 import { workOf } from './instance-work.ts';
 import type { Observer } from './observer.ts';
 import type { OwnReleases } from './own-releases.ts';
-
-/** Ids of operations differ from those of other parts. */
-const FIRST_ID = 2 ** 43;
 
 /** The release of this node's resources in one phase `on`. */
 interface Release {
@@ -33,13 +29,11 @@ interface Release {
 export class OwnArming implements NodePart {
   readonly #around: Pick<PartAround, 'proposals' | 'currentReads' | 'mayStart'>;
   readonly #observer: Pick<Observer, 'lastRound'>;
-  /** The operations of all parts. */
-  readonly #underWay = new Map<number, InstanceId>();
-  /** This part's own, each with the assignment that it adopts. */
-  readonly #own = new Map<number, number | undefined>();
+  /** This part's operations, each with the assignment that it adopts. */
+  readonly #own = new Map<number, { instance: InstanceId; assignment: number | undefined }>();
   /** The host watches these since their adoption, of which the log does not know yet. */
   readonly #unconfirmed = new Set<InstanceId>();
-  #nextId: number;
+  readonly #errands: Errands;
   /** Undefined: the heart has not said it, or has yet to answer. */
   #isHeartDisarmed: boolean | undefined;
   #heartError: string | undefined;
@@ -50,14 +44,14 @@ export class OwnArming implements NodePart {
   #release: Release | undefined;
 
   constructor(
-    { firstOperation }: NodeStart,
+    errands: Errands,
     around: Pick<PartAround, 'proposals' | 'currentReads' | 'mayStart'>,
     observer: Pick<Observer, 'lastRound'>,
     releases: Pick<OwnReleases, 'isReleasing'>,
   ) {
     this.#currency = new Currency(around.currentReads);
     this.#releases = releases;
-    this.#nextId = FIRST_ID + firstOperation;
+    this.#errands = errands;
     this.#around = around;
     this.#observer = observer;
   }
@@ -73,14 +67,8 @@ export class OwnArming implements NodePart {
     }
   }
 
-  operationBegan({ id, instance }: Operation): void {
-    this.#underWay.set(id, instance);
-  }
-
   operationEnded(id: number, result: OperationResult, context: NodeContext): void {
-    const instance = this.#underWay.get(id);
-    const assignment = this.#own.get(id);
-    this.#underWay.delete(id);
+    const { instance, assignment } = this.#own.get(id) ?? {};
     if (instance === undefined || !this.#own.delete(id)) return;
     const isDone = result.status === 'done' && result.exitCode === 0;
     // A slow host is no reason to restart a service, so the adoption is tried again.
@@ -91,15 +79,6 @@ export class OwnArming implements NodePart {
     } else if (!isDone) {
       this.#release?.unreleased.push({ instance, node: context.self, reason: result.reason });
     }
-  }
-
-  /** The leader does not wait for the adoptions of a node that is behind. One that ended after a stop would set an address again. */
-  vetoes({ state, self }: NodeContext): readonly (readonly [order: number, Veto])[] {
-    if (this.#own.size === 0) return [];
-    const busy = new Set(this.#own.keys().map((id) => this.#underWay.get(id)));
-    return [...state.orders()]
-      .filter(({ node, instance }) => node === self && busy.has(instance))
-      .map(({ id }) => [id, { kind: 'wait' }]);
   }
 
   advance(context: NodeContext): void {
@@ -203,7 +182,7 @@ export class OwnArming implements NodePart {
   }
 
   #isBusy(instance: InstanceId): boolean {
-    return [...this.#underWay.values()].includes(instance) || this.#releases.isReleasing(instance);
+    return this.#errands.isBusy(instance) || this.#releases.isReleasing(instance);
   }
 
   /** Adopts an instance under an assignment, or releases it. */
@@ -211,11 +190,10 @@ export class OwnArming implements NodePart {
     const { state, self, incarnation } = context;
     const work = workOf(state, instance, self);
     if (work === undefined) return;
-    const id = this.#nextId++;
-    this.#own.set(id, assignment);
     const action = assignment === undefined ? 'release' : 'adopt';
-    const operation = handOverOperation(id, { instance, incarnation }, work, action);
-    context.emit({ kind: 'operate', operation });
+    const make = (id: number): Operation =>
+      handOverOperation(id, { instance, incarnation }, work, action);
+    this.#own.set(this.#errands.begin(instance, make, context), { instance, assignment });
   }
 }
 

@@ -1,20 +1,40 @@
+import { cached } from '../../../base/cached.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { type Patience, patienceWithNode } from '../../../model/patience/patience.ts';
-import type { InstanceStatus } from '../../../model/status.ts';
+import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import {
+  type Held,
+  measuredWith,
+  type Patience,
+  patienceWithNode,
+} from '../../../model/patience/patience.ts';
+import type { InstanceStatus, Order } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
+import { type ChangedRows, OwnRows } from '../own-rows.ts';
 
-/** The last answer, because a node asks about itself in every step. */
-const known = new WeakMap<
-  ClusterState,
-  { readonly key: string; readonly found: Patience | undefined }
->();
+/** A node asks about itself after each entry. */
+const patientRows = cached(
+  (_: ClusterState) => new OwnRows(patientIn, ({ config }, id) => measuredWith(config, id)),
+);
 
 /** The longest patience of the resources that a node owns or starts. */
-export function nodePatience(state: ClusterState, node: NodeId): Patience | undefined {
-  const key = `${state.changed} ${node}`;
-  if (known.get(state)?.key !== key)
-    known.set(state, { key, found: patienceOn(state, node, state.instancesOn(node)) });
-  return known.get(state)?.found;
+export function nodePatience(state: ClusterState, self: NodeId): Patience | undefined {
+  let longest: Patience | undefined;
+  for (const { patience } of patientRows(state).in({ state, self }))
+    if (patience.ms > (longest?.ms ?? 0)) longest = patience;
+  return longest;
+}
+
+function patientIn({
+  state,
+  instances,
+  orders,
+}: ChangedRows): readonly { readonly instance: InstanceId; readonly patience: Patience }[] {
+  const { config, costs, level } = state;
+  return heldIn(instances, orders).flatMap((held) => {
+    const input = { config, costs, level, facts: () => state.rowsOf(primitiveOf(held.instance)) };
+    const patience = patienceWithNode(input, [held]);
+    return patience ? { instance: held.instance, patience } : [];
+  });
 }
 
 /** The same for each member that has one. */
@@ -22,24 +42,21 @@ export function patientNodes(
   state: ClusterState,
 ): readonly (Patience & { readonly node: NodeId })[] {
   const byNode = Map.groupBy(state.facts().instances, ({ node }) => node);
+  const orders = Map.groupBy(state.orders(), ({ node }) => node);
   return state.members().flatMap(({ node, presence }) => {
-    const found = presence === 'joined' && patienceOn(state, node, byNode.get(node) ?? []);
+    const found =
+      presence === 'joined' &&
+      patienceWithNode(state, heldIn(byNode.get(node) ?? [], orders.get(node) ?? []));
     return found ? [{ node, ...found }] : [];
   });
 }
 
-function patienceOn(
-  state: ClusterState,
-  node: NodeId,
-  instances: readonly InstanceStatus[],
-): Patience | undefined {
+function heldIn(instances: readonly InstanceStatus[], orders: readonly Order[]): readonly Held[] {
   const owned = instances
     .filter(({ assignment }) => assignment !== undefined)
     .map(({ instance, role }) => ({ instance, isPromoted: role === 'promoted' }));
-  const ordered = [...state.orders()]
-    .filter(
-      (order) => order.node === node && (order.action === 'start' || order.action === 'promote'),
-    )
+  const ordered = orders
+    .filter(({ action }) => action === 'start' || action === 'promote')
     .map(({ instance, action }) => ({ instance, isPromoted: action === 'promote' }));
-  return patienceWithNode(state, [...owned, ...ordered]);
+  return [...owned, ...ordered];
 }

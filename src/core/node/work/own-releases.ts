@@ -9,13 +9,11 @@ import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import type { NodeContext } from '../context.ts';
 import type { PartAround } from '../feature-node.ts';
-import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import { Currency } from './currency.ts';
+import type { Errands } from './errands.ts';
 import { workOf } from './instance-work.ts';
 
-/** Ids of operations differ from those of other parts. */
-const FIRST_ID = 2 ** 44;
 /** The wait after a release that has timed out, or that the gate has interrupted. */
 const RETRY_MS = 500;
 
@@ -38,13 +36,12 @@ export class OwnReleases implements NodePart {
   readonly #interim: Pick<InterimWork, 'takes'>;
   readonly #currency: Currency;
   readonly #releases = new Map<InstanceId, Release>();
-  /** The operations of all parts. */
+  readonly #errands: Errands;
   readonly #underWay = new Map<number, InstanceId>();
-  #nextId: number;
   #retryAt: Instant | undefined;
 
-  constructor({ firstOperation }: NodeStart, around: Around, interim: Pick<InterimWork, 'takes'>) {
-    this.#nextId = FIRST_ID + firstOperation;
+  constructor(errands: Errands, around: Around, interim: Pick<InterimWork, 'takes'>) {
+    this.#errands = errands;
     this.#around = around;
     this.#interim = interim;
     this.#currency = new Currency(around.currentReads);
@@ -82,11 +79,14 @@ export class OwnReleases implements NodePart {
         continue;
       const work = workOf(state, instance, self);
       if (work === undefined || !this.#currency.isReached(context)) continue;
-      const step = this.#nextId++;
+      const make = (id: number): Operation => ({
+        ...handOverOperation(id, { instance, incarnation }, work, 'release'),
+        isForMaintenance: true,
+      });
+      const step = this.#errands.begin(instance, make, context);
+      this.#underWay.set(step, instance);
       const setsAddresses = kindOf(work.primitive.agent).setsAddresses === true;
       this.#releases.set(instance, { run, incarnation, setsAddresses, step });
-      const operation = handOverOperation(step, { instance, incarnation }, work, 'release');
-      context.emit({ kind: 'operate', operation: { ...operation, isForMaintenance: true } });
     }
   }
 
@@ -95,13 +95,9 @@ export class OwnReleases implements NodePart {
     return (
       this.#interim.takes(instance) ||
       this.#around.proposals.has(`seen ${instance}`) ||
-      this.#underWay.values().some((it) => it === instance) ||
-      [...state.orders()].some((it) => it.instance === instance && it.node === self)
+      this.#errands.isBusy(instance) ||
+      state.ordersFor(instance, self).length > 0
     );
-  }
-
-  operationBegan({ id, instance }: Operation): void {
-    this.#underWay.set(id, instance);
   }
 
   operationEnded(

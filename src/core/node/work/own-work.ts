@@ -1,10 +1,13 @@
 import { unreachable } from '../../../base/assert.ts';
+import { Basis } from '../../../base/basis.ts';
 import { earliest, type Instant } from '../../../base/instant.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import { type InstanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Order } from '../../../model/status.ts';
 import { Executor } from '../../executor/executor.ts';
-import type { Duties, ExecutorEffect, ExecutorInput } from '../../executor/executor-io.ts';
+import type { Duties, ExecutorEffect, ExecutorInput, Veto } from '../../executor/executor-io.ts';
+import type { Changes } from '../../store/change-journal.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
+import { ChangedResources } from '../changed-resources.ts';
 import type { NodeContext } from '../context.ts';
 import type { GateWatch } from '../members/gate-watch.ts';
 import type { HeartLink } from '../members/heart-link.ts';
@@ -20,7 +23,7 @@ import { ReturningCopies } from './returning-copies.ts';
 
 /** The operations of this node: passes what the log requires to the executor, and the results to the log. */
 export class OwnWork implements NodePart {
-  readonly #executor: Executor;
+  readonly executor: Executor;
   readonly #processors: number | undefined;
   readonly #membership: OwnMembership;
   readonly #heartLink: HeartLink;
@@ -31,8 +34,11 @@ export class OwnWork implements NodePart {
   readonly #fencing = new FencingFailures();
   readonly #restarts: LocalRestarts;
   readonly #returning = new ReturningCopies();
-  /** The inputs from which the executor's present duties were computed. */
-  #reportedFrom: readonly unknown[] = [];
+  readonly #changes = new ChangedResources();
+  readonly #basis = new Basis();
+  #vetoes: ReadonlyMap<number, Veto> = new Map();
+  /** The present duties have notifications, delays or a pause, which concern several resources. */
+  #isEntangled = false;
   #parts: readonly NodePart[] = [];
   #vetoers: readonly NodePart[] = [];
 
@@ -45,7 +51,7 @@ export class OwnWork implements NodePart {
     interim: InterimWork,
     failures: FailureTimes,
   ) {
-    this.#executor = new Executor(start.firstOperation);
+    this.executor = new Executor(start.firstOperation);
     this.#processors = start.processors;
     this.#membership = membership;
     this.#heartLink = heartLink;
@@ -67,19 +73,19 @@ export class OwnWork implements NodePart {
   }
 
   get stops(): readonly Order[] {
-    return this.#executor.stops;
+    return this.executor.stops;
   }
 
   get hasUnorderedStart(): boolean {
-    return this.#executor.hasUnorderedStart;
+    return this.executor.hasUnorderedStart;
   }
 
   assertInvariants(): void {
-    this.#executor.assertInvariants();
+    this.executor.assertInvariants();
   }
 
   deadline(): Instant | undefined {
-    return earliest(this.#executor.deadline(), this.#fencing.deadline(), this.#restarts.deadline());
+    return earliest(this.executor.deadline(), this.#fencing.deadline(), this.#restarts.deadline());
   }
 
   wake(context: NodeContext): void {
@@ -97,37 +103,54 @@ export class OwnWork implements NodePart {
     const gateOpen = this.#gates.isOpen(incarnation) && this.#heartLink.isGuarded;
     const awaitsGuard = this.#gates.isOpen(incarnation) && !gateOpen;
     const gateShut = this.#gates.isShut(incarnation);
-    const vetoes = this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []);
+    const vetoed = this.#followVetoes(context);
     const { stillStopping } = this.#interim;
     const hasFormer = this.#gates.hasFormer(incarnation);
     const heldProbes = this.#interim.heldProbes(context);
-    const basis = [
-      heldProbes.join(),
-      hasFormer,
-      stillStopping.join(),
-      vetoes.map(([order, { kind }]) => `${order} ${kind}`).join(),
+    const changes = this.#changes.take(
       state,
-      state.changed,
-      state.configVersion,
-      state.level,
-      incarnation,
-      gateOpen,
-      awaitsGuard,
-      gateShut,
-      context.isPaused,
-      this.#interim.state,
-    ];
-    if (basis.every((item, at) => item === this.#reportedFrom[at])) return;
-    this.#reportedFrom = basis;
+      ...[heldProbes.join(), stillStopping.join(), this.#interim.state],
+      ...[incarnation, hasFormer, gateOpen || awaitsGuard, gateShut, context.isPaused],
+    );
+    if (!this.#basis.isNew(state.changed, gateOpen) && changes && vetoed.size === 0) return;
     this.#fencing.gate(this.#gates.isOpen(incarnation));
     const gate = { gateOpen, awaitsGuard, gateShut, gatePaused: context.isPaused };
-    const duties = dutiesOf(state, self, incarnation, gate, this.#processors);
-    const byOrder = new Map(vetoes);
+    const duties = dutiesOf(
+      state,
+      self,
+      incarnation,
+      gate,
+      this.#processors,
+      this.#scope(changes?.union(vetoed), context),
+    );
+    this.#isEntangled =
+      context.isPaused ||
+      duties.notices.length > 0 ||
+      duties.orders.some(({ order, delayMs }) => (order.untold ?? delayMs) !== undefined);
     const orders = duties.orders
       .filter(({ order }) => !hasFormer && !stillStopping.includes(order.instance))
-      .map((item) => ({ ...item, veto: byOrder.get(item.order.id) }));
+      .map((item) => ({ ...item, veto: this.#vetoes.get(item.order.id) }));
     const own = this.#withoutInterim({ ...duties, orders }, heldProbes);
     this.take({ kind: 'duties', duties: own }, context);
+  }
+
+  /** Returns the primitives with an order whose veto has changed. */
+  #followVetoes(context: NodeContext): ReadonlySet<ResourceId> {
+    const before = this.#vetoes;
+    this.#vetoes = new Map(this.#vetoers.flatMap((part) => part.vetoes?.(context) ?? []));
+    const changed = new Set<ResourceId>();
+    for (const id of [...before.keys(), ...this.#vetoes.keys()]) {
+      const order = before.get(id)?.kind !== this.#vetoes.get(id)?.kind && context.state.order(id);
+      if (order) changed.add(primitiveOf(order.instance));
+    }
+    return changed;
+  }
+
+  /** The primitives that get new duties; undefined: all. */
+  #scope(changes: Changes, { state }: NodeContext): Changes {
+    if (changes === undefined || this.#isEntangled || this.#interim.state) return undefined;
+    const scope = changes.union(this.executor.stirred);
+    return state.ordersWithin(scope).some(({ untold }) => untold !== undefined) ? undefined : scope;
   }
 
   /** The duties without the instances for which the interim part is responsible at present. The log may still ask what runs. */
@@ -147,7 +170,7 @@ export class OwnWork implements NodePart {
 
   take(input: ExecutorInput, context: NodeContext): void {
     if (input.kind === 'operation-done') this.#fencing.ended(input.operation, input.result);
-    for (const effect of this.#executor.step(input, context.now)) this.#perform(effect, context);
+    for (const effect of this.executor.step(input, context.now)) this.#perform(effect, context);
   }
 
   #perform(effect: ExecutorEffect, context: NodeContext): void {

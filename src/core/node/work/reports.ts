@@ -130,9 +130,9 @@ export class Reports {
   appeared(resource: ResourceId, incarnation: number, context: NodeContext): void {
     const { state, self } = context;
     if (state.level < FOUND_LEVEL) return;
-    for (const { instance, node, role, assignment } of state.facts().instances) {
+    for (const { instance, node, role, assignment } of state.rowsOf(resource).instances) {
       const isAbsent = role === 'stopped' && assignment === undefined;
-      if (node !== self || !isAbsent || primitiveOf(instance) !== resource) continue;
+      if (node !== self || !isAbsent) continue;
       this.found(instance, incarnation, context);
     }
   }

@@ -28,6 +28,7 @@ import { cloneShapeOf, isBound } from '../../../model/resources/clone-shape.ts';
 import { fitResources } from '../../../model/resources/fitness.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitiveById, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
+import { RowTable } from '../../../model/resources/row-table.ts';
 import { checksByAttribute } from '../../../model/rules/check-attribute.ts';
 import { primitivesNamed } from '../../../model/rules/primitives-named.ts';
 import { ruleNames } from '../../../model/rules/rule-names.ts';
@@ -35,6 +36,7 @@ import { type Order, promotionAttribute } from '../../../model/status.ts';
 import { updateOf } from '../../../model/updates/update-status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { changeOf } from '../../store/definition-on.ts';
+import { ChangedResources } from '../changed-resources.ts';
 import type { NodeContext } from '../context.ts';
 
 /** OCF exit codes: running, and running but degraded. */
@@ -50,24 +52,29 @@ interface LastKnown {
 }
 
 export class ReturningCopies {
-  readonly #known = new Map<InstanceId, LastKnown>();
+  readonly #known = new RowTable<InstanceId, { instance: InstanceId; last?: LastKnown }>();
   readonly #basis = new Basis();
+  readonly #changes = new ChangedResources();
+  /** It holds for each copy without a `last` of its own. */
+  #last: LastKnown = { event: 0, attributes: {} };
 
   /** Called after each step. A copy without a status keeps its entry: it has not been probed since the join. */
   follow({ state, self, incarnation }: NodeContext): void {
     const member = state.member(self);
     if (member?.presence !== 'joined' || member.incarnation !== incarnation) return;
     if (!this.#basis.isNew(state, state.changed, state.lastEvent)) return;
-    const last = { event: state.lastEvent, attributes: member.attributes ?? {} };
-    for (const { instance, role, assignment, failed, blocked } of state.instancesOn(self)) {
+    const changes = this.#changes.take(state, incarnation);
+    const { instances, orders } = state.rowsOn(self, changes);
+    for (const { instance, last } of this.#known.within(changes))
+      this.#known.set(instance, { instance, last: last ?? this.#last });
+    this.#last = { event: state.lastEvent, attributes: member.attributes ?? {} };
+    for (const { instance, role, assignment, failed, blocked } of instances) {
       if (isExclusive(instance)) continue;
       const works = role === 'started' && assignment !== undefined && !failed && !blocked;
-      if (works) this.#known.set(instance, last);
+      if (works) this.#known.set(instance, { instance });
       else this.#known.delete(instance);
     }
-    for (const { instance, node, action } of state.orders()) {
-      if (node === self && action !== 'probe') this.#known.delete(instance);
-    }
+    for (const { instance, action } of orders) if (action !== 'probe') this.#known.delete(instance);
   }
 
   /** Whether a probe has found a copy that may continue without a restart. */
@@ -77,7 +84,8 @@ export class ReturningCopies {
     { state }: NodeContext,
   ): boolean {
     const { config, level } = state;
-    const last = action === 'probe' ? this.#known.get(instance) : undefined;
+    const known = action === 'probe' ? this.#known.get(instance) : undefined;
+    const last = known && (known.last ?? this.#last);
     if (last === undefined || config === undefined || level < RETURNING_LEVEL) return false;
     if (result.status !== 'done' || !RUNNING.includes(result.exitCode)) return false;
     const primitive = primitiveById(config, primitiveOf(instance));
