@@ -31,6 +31,8 @@ interface Row {
 const answerMs = 20_000;
 /** A family may never come to rest, as with a busy socket. */
 const readsMax = 3;
+/** After a reload this many families are read together, and the others in turn. */
+const rereadsMax = 8;
 
 /**
  * What this node knows about the units of the cluster (docs/dev/adr/0156). A unit is read once, and again after a signal about it.
@@ -144,7 +146,17 @@ export class UnitTable {
     this.#paths.clear();
     this.#unrelated.clear();
     for (const row of this.#rows.values()) row.answer = undefined;
-    for (const name of this.#tracked) this.#outdate(name);
+    const names = [...this.#tracked];
+    for (const name of names.splice(0, rereadsMax)) this.#outdate(name);
+    void this.#readInTurn(names);
+  }
+
+  /** A start that has waited for the reload must not also wait for the answers about all other units. */
+  async #readInTurn(names: readonly string[]): Promise<void> {
+    for (const name of names) {
+      if (!this.#tracked.has(name) || this.#busy.has(name)) this.#outdate(name);
+      else await this.#read(name, background(), Infinity, false).catch(() => this.#outdate(name));
+    }
   }
 
   /** A unit has had a job. No signal says that it has become a part of another unit by being loaded. */
@@ -214,6 +226,8 @@ export class UnitTable {
     row.users.add(user);
     if (row.answer === undefined || row.askedMs < sinceMs) {
       row.askedMs = performance.now();
+      // systemd would load a stopped unit from its files for each call of the question.
+      if (name === user && row.last === undefined) this.#options.bus.keepLoaded(path);
       // Other callers may wait for the same answer, so the question outlasts a caller that gives up.
       const untilMs = Math.max(patience.untilMs, row.askedMs + answerMs);
       const answer = this.#ask(path, row, { untilMs, urgency: patience.urgency });
@@ -233,6 +247,8 @@ export class UnitTable {
     const { bus } = this.#options;
     const reloads = this.#reloads;
     const state = await bus.unitState(path, patience);
+    // systemd must look for the files of a missing unit again.
+    if (row.last === undefined && state.loadState !== 'loaded') bus.letUnload(path);
     const before = row.last?.reloads === reloads ? row.last.unit : undefined;
     const hasBegun = isWorking(state) && state.activeSinceMs !== before?.activeSinceMs;
     const isSame = before?.loadState === state.loadState && !hasBegun;
