@@ -36,6 +36,8 @@ export async function withPortRules<T>(
       const commands = [...first, `flush chain ${chain}`, ...added];
       first = [];
       await Promise.race([failure.promise, nft.run(commands.join('; '))]);
+      // nft answers before the kernel has a long list of rules. The kernel has it when nft answers again.
+      if (rules.length > 1) await Promise.race([failure.promise, nft.run('describe meta mark')]);
     };
     return await work({ port, set });
   } finally {

@@ -63,10 +63,7 @@ export async function wakeClients(connections: Connections, options: WakeOptions
       if (pass === numberPairs.length) await pause(REPEAT_MS);
       const rest = pass === 0 ? nextTurn : () => pause(REST_MS);
       for (const clients of batches) {
-        const wanted = rewrites(clients, numbers);
-        await rules.set(wanted);
-        // nft answers before the kernel has a long list of rules. The kernel has it when nft answers again.
-        if (wanted.length > 1) await rules.set(wanted);
+        await rules.set(rewrites(clients, numbers));
         await sendTo(
           dead(clients),
           rules.port,
