@@ -198,6 +198,8 @@ export type ExecutorEffect =
       readonly reason: string;
       /** The instance was stopped because the lease ended. */
       readonly byLease?: true;
+      /** The monitor could not enter the shut gate, so its exit code says nothing about the instance. */
+      readonly isShutOut?: true;
       /** The monitor that has failed. */
       readonly monitor?: MonitorConfig;
       /** For a monitor: when the instance was last known to work. */

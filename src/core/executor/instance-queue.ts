@@ -147,6 +147,7 @@ export class InstanceQueue {
   /** The demotion without an order under the present assignment, since the gate was shut. */
   #demotion: Demotion | undefined;
   #isGatePaused = false;
+  #isGateShut = false;
   /** The restart that the log has neither confirmed nor turned down. */
   #restart: LocalRestart | undefined;
 
@@ -371,6 +372,7 @@ export class InstanceQueue {
   advance(turn: Turn): ExecutorEffect[] {
     const { incarnation, gateShut, now, nextId } = turn;
     this.#isHeldUp = false;
+    this.#isGateShut = gateShut;
     if (this.#isPaused) return [];
     const effects: ExecutorEffect[] = [];
     this.#planDemotion(gateShut);
@@ -598,7 +600,8 @@ export class InstanceQueue {
     const { workedAt } = this.#checks;
     const found = { monitor: checked.monitor, ...(workedAt === undefined ? {} : { workedAt }) };
     const failures = this.#report(checked.assignment, 'monitor', result.exitCode, reason);
-    return failures.map((failure) => ({ ...failure, ...found }));
+    const mark = result.status === 'refused' && this.#isGateShut && { isShutOut: true as const };
+    return failures.map((failure) => ({ ...failure, ...found, ...mark }));
   }
 
   #finishStep(

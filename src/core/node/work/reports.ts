@@ -13,8 +13,7 @@ import {
 import { type FitNews, isSameFitness } from '../../../model/resources/fitness.ts';
 import { monitorsOf } from '../../../model/resources/monitors.ts';
 import { failedMonitor } from '../../../model/resources/on-fail.ts';
-import type { FailedMonitor } from '../../../model/status.ts';
-import { isSameComplaint } from '../../../model/status.ts';
+import { type FailedMonitor, isSameComplaint, NOT_RUNNING } from '../../../model/status.ts';
 import type { ExecutorEffect } from '../../executor/executor-io.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import { EVENTS_KEPT } from '../../store/event-log.ts';
@@ -103,9 +102,10 @@ export class Reports {
     held?: Held,
   ): void {
     const { self: node, wallMs: atMs, now } = context;
-    const { instance, assignment, action, exitCode, byLease, workedAt, fences } = failure;
+    const { instance, assignment, action, byLease, workedAt, fences } = failure;
     const isOwnKill = byLease && needsLease(instance, false, context);
     const reason = isOwnKill ? ENDED_WITH_LEASE : failure.reason;
+    const exitCode = isOwnKill && failure.isShutOut ? NOT_RUNNING : failure.exitCode;
     const isOver = context.view?.over === incarnation;
     if (isOver && workOf(context.state, instance, node)?.isKept === true) return;
     const what = { instance, assignment, action, exitCode, reason, ...checkOf(failure, context) };
