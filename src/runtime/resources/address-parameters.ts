@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from 'node:net';
+import { cached } from '../../base/cached.ts';
 import type { InstanceId } from '../../model/ids.ts';
 import { readAddressList } from '../../model/network/address-list.ts';
 import { networkOf } from '../../model/network/networks.ts';
@@ -39,8 +40,8 @@ export function readAddressParameters(
   const virtual = virtualMacOf(parameters)?.device;
   const real = devices.filter(({ name }) => name !== virtual);
   const networks = {
-    lit: distinctNetworks([...placesOn(real, true), ...others.map(onParent)]),
-    dark: distinctNetworks(placesOn(real, false)),
+    lit: distinctNetworks([...networksOn(real, true), ...others.flatMap(networksOfHeld)]),
+    dark: distinctNetworks(networksOn(real, false)),
   };
   const held: HeldAddress[] = [];
   for (const ip of list) {
@@ -168,25 +169,32 @@ interface Network {
 
 type Place = Pick<HeldAddress, 'address' | 'prefix' | 'device'>;
 
-/** The addresses of the host's own configuration, on devices with a carrier or without. */
-function placesOn(devices: readonly Device[], hasCarrier: boolean): readonly Place[] {
+/** The networks of the host's own configuration, on devices with a carrier or without. */
+function networksOn(devices: readonly Device[], hasCarrier: boolean): readonly Network[] {
   const meant = devices.filter((device) => device.hasCarrier === hasCarrier && !device.isLoopback);
   return meant.flatMap(({ name: device, addresses }) =>
-    addresses
-      .filter((item) => !isFloating(item))
-      .map(({ address, prefix }) => ({ address, prefix, device })),
+    ownNetworks(addresses).map((network) => ({ ...network, device })),
   );
 }
 
-/** Hundreds of addresses lie in few networks. */
-function distinctNetworks(places: readonly Place[]): readonly Network[] {
-  const networks = new Map<string, Network>();
-  for (const { address, prefix, device } of places) {
-    if (prefix === 0 || prefix === (isIPv4(address) ? 32 : 128)) continue;
-    const name = networkOf(address, prefix);
-    networks.set(`${name} ${device}`, { device, prefix, name });
-  }
-  return [...networks.values()];
+/** Each of hundreds of addresses is placed by the same look at the devices, and beside all others. */
+const ownNetworks = cached((addresses: Device['addresses']) =>
+  addresses.filter((item) => !isFloating(item)).flatMap(networksAround),
+);
+const networksOfHeld = cached((held: HeldAddress) =>
+  networksAround(held).map((network) => ({ ...network, device: onParent(held).device })),
+);
+
+function networksAround({
+  address,
+  prefix,
+}: Omit<Place, 'device'>): readonly Omit<Network, 'device'>[] {
+  if (prefix === 0 || prefix === (isIPv4(address) ? 32 : 128)) return [];
+  return [{ prefix, name: networkOf(address, prefix) }];
+}
+
+function distinctNetworks(networks: readonly Network[]): readonly Network[] {
+  return [...new Map(networks.map((it) => [`${it.name} ${it.device}`, it])).values()];
 }
 
 /** The narrowest network that holds an address, on one device or any. */

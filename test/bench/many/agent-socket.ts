@@ -3,10 +3,12 @@ import { request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { Host } from '../../lab/host.ts';
 
+const SOCKET = '/run/holdfast/agent.sock';
+
 /** Asks the API of a host. A command for each question would take the processors from the hosts. With a body it is a POST. */
 export async function askAgent<Reply>(host: Host, path: string, body?: object): Promise<Reply> {
   const sent = request({
-    socketPath: `/proc/${host.pid}/root/run/holdfast/agent.sock`,
+    socketPath: `/proc/${host.pid}/root${SOCKET}`,
     path: `/v1/${path}`,
     method: body === undefined ? 'GET' : 'POST',
     agent: false,
