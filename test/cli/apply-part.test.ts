@@ -87,6 +87,7 @@ test('a name of another part is refused with its line, also with --add and in an
 test('a part takes over an equal thing, and a different one only with --add', async () => {
   const other = `${blog}  web: { agent: "systemd:apache2" }\n`;
   await expectRefusal(other, 65, /another resource web, which belongs to no part.*--add/s);
+  expect((await served.run('wait')).exitCode).toBe(0);
   const same = await apply(other.replace('apache2', 'nginx'), '--dry-run');
   expect(same.out).toContain('blog takes over resource web');
   expect(same.out).toContain('nothing would be started or stopped');

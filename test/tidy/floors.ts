@@ -25,6 +25,8 @@ const nodeGround: readonly string[] = [
     (name) => `core/${name}`,
   ),
   ...[
+    'changed-resources',
+    'own-rows',
     'context',
     'node-io',
     'node-part',
