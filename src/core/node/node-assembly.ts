@@ -110,6 +110,7 @@ export class NodeAssembly {
   readonly health: LogHealth;
   readonly runs: OwnRuns = new OwnRuns();
   readonly work: OwnWork;
+  readonly probes: OutsideProbes;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
   readonly switches: OwnSwitches;
@@ -228,6 +229,7 @@ export class NodeAssembly {
     );
     const troubles = new Troubles(now);
     const errands = new Errands(this.work.executor, this.interim);
+    this.probes = new OutsideProbes(start, errands, this.runs, this.interim);
     const releases = new OwnReleases(errands, around, this.interim);
     const observer = new Observer(errands, around, releases);
     this.all = [
@@ -237,9 +239,7 @@ export class NodeAssembly {
       this.formerInterim,
       new InterimRequests(this.interim, this.switches, this.proposals),
       this.switches,
-      ...(start.isSharedWitness
-        ? []
-        : [new OutsideProbes(start, errands, this.runs, this.interim)]),
+      ...(start.isSharedWitness ? [] : [this.probes]),
       ...(start.isSharedWitness
         ? []
         : [releases, observer, new OwnArming(errands, around, observer, releases)]),

@@ -218,6 +218,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#parts.work.take(input, this.#context);
       case 'ended': {
         if (input.certain) this.#parts.runs.ended(input.instance);
+        else this.#parts.probes.doubt(input.instance, this.#parts.proposals, this.#context);
         const isInterim = this.#parts.interim.takes(input.instance);
         return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }

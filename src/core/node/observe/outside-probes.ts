@@ -6,6 +6,7 @@ import { isBound } from '../../../model/resources/clone-shape.ts';
 import { probeOperation } from '../../executor/operations.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { later, type NodeContext } from '../context.ts';
+import type { PendingProposals } from '../log/pending-proposals.ts';
 import type { NodeStart } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
 import type { Errands } from '../work/errands.ts';
@@ -56,6 +57,25 @@ export class OutsideProbes implements NodePart {
 
   operationEnded(operation: number): void {
     if (operation === this.#running) this.#running = undefined;
+  }
+
+  /** The instance may have ended. While the result of its start waits for the log, no monitor would find out. */
+  doubt(
+    instance: InstanceId,
+    proposals: Pick<PendingProposals, 'has'>,
+    context: NodeContext,
+  ): void {
+    const { state, self, incarnation, isPaused } = context;
+    const [order] = state.ordersFor(instance, self);
+    const isUnlogged = order?.action === 'start' && proposals.has(`answer ${order.id}`);
+    if (!isUnlogged || isPaused || this.#errands.isBusy(instance)) return;
+    const work = workOf(state, instance, self);
+    if (work !== undefined)
+      this.#errands.begin(
+        instance,
+        (id) => probeOperation(id, { instance, incarnation }, work),
+        context,
+      );
   }
 
   advance(context: NodeContext): void {
