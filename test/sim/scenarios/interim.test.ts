@@ -26,8 +26,8 @@ const DECISION_LIMIT_MS = 515;
 const BOOT_LIMIT_MS = 5000;
 /** From the end of the cut to one owner. */
 const HEALED_LIMIT_MS = 300;
-/** Once the cluster decides again, a restart waits for a slow log, or until the voter has made way. */
-const FAULTY_VOTER_LIMIT_MS = 12_000;
+/** Once the cluster decides again, a restart waits until the voter has made way, or for four entries. Each can wait for two writes of 2 s. */
+const FAULTY_VOTER_LIMIT_MS = 16_000;
 
 /** Two nodes of which one votes, with a group that may overlap and a resource that may not. */
 function pair(seed: number): { cluster: Cluster; voter: Host; other: Host } {

@@ -225,7 +225,8 @@ describe('the testimony of a node', () => {
     cluster.simulation.world.kill(owner.index, instanceId('db'), true);
     cluster.run(2500);
     const { ageMs = 0, waitingMs = 0 } = reportOf(statusOf(cluster, asked), owner);
-    expect([Math.round(ageMs / 100), Math.round(waitingMs / 100)]).toEqual([25, 25]);
+    // The notice of the death and a monitor take up to 100 ms.
+    for (const ms of [ageMs, waitingMs]) expect(Math.abs(ms - 2450)).toBeLessThanOrEqual(50);
   });
 
   it('does not count on a node that has not applied its index', () => {

@@ -235,6 +235,10 @@ describe('a node that is cut off between its join and its probes, and whose agen
     const former = cluster.status(host.index)?.lease.incarnation ?? 0;
     const hasJoined = (): boolean => (cluster.status(host.index)?.lease.incarnation ?? 0) > former;
     expect(simulation.waitFor(10_000, hasJoined, 0.02)).toBe(true);
+    // Only the next entry puts the commit of the join on its disk.
+    const hasNext = (): boolean =>
+      host.agent.machine.raft.entriesAfter(statusOf(cluster, host).lease.incarnation).length > 0;
+    expect(simulation.waitFor(100, hasNext, 0.02)).toBe(true);
     faults.isolate(host.index);
     cluster.run(500);
     host.killAgent();

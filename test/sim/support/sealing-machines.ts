@@ -96,7 +96,9 @@ export class SealingMachines implements Machines {
     });
     const passed = (input: NodeInput): NodeInput => {
       if (input.kind !== 'message') return input;
-      if (this.isReportHeld && isReport(input.message)) return { kind: 'wake' };
+      // As the leader, the witness would append its report itself.
+      const isCampaign = input.message.kind === 'raft' && input.message.message.kind === 'pre-vote';
+      if (this.isReportHeld && (isCampaign || isReport(input.message))) return { kind: 'wake' };
       const message = gate.receive(input.from, input.message);
       if (message === undefined) return { kind: 'wake' };
       if (!LogKeys.isOne(message)) return { ...input, message: message as PeerMessage };
