@@ -24,6 +24,8 @@ export class Operator {
           answer = response;
         });
         cluster.simulation.waitFor(15_000, () => answer !== undefined, 1);
+        // A command that waits asks for the status again and again, and time must pass in between.
+        if (request.kind === 'status') cluster.run(100);
         if (answer !== undefined) respond(answer);
       },
     });
