@@ -927,7 +927,10 @@ function randomDuties(prng: Prng, nextOrder: number): Given {
 
 describe('an operation without an order', () => {
   const errand = (action) =>
-    executor.beginErrand((id) => ({ id, instance: web, action, timeoutMs: 5000 }) as Operation, now);
+    executor.beginErrand(
+      (id) => ({ id, instance: web, action, timeoutMs: 5000 }) as Operation,
+      now,
+    );
 
   it('holds a stop back while it adopts the instance', () => {
     const adoption = errand('adopt');
@@ -937,7 +940,9 @@ describe('an operation without an order', () => {
 
   it('is cancelled by an order if it only looks', () => {
     const probe = errand('monitor');
-    expect(give({ orders: [order(1, 'start')] })).toEqual([{ kind: 'cancel', operation: probe.id }]);
+    expect(give({ orders: [order(1, 'start')] })).toEqual([
+      { kind: 'cancel', operation: probe.id },
+    ]);
     expect(begun(done(probe, result(1, 'cancelled'))).action).toBe('start');
   });
 

@@ -13,8 +13,12 @@ export async function callsFor(count: number) {
   const { resources, rules } = configOf(
     [
       'cluster: demo\nresources:',
-      ...all.map((at) => `  ip${at}: { agent: address, with: { ip: 10.9.${at >> 7}.${(at & 127) + 1}/16 } }`),
-      ...all.map((at) => `  app${at}: { agent: "systemd:app${at}", health: "http://:${9000 + at}/" }`),
+      ...all.map(
+        (at) => `  ip${at}: { agent: address, with: { ip: 10.9.${at >> 7}.${(at & 127) + 1}/16 } }`,
+      ),
+      ...all.map(
+        (at) => `  app${at}: { agent: "systemd:app${at}", health: "http://:${9000 + at}/" }`,
+      ),
       'groups:',
       ...all.map((at) => `  site${at}: { members: [ip${at}, app${at}] }`),
     ].join('\n'),
