@@ -12,6 +12,8 @@ const lookMs = 500;
 const leastWaitMs = 50;
 /** An idle process has a few page faults too, from its garbage collector. */
 const leastFaults = 64;
+/** An agent is busy if it is awake for this share of at least this time. */
+const [busyShare, loadMs] = [0.75, 200] as const;
 /** The time from the end of its channel to its own end. */
 const endMs = 500;
 
@@ -22,6 +24,7 @@ export interface AgentProcessCallbacks {
   readonly onWaited: (ms: number) => void;
   /** The agent is silent, and has loaded code or data since the last look. */
   readonly onLoading: () => void;
+  readonly onBusy: () => void;
   readonly onUp: () => void;
   readonly onMessage: (message: ChannelFromAgent) => void;
   /** `exitCode`: undefined where a signal ended it. */
@@ -42,6 +45,7 @@ export class AgentProcess {
   #hasSpoken = false;
   /** Its page faults at the last progress of the present silence. */
   #faults: number | undefined;
+  #load = { atMs: 0, awakeMs: 0 };
 
   constructor(
     argv: readonly string[],
@@ -109,6 +113,15 @@ export class AgentProcess {
 
   get isRunning(): boolean {
     return this.#child !== undefined;
+  }
+
+  /** Call it with each heartbeat, so that it needs no timer. */
+  lookAtLoad(): void {
+    const [before, atMs, pid] = [this.#load, performance.now(), this.#child?.pid];
+    if (pid === undefined || atMs - before.atMs < loadMs) return;
+    const awakeMs = awakeTimeMs(pid);
+    this.#load = { atMs, awakeMs };
+    if (awakeMs - before.awakeMs >= busyShare * (atMs - before.atMs)) this.#callbacks.onBusy();
   }
 
   #look(): void {

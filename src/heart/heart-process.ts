@@ -160,6 +160,7 @@ export class HeartProcess {
         onStart: (pid) =>
           this.#deferredWrites.write('agent', () => this.#formerAgent.remember(pid)),
         onWaited: (forMs) => this.#driver.feed({ kind: 'agent-waited', forMs }),
+        onBusy: () => this.#driver.feed({ kind: 'agent-busy' }),
         onLoading: () => {
           this.#driver.feed({ kind: 'agent-loading' });
           options.onLoading();
@@ -392,7 +393,8 @@ export class HeartProcess {
     this.#options.disk.observe(effect);
     switch (effect.kind) {
       case 'send':
-        return this.#datagrams.send(effect.to, effect.link, effect.packet);
+        this.#datagrams.send(effect.to, effect.link, effect.packet);
+        return this.#agent.lookAtLoad();
       case 'agent':
         if (effect.message.kind === 'view')
           this.#batches.configure(effect.message.view.peers.length);

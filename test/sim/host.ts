@@ -340,6 +340,16 @@ export class Host {
     });
   }
 
+  /** The agent gets no processor for that long. Unlike a stall, the heart can see that. */
+  starveAgent(ms: number): void {
+    this.stallAgent(ms);
+    for (let atMs = 250; atMs <= ms; atMs += 250)
+      this.#world.queue.after(atMs, () => {
+        this.heart?.deliver({ kind: 'agent-waited', forMs: 250 });
+        this.heart?.deliver({ kind: 'agent-busy' });
+      });
+  }
+
   /** Sets the wall clock. That may change only what is displayed. */
   stepWallClock(byMs: number): void {
     this.clock.wallOffsetMs += byMs;

@@ -27,6 +27,7 @@ const nodeGround: readonly string[] = [
   ...[
     'changed-resources',
     'own-rows',
+    'overload',
     'context',
     'node-io',
     'node-part',

@@ -20,6 +20,8 @@ const downMs = 2000;
 /** Number of crashes in a row from which the agent counts as restarting, until one has answered for the time below. */
 const restartingCrashes = 2;
 const settledMs = 5000;
+/** An agent still counts as busy for this long, because the kernel adds a wait to its figures only when that has ended. */
+const busyMs = 1500;
 
 interface Ping {
   readonly kind: 'ping';
@@ -56,6 +58,7 @@ export class AgentWatch {
   #pingedAt: Instant = never;
   #pingAt: Instant = never;
   #ping = 0;
+  #busyAt: Instant | undefined;
   /** The agent runs in the same process: it cannot hang alone. */
   readonly #isEmbedded: boolean;
 
@@ -98,6 +101,7 @@ export class AgentWatch {
     this.#pingedAt = now;
     this.#pingAt = never;
     this.#leaving = false;
+    this.#busyAt = undefined;
     this.reportsLate = false;
   }
 
@@ -147,6 +151,15 @@ export class AgentWatch {
    */
   loading(now: Instant): void {
     this.#loading = now;
+  }
+
+  /** The agent has hardly slept since the last look. That is usual while it starts. */
+  busy(now: Instant): void {
+    if (this.working) this.#busyAt = now;
+  }
+
+  isBusy(now: Instant): boolean {
+    return this.working && this.#busyAt !== undefined && msBetween(this.#busyAt, now) < busyMs;
   }
 
   /** This heart was stalled: messages of the agent may be waiting to be read. */

@@ -32,6 +32,8 @@ export type HeartInput =
   | { readonly kind: 'agent-waited'; readonly forMs: number }
   /** The agent is silent, and has loaded code or data. */
   | { readonly kind: 'agent-loading' }
+  /** The agent has been computing, or waiting for a processor, for most of the last moments. */
+  | { readonly kind: 'agent-busy' }
   /** Progress of a requested stop: what is still left inside the gate. */
   | ({ readonly kind: 'put-down-progress'; readonly gate: GateNumber } & StopProgress)
   | { readonly kind: 'address-done'; readonly request: number; readonly error: string | undefined }

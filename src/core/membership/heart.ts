@@ -125,6 +125,10 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
       case 'agent-waited':
         agent.waited(input.forMs, now);
         break;
+      case 'agent-busy':
+        if (agent.working && !agent.isBusy(now)) this.#parts.views.changed();
+ agent.busy(now);
+ break;
       case 'agent-loading':
         agent.loading(now);
         break;

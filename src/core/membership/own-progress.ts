@@ -12,12 +12,12 @@ const LONG_WAIT_MS = 500;
  * An agent that is restarted again and again earns nothing, because it may never get as far as its resources.
  */
 export class OwnProgress {
-  readonly #agent: Pick<AgentWatch, 'trouble'>;
+  readonly #agent: Pick<AgentWatch, 'trouble' | 'isBusy'>;
   /** Undefined: the agent is of an older version, and states nothing. */
   #stated: Progress | undefined;
   readonly #unknown: Progress;
 
-  constructor(agent: Pick<AgentWatch, 'trouble'>, now: Instant) {
+  constructor(agent: Pick<AgentWatch, 'trouble' | 'isBusy'>, now: Instant) {
     this.#agent = agent;
     this.#unknown = { applied: 0, ableAt: now };
     this.#stated = this.#unknown;
@@ -46,7 +46,8 @@ export class OwnProgress {
   }
 
   present(now: Instant): Progress | undefined {
-    const stated = this.#stated;
+    const isBusy = this.#agent.isBusy(now);
+    const stated = this.#stated && isBusy ? { ...this.#stated, isBusy } : this.#stated;
     const trouble = this.#agent.trouble(now);
     if (stated === undefined || trouble === undefined || endsAgents(stated.behind)) return stated;
     return { ...stated, behind: trouble };
@@ -64,6 +65,7 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
     behind,
     waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
     asksForWay: progress.asksForWay,
+isBusy: progress.isBusy,
   };
 }
 
@@ -71,8 +73,9 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
 export function newsOf(stated: StatedProgress | undefined): string {
   if (stated === undefined) return 'unstated';
   const { behind = 'able', waitingMs = 0 } = stated;
-  if (stated.asksForWay) return `${behind} and asking`;
-  return waitingMs < LONG_WAIT_MS ? behind : `${behind} and waiting`;
+  const state = stated.isBusy ? `busy, ${behind}` : behind;
+  if (stated.asksForWay) return `${state} and asking`;
+  return waitingMs < LONG_WAIT_MS ? state : `${state} and waiting`;
 }
 
 /** A fault of the disk is the reason why agents end or hang, so it says more than their restarts. */

@@ -64,6 +64,7 @@ export interface StatedProgress {
   readonly behind: BehindCause | undefined;
   readonly waitingMs: number | undefined;
   readonly asksForWay?: true | undefined;
+  readonly isBusy?: true | undefined;
 }
 
 /** A voter's answer to one heartbeat, on the link on which that came. */

@@ -67,6 +67,7 @@ export function inInstants(stated: StatedProgress, at: Instant): Progress {
     behind,
     waitingSince: waitingMs === undefined ? undefined : addMs(at, -waitingMs),
     asksForWay: stated.asksForWay,
+    isBusy: stated.isBusy,
   };
 }
 

@@ -104,6 +104,8 @@ export type RaftInput<Data extends SnapshotData = string> =
   /** The heart no longer hears a peer, or hears it again. A hint, never a proof. */
   | { readonly kind: 'peer-silent'; readonly peer: NodeId }
   | { readonly kind: 'peer-heard'; readonly peer: NodeId }
+  /** Exactly these nodes are alive, and load delays their messages; for this node, its writes. That causes no election for `BUSY_MAX_MS`. */
+  | { readonly kind: 'busy'; readonly nodes: readonly NodeId[] }
   /** A new stream to the peer: messages in flight may be lost. */
   | { readonly kind: 'stream-up'; readonly peer: NodeId }
   /**

@@ -20,6 +20,8 @@ export class RaftCore {
   readonly repair: Repair;
   readonly history: History;
   readonly acknowledgements: Acknowledgements = new Acknowledgements();
+  /** As in the input `busy`. */
+  busy: readonly NodeId[] = [];
   readonly #admittedAt: number;
   #term: number;
   #votedFor: NodeId | undefined;
@@ -52,6 +54,11 @@ export class RaftCore {
   }
 
   /** The term only grows. */
+  /** Whether load explains that this node has waited so long for a peer, or for its own disk. */
+  excuses(node: NodeId, waitedMs: number): boolean {
+    return waitedMs < BUSY_MAX_MS && this.busy.includes(node);
+  }
+
   get term(): number {
     return this.#term;
   }

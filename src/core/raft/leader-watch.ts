@@ -83,6 +83,11 @@ export class LeaderWatch {
     return msBetween(this.#heardAt, now) < this.#settings.electionMinMs + this.#restMs;
   }
 
+  /** The time since the last message of the leader; infinite if the heart has lost it too. */
+  waitedMs(now: Instant): number {
+    return this.#isSilent || this.#heardAt === undefined ? Infinity : msBetween(this.#heardAt, now);
+  }
+
   /** A message of the leader has arrived. */
   heard(now: Instant, restMs: number): void {
     this.#heardAt = now;

@@ -414,6 +414,7 @@ export class Leadership {
       this.#handOverAtLagMs = undefined;
       return;
     }
+    if (this.#core.excuses(this.#core.self, waitedMs)) return;
     const isFirst = this.#handOverAtLagMs === undefined;
     if (this.#transfer !== undefined || waitedMs < (this.#handOverAtLagMs ?? 0)) return;
     if (isFirst) outbox.note({ kind: 'disk-slow', waitedMs });
@@ -490,8 +491,8 @@ export class Leadership {
     const { voters } = log.configuration.configuration;
     const heard = voters.filter((voter) => {
       if (voter === self) return true;
-      const progress = this.#replication.progressOf(voter);
-      return progress !== undefined && progress.silentMs(now) < settings.electionMaxMs;
+      const silentMs = this.#replication.progressOf(voter)?.silentMs(now) ?? Infinity;
+      return silentMs < settings.electionMaxMs || this.#core.excuses(voter, silentMs);
     });
     return heard.length >= majority(voters.length);
   }

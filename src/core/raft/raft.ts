@@ -243,6 +243,9 @@ export class Raft<Data extends SnapshotData = string>
         if (this.#role.kind !== 'leader') return;
         for (const peer of input.peers) this.#role.leadership.replication.recall(peer, now);
         return;
+      case 'busy':
+        this.#core.busy = input.nodes;
+ return;
       case 'peer-silent':
         this.#peerSilent(input.peer, now);
         return;
@@ -335,6 +338,7 @@ export class Raft<Data extends SnapshotData = string>
   #leaderTimedOut(now: Instant): void {
     const { outbox, settings, mayCampaign } = this.#core;
     this.#watch.rearm(now);
+    if (this.leader && this.#core.excuses(this.leader, this.#watch.waitedMs(now))) return;
     if (this.leader !== undefined) outbox.note({ kind: 'leader-silent', leader: this.leader });
     // No next entry is in sight, and after a restart this node would not know the orders that it has carried out last.
     else outbox.writeCommit(this.#core.log.commit);

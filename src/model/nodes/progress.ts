@@ -40,10 +40,14 @@ export interface Progress {
   readonly waitingSince?: Instant | undefined;
   /** R21: a server on the only voter does not answer this node, which could take its clients. */
   readonly asksForWay?: true | undefined;
+  /** Its agent computes or waits for a processor nearly all the time, so its answers may be late. */
+  readonly isBusy?: true | undefined;
 }
 
 /** The testimony of a working node is never older, unless its heartbeats are slow or the cluster is large. */
 export const AGE_LIMIT_MS = 2000;
+/** The longest wait for a busy agent. A fault that hides behind the load is noticed after this time. */
+export const BUSY_MAX_MS = 15_000;
 /** Time between two checks of a witness that runs in one process with its heart. */
 export const WITNESS_CHECK_MS = 4000;
 

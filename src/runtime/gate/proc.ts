@@ -74,6 +74,12 @@ export function processorWaitMs(pid: number): number | undefined {
   return Number.isNaN(ns) ? undefined : ns / 1e6;
 }
 
+/** The same wait plus the time for which that thread has run. 0 where the kernel does not count them. */
+export function awakeTimeMs(pid: number): number {
+  const [runNs = 0, waitNs = 0] = readText(`/proc/${pid}/schedstat`)?.split(' ').map(Number) ?? [];
+  return (runNs + waitNs) / 1e6;
+}
+
 /** The page faults of a process. They grow while it loads code or data, and not while it waits or runs in a circle. */
 export function pageFaults(pid: number): number | undefined {
   const fields = readText(`/proc/${pid}/stat`)

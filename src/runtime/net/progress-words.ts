@@ -6,7 +6,7 @@ import { behindCauses } from '../../model/nodes/progress.ts';
  * or further bytes, but ignore numbers of unknown nodes; and no feature level shows that all hearts are new.
  *
  *   word:     1110 | 1 if the number continues | its next 11 bits, the lowest first
- *   numbers:  flags | applied | ms since it was able | [index of the testimony | its age in ms] | [ms of waiting] | [1: it asks for way]
+ *   numbers:  flags | applied | ms since it was able | [index of the testimony | its age in ms] | [ms of waiting] | [1: it asks for way, or 0] | [1: it is busy]
  *   flags:    1: with a testimony | 2: something waits | 4 × (1 + position of the cause); further numbers are ignored
  */
 
@@ -18,7 +18,7 @@ const testimonyFlag = 1;
 const waitingFlag = 2;
 const causeUnit = 4;
 /** An index has up to 48 bits, and an age is cut at 44. */
-export const WORDS_MAX: number = 1 + 2 * 5 + 3 * 4 + 1;
+export const WORDS_MAX: number = 1 + 2 * 5 + 3 * 4 + 2;
 const AGE_MAX_MS = 2 ** 44 - 1;
 
 export function isWord(number: number): boolean {
@@ -47,7 +47,8 @@ export function progressWords(stated: StatedProgress): readonly number[] {
     add(Math.min(testimony.agoMs, AGE_MAX_MS));
   }
   if (waitingMs !== undefined) add(Math.min(waitingMs, AGE_MAX_MS));
-  if (stated.asksForWay) add(1);
+  if (stated.asksForWay || stated.isBusy) add(stated.asksForWay ? 1 : 0);
+  if (stated.isBusy) add(1);
   return words;
 }
 
@@ -69,6 +70,7 @@ export function readProgress(words: readonly number[]): StatedProgress | undefin
     behind: cause === 0 ? undefined : (behindCauses[cause - 1] ?? 'log'),
     waitingMs: isWaiting ? numbers[waitingAt] : undefined,
     ...(numbers[askingAt] === 1 && { asksForWay: true }),
+...(numbers[askingAt + 1] === 1 && { isBusy: true }),
   };
 }
 

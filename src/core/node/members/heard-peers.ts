@@ -37,12 +37,15 @@ export class HeardPeers {
     for (const peer of view.peers) this.#keepSteady(peer, now);
     this.#view = view;
     this.#viewAt = now;
-    return view.peers.flatMap((peer): readonly RaftInput[] => {
+    const changes = view.peers.flatMap((peer): readonly RaftInput[] => {
       const isConnected = this.#hearsMutually(peer);
       const known = peerView({ view: before }, peer.node);
       if (known !== undefined && this.#hearsMutually(known) === isConnected) return [];
       return [{ kind: isConnected ? 'peer-heard' : 'peer-silent', peer: peer.node }];
     });
+    const nodes = delayedNodes({ view, self: this.#self });
+    const isSame = isSameData(nodes, delayedNodes({ view: before, self: this.#self }));
+    return isSame ? changes : [{ kind: 'busy', nodes }, ...changes];
   }
 
   #keepSteady({ node, heard, hears }: PeerView, now: Instant): void {

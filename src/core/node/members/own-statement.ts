@@ -137,8 +137,8 @@ export class OwnStatement implements NodePart {
 
   wake(context: NodeContext): void {
     const { now } = context;
-    this.disk.times.wake(now);
-    this.feed.times.wake(now);
+    this.disk.times.wake(now, context.view?.progress?.isBusy);
+    this.feed.times.wake(now, isLogDelayed(context));
     if (this.#tickAt === undefined || now < this.#tickAt) return;
     const waitMs = this.feed.times.isOpen ? RETRY_MS : WITNESS_CHECK_MS;
     this.#tickAt = instant(Math.floor((now + waitMs) / GRID_MS) * GRID_MS);

@@ -23,7 +23,7 @@ export interface Slowness {
 export class TimedCheck {
   readonly #slowness: Slowness;
   #passedAt: Instant | undefined;
-  #open: { readonly since: Instant; overdueAt: Instant; wasExtended: boolean } | undefined;
+  #open: { readonly since: Instant; readonly patienceMs: number; overdueAt: Instant; wasExtended: boolean } | undefined;
   #isOverdue = false;
   #slowest: { readonly ms: number; readonly count: number; readonly until: Instant } | undefined;
 
@@ -62,12 +62,17 @@ export class TimedCheck {
       count < this.#slowness.leastCount ? 0 : SLOW_FACTOR * ms,
     );
     const overdueAt = latest(addMs(since, patienceMs), addMs(now, LEAST_MS));
-    this.#open ??= { since, overdueAt, wasExtended: false };
+    this.#open ??= { since, patienceMs, overdueAt, wasExtended: false };
   }
 
-  wake(now: Instant): void {
+  /** `isDelayed`: load explains a late answer at present. */
+  wake(now: Instant, isDelayed = false): void {
     const open = this.#open;
     if (open === undefined || now < open.overdueAt) return;
+    if (isDelayed && !this.#isOverdue && msBetween(open.since, now) < BUSY_MAX_MS) {
+      open.overdueAt = addMs(now, BUSY_LOOK_MS);
+      return;
+    }
     if (open.wasExtended || msBetween(open.overdueAt, now) <= STALL_MS) {
       this.#isOverdue = true;
       return;
@@ -85,9 +90,11 @@ export class TimedCheck {
   /** Returns whether it took so long that this was a fault. */
   pass(now: Instant): boolean {
     const ms = msBetween(this.#open?.since ?? now, now);
-    const isFault = ms > this.#slowness.maxMs;
+    const isTooLong = ms > this.#slowness.maxMs;
+    // Otherwise this agent was stalled or busy, and the answer has waited for it.
+    const isFault = isTooLong && (this.#isOverdue || ms <= (this.#open?.patienceMs ?? 0));
     const slow = this.#recentlySlow(now);
-    if (!isFault && ms >= Math.max(PATIENCE_MS, slow.ms) / SLOW_FACTOR) {
+    if (!isTooLong && ms >= Math.max(PATIENCE_MS, slow.ms) / SLOW_FACTOR) {
       const until = addMs(now, this.#slowness.rememberedMs);
       this.#slowest = { ms: Math.max(ms, slow.ms), count: slow.count + 1, until };
     }

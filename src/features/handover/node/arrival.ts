@@ -4,7 +4,7 @@ import { primitiveOf } from '../../../model/ids.ts';
 import { works } from '../../../model/status.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
 import type { Duty } from '../model/protocol.ts';
-import { READY_MS, Side } from './side.ts';
+import { Side } from './side.ts';
 import type { Whereabouts } from './whereabouts.ts';
 
 /** This node gets an address in a planned move. Its start waits for the host. */
@@ -12,7 +12,7 @@ export abstract class Arrival extends Side {
   protected goesOn(seen: Whereabouts, context: NodeContext): boolean {
     if (seen.start !== undefined && seen.start.id !== this.id) return false;
     if (this.mac === undefined) {
-      if (this.hasPassed(addMs(this.since, READY_MS), context.now)) return false;
+      if (this.isReadyTooLate(context)) return false;
       this.waiting = [this.id];
     }
     return this.isNeeded(seen, context);
@@ -47,10 +47,10 @@ export class Opening extends Arrival {
     return { ...this.about, kind: 'await' };
   }
 
-  protected isNeeded(seen: Whereabouts, { now }: NodeContext): boolean {
+  protected isNeeded(seen: Whereabouts, context: NodeContext): boolean {
     const isIdle = seen.start === undefined && seen.serverStarts.length === 0;
     const hasFailed = seen.servers.some(({ failed }) => failed);
-    return lacksServer(this.address, seen) && !hasFailed && !this.isAbandoned(isIdle, now);
+    return lacksServer(this.address, seen) && !hasFailed && !this.isAbandoned(isIdle, context);
   }
 }
 

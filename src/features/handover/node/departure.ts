@@ -6,7 +6,7 @@ import type { HandedAddress } from '../model/handed-addresses.ts';
 import { type Duty, quietMsOf } from '../model/protocol.ts';
 import type { Handover } from '../model.ts';
 import { handoverKey, handovers } from '../state.ts';
-import { READY_MS, Side } from './side.ts';
+import { Side } from './side.ts';
 import type { Whereabouts } from './whereabouts.ts';
 
 /** A shutdown waits for 230 s, and the stops need some of that. */
@@ -73,7 +73,7 @@ export abstract class Departure extends Side {
       return false;
     }
     this.#wasLogged = isLogged;
-    if (!isLogged && this.hasPassed(addMs(this.since, READY_MS), now)) return false;
+    if (!isLogged && this.isReadyTooLate(context)) return false;
     return this.drains(seen, context);
   }
 
@@ -101,7 +101,7 @@ export class Drain extends Departure {
     const isLost = this.successor && state.member(this.successor.node)?.presence !== 'joined';
     const isIdle = (holder ?? stop ?? start) === undefined && !isBusyElsewhere;
     if (isLost && isIdle && seen.others.length === 0) return false;
-    if (this.isAbandoned(isIdle, now)) {
+    if (this.isAbandoned(isIdle, context)) {
       // No node has the address, so no other one would reset these clients.
       this.resets = !isLost;
       return false;
@@ -132,12 +132,12 @@ export class Closing extends Departure {
     return { ...this.about, kind: 'close', quietMs, ignored: [], round: this.round };
   }
 
-  protected drains(seen: Whereabouts, { now }: NodeContext): boolean {
+  protected drains(seen: Whereabouts, context: NodeContext): boolean {
     const { own, holder, stop, start, serverStops, serverStarts, servers } = seen;
     const isBack = start !== undefined || serverStarts.length > 0;
     if (holder !== undefined || isBack || servers.some(({ failed }) => failed)) return false;
     const stops = [...(stop ? [stop] : []), ...serverStops].map(({ id }) => id);
-    if (this.isAbandoned(stops.length === 0 && !seen.isBusyElsewhere, now)) return false;
+    if (this.isAbandoned(stops.length === 0 && !seen.isBusyElsewhere, context)) return false;
     this.#isHere = own !== undefined;
     if (Math.max(...stops) > this.round) [this.round, this.#roundSince] = [Math.max(...stops), now];
     if (!this.#isHere || stops.length === 0) return true;

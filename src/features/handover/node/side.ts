@@ -6,7 +6,7 @@ import type { Duty } from '../model/protocol.ts';
 import type { Whereabouts } from './whereabouts.ts';
 
 /** The time for the host and the log to get ready. After it the move goes on without a handover. */
-export const READY_MS = 2000;
+const READY_MS = 2000;
 /** A move that has had no order for this long is over. */
 const IDLE_MS = 2000;
 
@@ -54,8 +54,21 @@ export abstract class Side {
     return now >= at;
   }
 
-  protected isAbandoned(isIdle: boolean, now: Instant): boolean {
+  protected isReadyTooLate(context: NodeContext): boolean {
+    return this.#hasWaited(this.since, READY_MS, context);
+  }
+
+  /** A busy cluster gets more time, because a move without its handover breaks connections. */
+  #hasWaited(since: Instant, limitMs: number, context: NodeContext): boolean {
+    const { now } = context;
+    if (!this.hasPassed(addMs(since, limitMs), now)) return false;
+    if (msBetween(since, now) >= BUSY_MAX_MS || !isLogDelayed(context)) return true;
+    return this.hasPassed(addMs(now, BUSY_LOOK_MS), now);
+  }
+
+  protected isAbandoned(isIdle: boolean, context: NodeContext): boolean {
+    const { now } = context;
     this.#idleSince = isIdle ? (this.#idleSince ?? now) : undefined;
-    return this.#idleSince !== undefined && this.hasPassed(addMs(this.#idleSince, IDLE_MS), now);
+    return this.#idleSince !== undefined && this.#hasWaited(this.#idleSince, IDLE_MS, context);
   }
 }

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { Cluster, statusOf } from '../support/cluster.ts';
+
+function watched() {
+  const lines: string[] = [];
+  const cluster = new Cluster({ nodes: 3, trace: (line) => lines.push(line) }).start();
+  const leader = cluster.leader();
+  const followers = cluster.simulation.hosts.filter((host) => host !== leader);
+  lines.length = 0;
+  return { cluster, leader, followers, lines, term: statusOf(cluster, leader).raft.term };
+}
+
+test.each(['the leader', 'one follower', 'both followers', 'all'])(
+  'six seconds without a processor for %s cause no election, and no node is behind',
+  (who) => {
+    const { cluster, leader, followers, lines, term } = watched();
+    const hosts = {
+      'the leader': [leader],
+      'one follower': followers.slice(1),
+      'both followers': followers,
+      all: [leader, ...followers],
+    }[who];
+    cluster.calmly(() => {
+      for (let round = 0; round < 4; round += 1) {
+        for (const host of hosts) host.starveAgent(6000);
+        cluster.run(6000 + 300 * round + 1);
+      }
+      cluster.run(3000);
+    });
+    expect(statusOf(cluster, leader).raft).toMatchObject({ role: 'leader', term });
+    expect(lines.filter((line) => /"behind"|\bbehind\b/.test(line))).toEqual([]);
+  },
+);
+
+test('a leader that never gets a processor is replaced in the end', () => {
+  const { cluster, leader } = watched();
+  leader.starveAgent(60_000);
+  cluster.run(20_000);
+  expect(cluster.leader()).not.toBe(leader);
+});
+
+test('a busy leader that loses its power is replaced as soon as any other', () => {
+  const { cluster, leader } = watched();
+  leader.starveAgent(5000);
+  cluster.run(3000);
+  leader.powerOff();
+  cluster.run(1000);
+  expect(cluster.leader()).not.toBe(leader);
+});
