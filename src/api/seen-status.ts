@@ -5,7 +5,13 @@
 
 import { beyondLease } from '../model/agents/beyond-lease.ts';
 import { mayOverlap, mayStillRun } from '../model/fencing/takeover-needs.ts';
-import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import {
+  type InstanceId,
+  isExclusive,
+  type NodeId,
+  primitiveOf,
+  type ResourceId,
+} from '../model/ids.ts';
 import { AGE_LIMIT_MS } from '../model/nodes/progress.ts';
 import { settingsOf } from '../model/resources/resource-settings.ts';
 import { primitiveById } from '../model/resources/resources.ts';
@@ -21,6 +27,8 @@ import type { PeerReport, StatusReport } from './requests.ts';
 export interface OwnReport {
   readonly instances: readonly InstanceStatus[];
   readonly orders: readonly Order[];
+  /** These may be running, and have yet to be probed. `instances` has what the log last said about them. */
+  readonly unknown?: readonly InstanceId[];
 }
 
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
@@ -78,6 +86,7 @@ export function sightsOf(report: StatusReport): ReadonlyMap<NodeId, Sight> {
   const outside = runs.filter(isOutside).map(({ node }) => node);
   const unarmed = new Set([...(disarmed?.unarmed ?? []), ...outside]);
   const sightOf = ({ node, presence }: MemberStatus): Sight => {
+    if (node === status.self && status.own?.unknown !== undefined) return 'unknown';
     if (node === status.self && (status.own !== undefined || presence === 'joined')) return 'known';
     const mayRun = presence === 'lost' || unarmed.has(node);
     if (presence !== 'joined') return mayRun ? 'unknown' : 'gone';

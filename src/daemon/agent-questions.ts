@@ -1,4 +1,5 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
 import { apiError } from '../api/api-error.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
 import type { AgentMetadata } from '../model/agents/agent-metadata.ts';
@@ -31,12 +32,16 @@ export interface AgentQuestionsOptions {
   readonly resources: Resources;
   readonly config: () => ClusterConfig | undefined;
   readonly facts: () => ClusterStatus;
+  /** Returns how to free the queue of the instance again; undefined: another operation has it. */
+  readonly takeQueue: (operation: Operation) => ((result: OperationResult) => void) | undefined;
 }
 
 /** Operations by hand have ids far above those of orders and checks. */
 const FIRST_ID = 2 ** 48;
 const CHECK_TIMEOUT_MS = 10_000;
 const DEBUG_TIMEOUT_MS = 25_000;
+/** An operation by hand waits this long for a running monitor, and looks this often. */
+const [QUEUE_MS, QUEUE_LOOK_MS] = [4000, 50] as const;
 
 /** Actions that an operator may run at any time, because they change nothing. Only the cluster runs the others. */
 const harmless: readonly string[] = ['monitor', 'validate-all', 'meta-data'];
@@ -147,8 +152,8 @@ export class AgentQuestions {
       );
     }
     const isBusy = facts().orders.some((item) => item.instance === instance && item.node === self);
-    if (isBusy)
-      return apiError('unsafe', `an operation of ${instance} is in progress`, 'try again');
+    const busy = apiError('unsafe', `an operation of ${instance} is in progress`, 'try again');
+    if (isBusy) return busy;
     const shape = cloneShapeOf(
       present,
       resource,
@@ -164,7 +169,8 @@ export class AgentQuestions {
     const deep = action === 'monitor' ? { checkLevel: Math.max(0, ...depths) } : {};
     // The clone's settings change what the agent does: pgsql refuses to replicate without them.
     const meta = { ...operation.meta, ...cloneMeta(instance, shape) };
-    const result = await this.#perform({ ...operation, meta, ...named, ...traced, ...deep });
+    const result = await this.#inQueue({ ...operation, meta, ...named, ...traced, ...deep });
+    if (result === undefined) return busy;
     const steps = takeFile(traceFile);
     const last = resources.lastOf(instance, action);
     if (last === undefined)
@@ -195,6 +201,21 @@ export class AgentQuestions {
       // Outside the gate: it changes nothing, and is also allowed without a lease.
       exclusive: false,
     };
+  }
+
+  /** Undefined: the queue of the instance has not become free. */
+  async #inQueue(operation: Operation): Promise<OperationResult | undefined> {
+    await pause(0); // A request of a peer may arrive within a step of the machine.
+    for (let waitedMs = 0; waitedMs < QUEUE_MS; waitedMs += QUEUE_LOOK_MS) {
+      const free = this.#options.takeQueue(operation);
+      if (free !== undefined) {
+        const result = await this.#perform(operation);
+        free(result);
+        return result;
+      }
+      await pause(QUEUE_LOOK_MS);
+    }
+    return undefined;
   }
 
   #perform(operation: Operation): Promise<OperationResult> {

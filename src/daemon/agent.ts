@@ -242,6 +242,12 @@ export class Agent {
       version: options.version,
       resources: this.#resources,
       gate,
+      takeQueue: (operation) => {
+        this.#driver.feed({ kind: 'operation-asked', operation });
+        if (!this.#machine.hasAdmitted(operation)) return undefined;
+        return (result) =>
+          this.#driver.feed({ kind: 'operation-done', operation: operation.id, result });
+      },
       ports: this.#ports,
       links: () => this.#file.links,
       state: () => this.#machine.state,

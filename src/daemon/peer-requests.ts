@@ -15,7 +15,7 @@ import { journal } from '../runtime/journal.ts';
 import type { StreamRefused } from '../runtime/net/stream-contract.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import { AdminCommands } from './admin-commands.ts';
-import { AgentQuestions } from './agent-questions.ts';
+import { AgentQuestions, type AgentQuestionsOptions } from './agent-questions.ts';
 import { Audit, mergedAudit } from './audit.ts';
 import { AuditBook } from './audit-book.ts';
 import { AuthorityChange } from './authority-change.ts';
@@ -52,6 +52,7 @@ export interface PeerRequestsOptions {
   readonly version: string;
   readonly directories: NodeDirectories;
   readonly resources: Resources;
+  readonly takeQueue: AgentQuestionsOptions['takeQueue'];
   readonly gate: Gate;
   readonly ports: Pick<FeaturePorts, 'answer' | 'receive'>;
   readonly trials: Pick<WatchdogTrials, 'answer'>;
@@ -140,6 +141,7 @@ export class PeerRequests {
     });
     this.#resources = new AgentQuestions({
       self,
+      takeQueue: options.takeQueue,
       resources,
       config: () => state().config,
       facts: () => state().facts(),

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { FEATURE_LEVEL, heartLevelVariable } from '../model/version.ts';
-import { pageFaults, processorWaitMs } from '../runtime/gate/proc.ts';
+import { awakeTimeMs, pageFaults, processorWaitMs } from '../runtime/gate/proc.ts';
 import { journal } from '../runtime/journal.ts';
 import { LocalChannel } from '../runtime/net/local-channel.ts';
 import type { ChannelFromAgent, ChannelToAgent } from './channel-messages.ts';

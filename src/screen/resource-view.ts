@@ -77,7 +77,10 @@ export function resourceViews(report: StatusReport): readonly ResourceView[] {
     ...seen,
     sights: sightsOf(report),
     isOld: isOutdated(report),
-    unreported: new Set(unreported.flatMap((run) => [...concernedBy(run)])),
+    unreported: new Set([
+      ...unreported.flatMap((run) => [...concernedBy(run)]),
+      ...(seen.own?.unknown ?? []).map(primitiveOf),
+    ]),
     members: new Map(seen.facts.members.map((member) => [member.node, member])),
     instancesOf: Map.groupBy(seen.facts.instances, ({ instance }) => primitiveOf(instance)),
   };

@@ -75,6 +75,11 @@ class LeaseStops {
   }
 }
 
+/** A queue that waits for the other executor looks again after this time. */
+const TWIN_LOOK_MS = 25;
+/** The monitors of further instances are spread over their intervals. */
+const FEW_QUEUES = 16;
+
 const noDuties: Duties = {
   incarnation: 0,
   gateOpen: false,
@@ -93,6 +98,7 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
   readonly #ready = new Set<InstanceId>();
   /** Those that wait for an open gate. */
   readonly #gated = new Set<InstanceId>();
+  readonly #behindTwin = new Set<InstanceId>();
   readonly #agenda = new Agenda<InstanceId>();
   readonly #stirred = new Set<ResourceId>();
   /** The queue that waits for the result of an operation, by the id of the operation. */
@@ -104,18 +110,32 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
   readonly #leaseStops = new LeaseStops();
   #duties: Duties = noDuties;
   #nextOperation: number;
+  #twin: Executor | undefined;
+  #queuesMade = 0;
 
   /** `firstOperation`: the first operation id. Ids must differ from those of former agent processes. */
   constructor(firstOperation = 1) {
     this.#nextOperation = firstOperation;
   }
 
+  /** A node without a quorum has a second executor, for its assumed state. Each waits for the other's operation on an instance. */
+  pairWith(twin: Executor): void {
+    [this.#twin, twin.#twin] = [twin, this];
+  }
+
   /** Checks everything: for tests and the simulator. */
   assertInvariants(): void {
     for (const queue of this.#queues.values()) {
       queue.assertInvariants();
+      assert(
+        !queue.isBusy || !this.#twin?.isBusy(queue.instance),
+        'executor: a second operation of one instance',
+      );
       const isWatched = (this.#agenda.deadline ?? Infinity) <= (queue.deadline() ?? Infinity);
-      assert(isWatched || this.#ready.has(queue.instance), 'executor: a deadline would be missed');
+      assert(
+        isWatched || this.#ready.has(queue.instance) || this.#behindTwin.has(queue.instance),
+        'executor: a deadline would be missed',
+      );
     }
     for (const { instance } of [...this.#duties.owned, ...this.#duties.absent]) {
       assert(this.#queues.has(instance), 'executor: an instance without a queue');
@@ -136,6 +156,10 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
   /** Whether a start is under way of which the log may not know. */
   get hasUnorderedStart(): boolean {
     return [...this.#queues.values()].some((queue) => queue.hasUnorderedStart);
+  }
+
+  awaits(operation: number): boolean {
+    return this.#operations.has(operation);
   }
 
   isBusy(instance: InstanceId): boolean {
@@ -256,7 +280,9 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
   }
 
   #queueOf(instance: InstanceId): InstanceQueue {
-    const queue = this.#queues.get(instance) ?? new InstanceQueue(instance);
+    const queue =
+      this.#queues.get(instance) ??
+      new InstanceQueue(instance, this.#queues.size < FEW_QUEUES ? undefined : this.#queuesMade++);
     this.#queues.set(instance, queue);
     return queue;
   }
@@ -277,7 +303,12 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
     const { incarnation, gateOpen, gateShut, operationsMax } = this.#duties;
     const queue = this.#queues.get(instance);
     this.#ready.delete(instance);
+    this.#behindTwin.delete(instance);
     if (queue === undefined) return this.#agenda.schedule(instance, undefined);
+    if (this.#twin?.isBusy(instance)) {
+      this.#behindTwin.add(instance);
+      return this.#agenda.schedule(instance, addMs(now, TWIN_LOOK_MS));
+    }
     const begun = queue.advance({
       ...{ incarnation, gateOpen, gateShut, now },
       mayBegin: (order, isExclusive) => {

@@ -132,7 +132,7 @@ export class InstanceQueue {
   #next: Task | undefined;
   #owned: OwnedInstance | undefined;
   #absent: Work | undefined;
-  readonly #checks = new RecurringChecks();
+  readonly #checks: RecurringChecks;
   /** The assignment whose failure was reported. */
   #reported: number | undefined;
   /** `by-start`: the host watches what it has started, without waiting for the log. */
@@ -151,7 +151,9 @@ export class InstanceQueue {
   /** The restart that the log has neither confirmed nor turned down. */
   #restart: LocalRestart | undefined;
 
-  constructor(instance: InstanceId) {
+  /** `place`: as in `RecurringChecks`. */
+  constructor(instance: InstanceId, place?: number) {
+    this.#checks = new RecurringChecks(place);
     this.#instance = instance;
   }
 

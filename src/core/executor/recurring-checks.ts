@@ -1,9 +1,12 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
-import { addMs, earliest, type Instant } from '../../base/instant.ts';
+import { addMs, earliest, type Instant, instant } from '../../base/instant.ts';
 import type { MonitorConfig } from '../../model/config.ts';
 
 /** The monitor for a single check of an instance without recurring monitors. */
 const doubtMonitor: MonitorConfig = { intervalMs: 0, timeoutMs: 20_000, depth: 0 };
+
+/** Spread monitors begin at this many moments of their interval. Those of one moment wake the agent only once. */
+const SLOTS = 11;
 
 interface Recurring {
   readonly monitor: MonitorConfig;
@@ -20,6 +23,19 @@ export class RecurringChecks {
   #workedAt: Instant | undefined;
   /** The runtime has reported a possible end since then. */
   #isHinted = false;
+  readonly #place: number | undefined;
+
+  /** `place`: its number among many instances that start together, and that would otherwise all be monitored at the same moment. */
+  constructor(place?: number) {
+    this.#place = place;
+  }
+
+  /** At most one interval from now. */
+  #nextAt({ intervalMs }: MonitorConfig, now: Instant): Instant {
+    if (this.#place === undefined || intervalMs === 0) return addMs(now, intervalMs);
+    const offsetMs = Math.round(((this.#place % SLOTS) * intervalMs) / SLOTS);
+    return instant(offsetMs + intervalMs * (Math.floor((now - offsetMs) / intervalMs) + 1));
+  }
 
   /** The last moment at which the instance was known to work; undefined: this process has never seen it work. */
   get workedAt(): Instant | undefined {
@@ -61,7 +77,9 @@ export class RecurringChecks {
     const kept = new Map(before.map(({ monitor, dueAt }) => [checkKey(monitor), dueAt]));
     this.#recurring = monitors.map((monitor) => ({
       monitor,
-      dueAt: kept.get(checkKey(monitor)) ?? addMs(now, firstAfterMs ?? monitor.intervalMs),
+      dueAt:
+        kept.get(checkKey(monitor)) ??
+        (firstAfterMs === undefined ? this.#nextAt(monitor, now) : addMs(now, firstAfterMs)),
     }));
     const wanted = new Set(isOther ? [] : monitors.map(checkKey));
     for (const key of this.#complaints.keys()) if (!wanted.has(key)) this.#complaints.delete(key);
@@ -91,7 +109,7 @@ export class RecurringChecks {
 
   begun(monitor: MonitorConfig, now: Instant): void {
     for (const item of this.#recurring) {
-      if (item.monitor === monitor) item.dueAt = addMs(now, monitor.intervalMs);
+      if (item.monitor === monitor) item.dueAt = this.#nextAt(monitor, now);
     }
     this.#isDoubtful = false;
   }

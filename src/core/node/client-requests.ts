@@ -25,6 +25,7 @@ import { noLeader, type Requests } from './requests/requests.ts';
 import type { Attributes } from './work/attributes.ts';
 import type { OwnRuns } from './work/own-runs.ts';
 import type { OwnWork } from './work/own-work.ts';
+import type { RunGaps } from './work/run-gaps.ts';
 
 /** The parts of the node that answer requests, or know something that answers contain. */
 export interface AnsweringParts {
@@ -47,6 +48,7 @@ export interface AnsweringParts {
   readonly removal: OwnRemoval;
   readonly requests: Requests;
   readonly runs: OwnRuns;
+  readonly gaps: RunGaps;
   readonly statements: PeerStatements;
   readonly work: OwnWork;
   /** The problems of this node's disk. */

@@ -46,7 +46,6 @@ import { WaitingReports } from './members/waiting-reports.ts';
 import type { NodeStart } from './node-io.ts';
 import type { NodePart } from './node-part.ts';
 import { LocalHistory } from './observe/local-history.ts';
-import { OutsideProbes } from './observe/outside-probes.ts';
 import { InterimRequests } from './requests/interim-requests.ts';
 import { LookUps } from './requests/look-ups.ts';
 import { Requests } from './requests/requests.ts';
@@ -58,7 +57,6 @@ import { Errands } from './work/errands.ts';
 import { ExpectedStarts } from './work/expected-starts.ts';
 import { FailureTimes } from './work/failure-times.ts';
 import { ManualStarts } from './work/manual-starts.ts';
-import { Observer } from './work/observer.ts';
 import { OwnArming } from './work/own-arming.ts';
 import { OwnLoad } from './work/own-load.ts';
 import { OwnPreparations } from './work/own-preparations.ts';
@@ -66,7 +64,9 @@ import { OwnReadiness } from './work/own-readiness.ts';
 import { OwnReleases } from './work/own-releases.ts';
 import { OwnRuns } from './work/own-runs.ts';
 import { OwnWork } from './work/own-work.ts';
+import { Prober } from './work/prober.ts';
 import { Reports } from './work/reports.ts';
+import { RunGaps } from './work/run-gaps.ts';
 import { SharedWitnessWork } from './work/shared-witness-work.ts';
 
 /** Number of ids for the requests that one agent process forwards. */
@@ -110,7 +110,9 @@ export class NodeAssembly {
   readonly health: LogHealth;
   readonly runs: OwnRuns = new OwnRuns();
   readonly work: OwnWork;
-  readonly probes: OutsideProbes;
+  readonly errands: Errands;
+  readonly gaps: RunGaps;
+  readonly prober: Prober;
   readonly interim: InterimWork;
   readonly formerInterim: FormerInterim;
   readonly switches: OwnSwitches;
@@ -229,9 +231,10 @@ export class NodeAssembly {
     );
     const troubles = new Troubles(now);
     const errands = new Errands(this.work.executor, this.interim);
-    this.probes = new OutsideProbes(start, errands, this.runs, this.interim);
+    this.errands = errands;
+    this.gaps = new RunGaps(start, this);
     const releases = new OwnReleases(errands, around, this.interim);
-    const observer = new Observer(errands, around, releases);
+    this.prober = new Prober({ ...around, errands, gaps: this.gaps, releases });
     this.all = [
       this.clock,
       start.isSharedWitness ? new SharedWitnessWork(this.proposals, this.reports) : this.work,
@@ -239,10 +242,9 @@ export class NodeAssembly {
       this.formerInterim,
       new InterimRequests(this.interim, this.switches, this.proposals),
       this.switches,
-      ...(start.isSharedWitness ? [] : [this.probes]),
       ...(start.isSharedWitness
         ? []
-        : [releases, observer, new OwnArming(errands, around, observer, releases)]),
+        : [releases, this.prober, new OwnArming(errands, around, this.prober, releases)]),
       this.runs,
       failures,
       ...featureNodes.flatMap((feature) => feature.part?.(around) ?? []),

@@ -10,6 +10,7 @@ import type { ReachTarget } from '../../model/network/reach-targets.ts';
 import type { NodeLoad } from '../../model/nodes/load.ts';
 import type { BehindCause } from '../../model/nodes/progress.ts';
 import type { Weakness } from '../../model/nodes/weaknesses.ts';
+import type { Operation } from '../../model/operation.ts';
 import type { PortAnswer, PortCall } from '../../model/port-protocol.ts';
 import type { Lack, Listening } from '../../model/readiness/lacks.ts';
 import type { ResourceSwitch } from '../../model/resources/resource-switch.ts';
@@ -45,6 +46,8 @@ export type NodeInput =
   | { readonly kind: 'disk-checked'; readonly error: string | undefined }
   | { readonly kind: 'heart'; readonly message: HeartToAgent }
   | Extract<ExecutorInput, { readonly kind: 'operation-done' | 'ended' }>
+  /** A person wants this operation. If the machine admits it, the caller carries it out, and sends `operation-done`. */
+  | { readonly kind: 'operation-asked'; readonly operation: Operation }
   /** A resource runs here that this node has not started. */
   | { readonly kind: 'appeared'; readonly resource: ResourceId }
   /** The runtime has undone a change from outside; the instance continues. */

@@ -118,6 +118,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
     this.#raft.assertInvariants();
     this.#parts.log.state.assertInvariants();
     this.#parts.work.assertInvariants();
+    this.#parts.runs.assertInvariants();
   }
 
   /** The answer to a request that only reads, without a step: the simulator can ask and leave its run as it is. */
@@ -138,6 +139,11 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
   /** How the host treats what the cluster has not started, in an operation that a step has returned. */
   seekingOf(operation: Operation): Seeking | undefined {
     return seekingOf(this.state, this.#context.self, operation);
+  }
+
+  /** Whether an input `operation-asked` has got the queue of its instance. */
+  hasAdmitted(operation: Operation): boolean {
+    return this.#parts.errands.hasAdmitted(operation);
   }
 
   get raft(): Raft {
@@ -218,10 +224,12 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#parts.work.take(input, this.#context);
       case 'ended': {
         if (input.certain) this.#parts.runs.ended(input.instance);
-        else this.#parts.probes.doubt(input.instance, this.#parts.proposals, this.#context);
+        else this.#parts.prober.doubt(input.instance, this.#context);
         const isInterim = this.#parts.interim.takes(input.instance);
         return (isInterim ? this.#parts.interim : this.#parts.work).take(input, this.#context);
       }
+      case 'operation-asked':
+        return this.#parts.errands.admit(input.operation, this.#context);
       case 'appeared':
         return this.#parts.manualStarts.appeared(input.resource, this.#context);
       case 'restored':

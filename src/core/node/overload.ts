@@ -3,11 +3,17 @@
  * waits for, is busy. Only a heart can say that, because it runs beside its agent at a higher priority.
  */
 
+import type { NodeId } from '../../model/ids.ts';
+import type { NodeContext } from './context.ts';
+
 /** A wait that load explains is judged again after this time. */
 export const BUSY_LOOK_MS = 700;
 
 /** The living nodes whose answers may be late because of load. A busy agent reads all answers late, and is in the list itself. */
-export function delayedNodes({ view, self }: Pick<NodeContext, 'view' | 'self'>): readonly NodeId[] {
+export function delayedNodes({
+  view,
+  self,
+}: Pick<NodeContext, 'view' | 'self'>): readonly NodeId[] {
   const isBusy = view?.progress?.isBusy === true;
   const peers = (view?.peers ?? [])
     .filter(({ heard, agent, progress }) => heard && agent && (isBusy || progress?.isBusy))

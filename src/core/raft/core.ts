@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { BUSY_MAX_MS } from '../../model/nodes/progress.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import type { RaftStart } from './contract.ts';
 import type { Entry, RaftSnapshot, SnapshotData } from './entry.ts';

@@ -236,6 +236,15 @@ export class ClusterState {
     return awaitingAdoption(this.#state);
   }
 
+  get interrupted(): State['interrupted'] {
+    return this.#state.interrupted;
+  }
+
+  /** The records of one primitive, from `RUNS_LEVEL` on. */
+  runsOf(id: ResourceId): readonly RunRecord[] {
+    return this.#state.runs.concerning(id).filter(({ instance }) => primitiveOf(instance) === id);
+  }
+
   /** Where each instance may run, at any feature level. */
   get runs(): readonly RunRecord[] {
     this.#runs ??= runsOf(this.#state).list;

@@ -13,7 +13,7 @@ test('a monitor that fails does not show that a stopped instance runs', () => {
     runs.operationBegan({ id: 1, instance, action } as Operation, context);
     const texts = { reason: '', stdout: '', stderr: '' };
     runs.operationEnded(1, { status: 'done', exitCode, ...texts, durationMs: 1 }, context);
-    return runs.isStopped(instance);
+    return runs.all.get(instance)?.role === 'stopped';
   };
   expect(isStoppedAfter('stop', 0)).toBe(true);
   expect(isStoppedAfter('monitor', 1)).toBe(true);

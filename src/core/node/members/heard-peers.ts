@@ -1,10 +1,12 @@
 import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import { isSameData } from '../../../base/same-data.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { HISTORY_LEVEL } from '../../../model/levels.ts';
 import type { HeartView, PeerView } from '../../membership/heart-protocol.ts';
 import { viewPeriodMs } from '../../membership/view-schedule.ts';
 import type { RaftInput } from '../../raft/contract.ts';
 import { type NodeContext, peerView, type Silence } from '../context.ts';
+import { delayedNodes } from '../overload.ts';
 
 /** A busy host delays a report of the heart by less. */
 const LATE_MS = 500;

@@ -11,6 +11,7 @@ import type { RaftMessage } from '../../raft/messages.ts';
 import { onlyVoterOf } from '../alone/interim-state.ts';
 import { abstains, isLarge, type NodeContext } from '../context.ts';
 import type { NodePart } from '../node-part.ts';
+import { isLogDelayed } from '../overload.ts';
 import { DiskCheck } from './disk-check.ts';
 import {
   type EchoMessage,

@@ -1,4 +1,6 @@
 import { addMs, type Instant, latest, msBetween } from '../../../base/instant.ts';
+import { BUSY_MAX_MS } from '../../../model/nodes/progress.ts';
+import { BUSY_LOOK_MS } from '../overload.ts';
 
 /** A check is repeated with the first ping after this time: every second one. */
 const AGAIN_MS = 1500;
@@ -23,7 +25,14 @@ export interface Slowness {
 export class TimedCheck {
   readonly #slowness: Slowness;
   #passedAt: Instant | undefined;
-  #open: { readonly since: Instant; readonly patienceMs: number; overdueAt: Instant; wasExtended: boolean } | undefined;
+  #open:
+    | {
+        readonly since: Instant;
+        readonly patienceMs: number;
+        overdueAt: Instant;
+        wasExtended: boolean;
+      }
+    | undefined;
   #isOverdue = false;
   #slowest: { readonly ms: number; readonly count: number; readonly until: Instant } | undefined;
 

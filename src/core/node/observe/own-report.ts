@@ -1,9 +1,8 @@
 import type { OwnReport } from '../../../api/seen-status.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
-import type { InstanceId } from '../../../model/ids.ts';
+import { type InstanceId, isExclusive } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { RUNS_LEVEL } from '../../../model/levels.ts';
 import { type InstanceStatus, type Order, works } from '../../../model/status.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
@@ -15,18 +14,19 @@ import type { Requests } from '../requests/requests.ts';
 import { isPausable, isPausedNow, roleAfter, workOf } from '../work/instance-work.ts';
 import type { OwnRun, OwnRuns } from '../work/own-runs.ts';
 import type { OwnWork } from '../work/own-work.ts';
+import type { RunGaps } from '../work/run-gaps.ts';
 import { LATE_MS } from './waiting-starts.ts';
 
 /** The commands that say what runs on this node. */
 const newsKinds: readonly Command['kind'][] = ['result', 'failure', 'section', 'seen', 'degraded'];
 
+const ENDED: OwnRun = { role: 'stopped', isSwept: true };
+
 /** The parts of a node that know more about its resources than the log. */
 export interface OwnSources {
-  readonly runs: Pick<OwnRuns, 'all' | 'unlisted'>;
-  readonly gates: Pick<
-    GateWatch,
-    'isKillingFrozen' | 'stopped' | 'isFirstOfBoot' | 'isClosing' | 'pausedAt'
-  >;
+  readonly runs: Pick<OwnRuns, 'all'>;
+  readonly gaps: Pick<RunGaps, 'unknown' | 'isEnded'>;
+  readonly gates: Pick<GateWatch, 'isKillingFrozen' | 'stopped' | 'isClosing' | 'pausedAt'>;
   readonly interim: Pick<InterimWork, 'state' | 'takes'>;
   readonly membership: Pick<OwnMembership, 'incarnation' | 'isPuttingDown'>;
   readonly proposals: Pick<PendingProposals, 'waiting'>;
@@ -36,7 +36,7 @@ export interface OwnSources {
 
 /** What runs on this node by its own table. Undefined: it has its lease, and the log is right. */
 export function ownReport(sources: OwnSources, context: NodeContext): OwnReport | undefined {
-  const { runs, gates, interim, membership, proposals, requests, work } = sources;
+  const { runs, gaps, gates, interim, membership, proposals, requests, work } = sources;
   const { state, self, incarnation, view, now } = context;
   const stateOf = (id: InstanceId): ClusterState => (interim.takes(id) && interim.state) || state;
   const stopped = gates.stopped(membership);
@@ -52,22 +52,15 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
     );
   const orders = [...ordersIn(state).filter((order) => !isOver(order)), ...ordersIn(interim.state)];
 
-  const unlisted =
-    stopped === 'nothing' || runs.unlisted === 'everything' ? runs.unlisted : stopped;
   const logged = state.instancesOn(self).map(({ instance }) => instance);
-  // A copy may outlive a membership. Until its next probe, only the record of its run says so.
-  const mayRun = (id: InstanceId): boolean =>
-    state.level < RUNS_LEVEL || state.runs.some((run) => run.node === self && run.instance === id);
-  const unprobed = (gates.isFirstOfBoot ? [] : state.unprobedCopies())
-    .filter(({ node, instance }) => node === self && mayRun(instance))
-    .map(({ instance }) => instance);
-  const instances = [...new Set([...logged, ...unprobed, ...runs.all.keys()])].flatMap((id) => {
+  const starting = new Set(orders.flatMap((it) => (it.action === 'start' ? it.instance : [])));
+  const unknown = gaps.unknown(context).filter((id) => !starting.has(id));
+  const instances = [...new Set([...logged, ...runs.all.keys()])].flatMap((id) => {
     const item = stateOf(id).instance(id, self);
-    const isStarting = orders.some(({ instance, action }) => instance === id && action === 'start');
-    if (isStarting || (item ?? workOf(state, id, self)) === undefined) return item ?? [];
-    const former = item?.role ?? 'started';
-    const role = roleAfter(unlisted, id, former, context);
-    const run = runs.all.get(id) ?? { role, isSwept: role !== former || undefined };
+    if (starting.has(id) || (item ?? workOf(state, id, self)) === undefined) return item ?? [];
+    const run =
+      runs.all.get(id) ?? (item?.role !== 'stopped' && gaps.isEnded(id, context) && ENDED);
+    if (!run) return item ?? [];
     return item === undefined && run.role === 'stopped' ? [] : seen(id, item, run, context);
   });
 
@@ -80,16 +73,23 @@ export function ownReport(sources: OwnSources, context: NodeContext): OwnReport 
   const isUnreported = (item: InstanceStatus): boolean => {
     const known = state.instance(item.instance, self);
     if (known === undefined || known.role === 'stopped')
-      return item.role !== 'stopped' && (answered.length === 0 || unprobed.includes(item.instance));
+      return (
+        item.role !== 'stopped' &&
+        (answered.length === 0 ||
+          (known === undefined &&
+            !isExclusive(item.instance) &&
+            state.ordersFor(item.instance, self).every(({ action }) => action === 'probe')))
+      );
     return (
       works(known) && item.role !== known.role && (runs.all.get(item.instance)?.isSwept ?? true)
     );
   };
-  if (isUsual && !isLate && !instances.some(isUnreported)) return undefined;
+  const isComplete = unknown.every((id) => state.instance(id, self) !== undefined);
+  if (isUsual && !isLate && isComplete && !instances.some(isUnreported)) return undefined;
   // The log forgets the orders of a former incarnation.
   const stops = work.stops.filter(({ instance }) => !logged.includes(instance));
   const report = { instances, orders: [...orders, ...stops] };
-  return withPause(report, gates, context);
+  return { ...withPause(report, gates, context), ...(unknown.length > 0 && { unknown }) };
 }
 
 /** A paused instance serves no client, so every reader of the role must find it stopped. */

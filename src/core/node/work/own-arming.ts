@@ -12,8 +12,8 @@ import type { NodePart } from '../node-part.ts';
 import { Currency } from './currency.ts';
 import type { Errands } from './errands.ts';
 import { workOf } from './instance-work.ts';
-import type { Observer } from './observer.ts';
 import type { OwnReleases } from './own-releases.ts';
+import type { Prober } from './prober.ts';
 
 /** The release of this node's resources in one phase `on`. */
 interface Release {
@@ -28,7 +28,7 @@ interface Release {
  */
 export class OwnArming implements NodePart {
   readonly #around: Pick<PartAround, 'proposals' | 'currentReads' | 'mayStart'>;
-  readonly #observer: Pick<Observer, 'lastRound'>;
+  readonly #prober: Pick<Prober, 'lastRound'>;
   /** This part's operations, each with the assignment that it adopts. */
   readonly #own = new Map<number, { instance: InstanceId; assignment: number | undefined }>();
   /** The host watches these since their adoption, of which the log does not know yet. */
@@ -46,14 +46,14 @@ export class OwnArming implements NodePart {
   constructor(
     errands: Errands,
     around: Pick<PartAround, 'proposals' | 'currentReads' | 'mayStart'>,
-    observer: Pick<Observer, 'lastRound'>,
+    prober: Pick<Prober, 'lastRound'>,
     releases: Pick<OwnReleases, 'isReleasing'>,
   ) {
     this.#currency = new Currency(around.currentReads);
     this.#releases = releases;
     this.#errands = errands;
     this.#around = around;
-    this.#observer = observer;
+    this.#prober = prober;
   }
 
   fromHeart(message: HeartToAgent): void {
@@ -140,7 +140,7 @@ export class OwnArming implements NodePart {
   #reportArmed({ index, unarmed }: Disarmed, context: NodeContext): void {
     const { self: node, incarnation, wallMs: atMs, now } = context;
     if (!unarmed.includes(node) || this.#own.size > 0 || !isAtRest(context)) return;
-    const sightings = this.#observer.lastRound;
+    const sightings = this.#prober.lastRound;
     if (sightings === undefined) return;
     this.#around.proposals.add(
       `armed ${index} ${incarnation}`,

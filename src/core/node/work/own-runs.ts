@@ -1,5 +1,7 @@
+import { assert } from '../../../base/assert.ts';
 import type { Instant } from '../../../base/instant.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
+import { sightingOf } from '../../../model/lease/outside.ts';
 import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
 import { type Failure, type InstanceRole, NOT_RUNNING, type Order } from '../../../model/status.ts';
@@ -38,6 +40,11 @@ const rolesAfter = {
 /**
  * The table of what runs on this node. The results of all operations, the ends of processes and the gate messages of the heart
  * write it. The log does not, so the table is also right without a quorum.
+ *
+ * Invariants:
+ *  - No row is a guess. An instance without one is unknown if it may be running, and is probed (`RunGaps`).
+ *  - What the heart has ended or demoted is neither promoted nor failed, and has the time of that.
+ *  - An instance has at most one operation under way, whichever part has asked for it. So results arrive in the order of the changes (`Executor`).
  */
 export class OwnRuns implements NodePart {
   readonly #runs = new Map<InstanceId, OwnRun>();
@@ -55,9 +62,12 @@ export class OwnRuns implements NodePart {
     return this.#unlisted;
   }
 
-  isStopped(instance: InstanceId): boolean {
-    const run = this.#runs.get(instance);
-    return run === undefined ? this.#unlisted === 'everything' : run.role === 'stopped';
+  /** For tests and the simulator. */
+  assertInvariants(): void {
+    for (const { isSwept, role, failure, since } of this.#runs.values()) {
+      const isEnded = role !== 'promoted' && failure === undefined && since !== undefined;
+      assert(!isSwept || isEnded, 'node: a row contradicts the heart');
+    }
   }
 
   /** With each configuration it forgets the stopped instances that the log no longer knows. */
@@ -124,7 +134,7 @@ export class OwnRuns implements NodePart {
     const { now } = context;
     // An address that is missing in a pause has not ended, and an operation that fails is repeated.
     if (exitCode !== 0 && isPausedNow(instance, context)) return;
-    if (action === 'monitor') return this.#monitored(instance, result, now);
+    if (action === 'monitor') return this.#monitored(instance, result, context);
     if (!(action in rolesAfter)) return;
     const change = action as keyof typeof rolesAfter;
     const role = rolesAfter[change];
@@ -163,9 +173,9 @@ export class OwnRuns implements NodePart {
     this.#runs.set(instance, { ...run, failure: { action, exitCode, reason, atMs } });
   }
 
-  #monitored(instance: InstanceId, result: OperationResult, now: Instant): void {
+  #monitored(instance: InstanceId, result: OperationResult, context: NodeContext): void {
     if (result.status === 'done' && result.exitCode === NOT_RUNNING) return this.ended(instance);
-    if (!isActive(result)) return;
+    if (!isActive(result)) return this.#unclear(instance, result, context);
     const role = isHealthy('promoted', result) ? 'promoted' : 'started';
     const run = this.#runs.get(instance);
     if (run?.role === role && run.isSwept) return;
@@ -174,10 +184,18 @@ export class OwnRuns implements NodePart {
     this.#runs.set(instance, {
       role,
       since,
-      confirmedAt: now,
+      confirmedAt: context.now,
       failure: run?.failure,
       isStoppedByHand,
     });
+  }
+
+  /** The executor judges a bad result for a known instance. An unknown one gets the row that the log would give it. */
+  #unclear(instance: InstanceId, result: OperationResult, context: NodeContext): void {
+    const { status, exitCode, reason } = result;
+    if (this.#runs.has(instance) || status === 'refused') return;
+    if (sightingOf(instance, result).role === 'stopped') this.ended(instance);
+    else this.failed({ instance, action: 'monitor', exitCode, reason }, context);
   }
 
   /** An operation that began before may still succeed, although nothing remains of it. */

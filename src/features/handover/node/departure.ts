@@ -64,7 +64,7 @@ export abstract class Departure extends Side {
   }
 
   protected goesOn(seen: Whereabouts, context: NodeContext): boolean {
-    const { state, self: node, now } = context;
+    const { state, self: node } = context;
     const key = handoverKey({ resource: this.address.resource, node });
     const isLogged = state.sections.of(handovers).get(key)?.order === this.id;
     // The new owner ends a handover that it cannot serve.
@@ -90,7 +90,8 @@ export class Drain extends Departure {
     return { ...this.about, kind: 'keep', ignored, round: this.round };
   }
 
-  protected drains(seen: Whereabouts, { state, now }: NodeContext): boolean {
+  protected drains(seen: Whereabouts, context: NodeContext): boolean {
+    const { state, now } = context;
     const { own, holder, stop, start, serverStops, isBusyElsewhere } = seen;
     if (own !== undefined && stop?.id !== this.id) return false;
     if (holder !== undefined && holder.node !== this.successor?.node) {
@@ -133,6 +134,7 @@ export class Closing extends Departure {
   }
 
   protected drains(seen: Whereabouts, context: NodeContext): boolean {
+    const { now } = context;
     const { own, holder, stop, start, serverStops, serverStarts, servers } = seen;
     const isBack = start !== undefined || serverStarts.length > 0;
     if (holder !== undefined || isBack || servers.some(({ failed }) => failed)) return false;

@@ -1,6 +1,8 @@
-import { addMs, earliest, type Instant } from '../../../base/instant.ts';
+import { addMs, earliest, type Instant, msBetween } from '../../../base/instant.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
+import { BUSY_LOOK_MS, isLogDelayed } from '../../../core/node/overload.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
+import { BUSY_MAX_MS } from '../../../model/nodes/progress.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
 import type { Duty } from '../model/protocol.ts';
 import type { Whereabouts } from './whereabouts.ts';
