@@ -43,7 +43,7 @@ export class DryRun {
   apply(command: Unstamped<Command>): Outcome {
     const stamped = { ...command, atMs: this.wallMs } as Command;
     const mayAdopt = command.kind === 'configure' || command.kind === 'refresh';
-    const outcome = this.state.apply(stamped, this.state.index + 1);
+    const outcome = this.state.assume(stamped);
     if (mayAdopt && this.state.hasOutside) assumeAdoption(this.state, this.wallMs);
     return outcome;
   }

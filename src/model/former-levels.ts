@@ -7,6 +7,7 @@ import {
   PATIENCE_LEVEL,
   PAUSE_LEVEL,
   PREPARATION_LEVEL,
+  RELEASE_LEVEL,
 } from './levels.ts';
 import { compareVersions } from './rules/condition-holds.ts';
 import type { MemberStatus } from './status.ts';
@@ -57,6 +58,7 @@ export const commandLevels: Readonly<Partial<Record<Command['kind'], number>>> =
   cost: PATIENCE_LEVEL,
   disruption: DISRUPTION_LEVEL,
   prepared: PREPARATION_LEVEL,
+  judged: RELEASE_LEVEL,
   // It leaves no trace in the log, because the level after it is always lower.
   'lower-level': Number.POSITIVE_INFINITY,
 };

@@ -44,6 +44,8 @@ export function assumeAdoption(copy: ClusterState, atMs: number): void {
     };
     apply({ kind: 'result', order, ...place, status: 'done', ...found, durationMs: 0, atMs });
   }
+  const { dueVerdicts } = copy;
+  if (dueVerdicts !== undefined) apply({ ...dueVerdicts, atMs });
   for (const { instance, node, assignment, outside } of copy.facts().instances) {
     if (assignment !== undefined && outside !== undefined)
       apply({ kind: 'adopted', ...placeOf(node), instance, assignment, atMs });

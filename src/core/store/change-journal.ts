@@ -9,7 +9,9 @@ const KEPT_MAX = 32;
 const lists = ['failures', 'health', 'costs', 'hazards'] as const;
 /** These move with most entries, and no work on a resource follows from them. */
 const counters = ['index', 'lastMs', 'nextOrder', 'nextEvent', 'earlierEvents'] as const;
-const known: ReadonlySet<string> = new Set<keyof State>([...lists, ...counters]);
+/** It only lists keys of instances, whose table notes the change. */
+const index = 'outside';
+const known: ReadonlySet<string> = new Set<keyof State>([...lists, ...counters, index]);
 
 type ListRow = { readonly instance: InstanceId } | { readonly resource: ResourceId };
 type Outline = Pick<State, (typeof lists)[number]> & Readonly<Record<string, unknown>>;

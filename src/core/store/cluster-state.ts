@@ -33,6 +33,7 @@ import { updateOf } from '../../model/updates/update-status.ts';
 import { kept } from '../../sections/kept/kept.ts';
 import { tickets } from '../../sections/tickets/tickets.ts';
 import { tokens } from '../../sections/tokens/tokens.ts';
+import { awaitingAdoption, dueVerdicts } from './adoption-verdicts.ts';
 import { markBehind } from './behind.ts';
 import { ChangeJournal, type Changes } from './change-journal.ts';
 import { cleanup, refresh } from './cleanup.ts';
@@ -45,6 +46,7 @@ import { changeOf, definitionOn } from './definition-on.ts';
 import { arm, armed, disarm, followDisarmed, leavesAllRunning, released } from './disarming.ts';
 import { disruption } from './disruption.ts';
 import { keepEarlier } from './earlier-events.ts';
+import { onlyPrimitiveOf } from './entry-scope.ts';
 import { localEvents, record } from './event-log.ts';
 import { applyOfFeature, factsOfFeatures, followFeatures } from './feature-store.ts';
 import { fence, fenceCheck, fenceChecked, fencePhase, fenceResult, fenceTry } from './fencing.ts';
@@ -76,7 +78,7 @@ import {
 } from './members.ts';
 import { notified } from './notified.ts';
 import { objectionAtEntry } from './objections.ts';
-import { adopted, awaitingAdoption, followOutside } from './outside.ts';
+import { adopted, followOutside, judged } from './outside.ts';
 import { program, raiseLevel } from './program.ts';
 import { mayRestartLocally } from './restarts/may-restart.ts';
 import { failureWithRestart } from './restarts/restart-entry.ts';
@@ -567,16 +569,33 @@ export class ClusterState {
     const objection = objectionAtEntry(this, command);
     this.skip(index);
     if (objection !== undefined) return refused('unsafe', objection.text);
+    const only = onlyPrimitiveOf(state, command);
     const outcome = this.#applyCore(command);
     if (command.kind === 'configure' || command.kind === 'remove-node') keepEarlier(state, []);
     if (state.disarmed !== undefined) followDisarmed(state);
     // Each level keeps the order of these steps with which its logs were written.
     if (state.level >= RELEASE_LEVEL) followKills(state);
-    followReleases(state);
-    followOutside(state);
+    followReleases(state, only);
+    followOutside(state, only);
     if (state.level < RELEASE_LEVEL) forgetReplaced(state);
     followFeatures(state);
     return outcome;
+  }
+
+  /** For a copy without a log: applies a command, and then the verdicts that a leader would add. */
+  assume(command: Command): Outcome {
+    const outcome = this.apply(command, this.index + 1);
+    const next = this.dueVerdicts;
+    if (next !== undefined) this.apply({ ...next, atMs: command.atMs }, this.index + 1);
+    return outcome;
+  }
+
+  /** The entry by which the leader decides about what was found running; undefined: nothing is due. */
+  get dueVerdicts(): Omit<Extract<Command, { kind: 'judged' }>, 'atMs'> | undefined {
+    const verdicts = dueVerdicts(this.#state);
+    return verdicts.length === 0
+      ? undefined
+      : { kind: 'judged', ifVersion: this.configVersion, verdicts };
   }
 
   #applyCore(command: Exclude<Command, SectionCommand>): Outcome {
@@ -630,6 +649,8 @@ export class ClusterState {
         return armed(state, command);
       case 'seen':
         return seen(state, command);
+      case 'judged':
+        return judged(state, command);
       case 'adopted':
         return adopted(state, command);
       case 'run-released':

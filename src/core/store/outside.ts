@@ -1,11 +1,11 @@
 /*
  * Instances that run outside the lease, and their adoption:
  *
- *   found (no assignment) --its probes are done, no maintenance--> assigned --`adopted`--> an ordinary instance
+ *   found (no assignment) --`judged`: its probes are done, no maintenance--> assigned --`adopted`--> an ordinary instance
  *         \--an obstacle, or it runs on another node too--> failed: it is stopped, and started again
  */
 
-import { sortedTexts } from '../../base/order.ts';
+import { sortedBy, sortedTexts } from '../../base/order.ts';
 import type { Command } from '../../model/command.ts';
 import {
   type InstanceId,
@@ -14,13 +14,11 @@ import {
   primitiveOf,
   type ResourceId,
 } from '../../model/ids.ts';
+import type { AdoptionVerdict } from '../../model/lease/disarmed.ts';
 import { isLeftAlone, staysInGate } from '../../model/lease/outside.ts';
 import { MAINTENANCE_LEVEL, RELEASE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { listText } from '../../model/reason-text.ts';
-import { primitiveById, promotedMaxOf } from '../../model/resources/resources.ts';
-import { isConfigured } from '../../model/runs/configured-instance.ts';
-import { influencesOf, reachedFrom } from '../../model/runs/neighbours.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
 import {
   type InstanceStatus,
   isAlive,
@@ -29,21 +27,16 @@ import {
 } from '../../model/status.ts';
 import { storedTexts } from '../../model/stored-texts.ts';
 import { kept } from '../../sections/kept/kept.ts';
+import { AdoptionJudge, isFound, obstacleOf, othersOf, outsideOf } from './adoption-verdicts.ts';
 import { definitionOn } from './definition-on.ts';
 import { record } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
-import { mayRun } from './may-run.ts';
 import { keepsRuns, noteAdopted, noteStatus } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
 import type { State } from './state.ts';
-import { lackingProbes } from './unconfirmed.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
-
-function outsideOf({ outside = [], instances }: State): readonly InstanceStatus[] {
-  return outside.flatMap((key) => instances.get(key) ?? []).filter((it) => it.outside);
-}
 
 /**
  * A5 below `RUNS_LEVEL`: whether a node runs something outside the lease that the cluster would start elsewhere after its loss. What a person has
@@ -69,25 +62,6 @@ export function noteArmed(state: State): void {
   }
 }
 
-/** The primitives that are about to be taken over, and all that depend on them. A plan for these would be for other facts. */
-export function awaitingAdoption(state: State): ReadonlySet<ResourceId> {
-  const { config, outside, disarmed } = state;
-  if (config === undefined || outside === undefined || disarmed !== undefined) return new Set();
-  const found = outsideOf(state).filter(
-    (it) =>
-      (it.failed === undefined || awaitsProbe(state, it)) &&
-      isWorking(state, it.node) &&
-      (it.assignment !== undefined || !isLeftAlone(config, it.instance, it.node)),
-  );
-  const ids = found.map(({ instance }) => primitiveOf(instance));
-  return reachedFrom(ids, influencesOf(config).dependents);
-}
-
-export function isWorking({ members }: State, node: NodeId): boolean {
-  const member = members.get(node);
-  return member?.presence === 'joined' && member.behind === undefined;
-}
-
 export function putStatus(state: State, status: InstanceStatus): void {
   const key = instanceKey(status.instance, status.node);
   state.instances.set(key, status);
@@ -105,9 +79,9 @@ export function stoppedStatus(instance: InstanceId, node: NodeId, sinceMs: numbe
 }
 
 export function hasOrder({ orders }: State, instance: InstanceId, node: NodeId): boolean {
-  return [...orders.values()].some(
-    (order) => order.instance === instance && (order.node === node || order.peer === node),
-  );
+  return orders
+    .of(primitiveOf(instance))
+    .some((order) => order.instance === instance && (order.node === node || order.peer === node));
 }
 
 export function adopted(state: State, command: Of<'adopted'>): Outcome {
@@ -144,14 +118,16 @@ export function disownAll(state: State): void {
   }
 }
 
-/** Decides about each instance that was found, as soon as that is possible. */
-export function followOutside(state: State): void {
+/**
+ * Keeps the records of what was found. Below `RELEASE_LEVEL` it also decides about each adoption.
+ * @param only the one primitive whose rows the entry has changed
+ */
+export function followOutside(state: State, only?: ResourceId): void {
   if (state.outside === undefined) return;
-  let isProbed: ((id: ResourceId) => boolean) | undefined;
+  const judge = new AdoptionJudge(state);
+  const rows = only === undefined ? outsideOf(state) : sortedBy(state.instances.of(only), keyOf);
   // All are judged by the same facts, so that two of one instance both fail.
-  const found = outsideOf(state).filter(({ assignment }) => assignment === undefined);
-  let doubted: ReadonlySet<ResourceId> | undefined;
-  for (const status of found) {
+  for (const status of rows.filter(isFound)) {
     const { instance, node, failed } = status;
     const key = instanceKey(instance, node);
     if (!state.runs.definitions.has(key) && !primitiveById(state.config, primitiveOf(instance))) {
@@ -161,47 +137,36 @@ export function followOutside(state: State): void {
     }
     if (state.members.get(node)?.presence !== 'joined') continue;
     if (failed === undefined) forgetDeadOwners(state, status);
-    const isKept = isLeftAlone(state.config, instance, node);
-    if (state.disarmed !== undefined || (isKept && !needsLeaseBack(state, status))) continue;
-    doubted ??= new Set(probedAgain(state));
-    const isOld = state.level >= RELEASE_LEVEL && status.lookAgain && !isWorking(state, node);
-    if (isOld || doubted.has(primitiveOf(instance))) continue;
-    const obstacle = obstacleOf(state, status);
-    if (isKept && obstacle !== undefined) continue;
-    if (obstacle === undefined) isProbed ??= probedIn(state);
-    if (obstacle === undefined && !isProbed?.(primitiveOf(instance))) continue;
-    const definition = state.runs.definitions.get(key) ?? definitionOn(state, instance, node);
-    state.runs.define(key, definition);
-    if (obstacle === undefined) assign(state, status);
-    else if (failed === undefined) refuse(state, status, obstacle);
-    else noteStatus(state, status);
+    if (failed === undefined && state.level >= RELEASE_LEVEL) continue;
+    const verdict = judge.verdictOn(status);
+    if (verdict !== undefined) carryOut(state, status, verdict);
   }
-  const keys = outsideOf(state).map(({ instance, node }) => instanceKey(instance, node));
+  const keys: string[] = [];
+  for (const key of state.outside) if (state.instances.get(key)?.outside) keys.push(key);
   state.outside = keys.length === 0 ? undefined : keys;
 }
 
-/** M3: the cluster has started it, and leaves it alone in a way that keeps the lease. */
-function needsLeaseBack({ config, level, runs, released }: State, status: InstanceStatus): boolean {
-  if (level < RELEASE_LEVEL || runs.get(keyOf(status))?.custody !== 'released') return false;
-  // A run whose resource was renamed or removed only waits for its stop.
-  if (!isConfigured(config, status.instance)) return false;
-  return status.keepsLease !== undefined || !released?.includes(primitiveOf(status.instance));
+/** Takes the leader's verdicts, as far as the facts that make an adoption safe, or a restart necessary, still hold. */
+export function judged(state: State, { ifVersion, verdicts }: Of<'judged'>): Outcome {
+  if (state.disarmed !== undefined || ifVersion !== state.configVersion) return unchanged;
+  for (const verdict of verdicts) {
+    const status = state.instances.get(keyOf(verdict));
+    const member = state.members.get(verdict.node);
+    if (status === undefined || !isFound(status) || status.failed !== undefined) continue;
+    if (member?.presence !== 'joined' || member.incarnation !== verdict.incarnation) continue;
+    const isSafe = obstacleOf(state, status) === undefined;
+    if (isSafe === (verdict.obstacle === undefined)) carryOut(state, status, verdict);
+  }
+  return applied;
 }
 
-/** The primitives with a status that is to be probed again, as at the end of a maintenance. */
-function probedAgain(state: State): readonly ResourceId[] {
-  return [...state.instances.values()].flatMap((it) =>
-    awaitsProbe(state, it) ? primitiveOf(it.instance) : [],
-  );
-}
-
-/** A probe beside a run under a previous name follows the stop of that run, so nothing may wait for it first. */
-function awaitsProbe(state: State, { instance, node, lookAgain }: InstanceStatus): boolean {
-  if (!lookAgain || state.level < RELEASE_LEVEL || !isWorking(state, node)) return false;
-  const runs = state.runs.concerning(primitiveOf(instance));
-  return (
-    isConfigured(state.config, instance) && !runs.some((run) => run.node === node && run.former)
-  );
+function carryOut(state: State, status: InstanceStatus, { obstacle }: AdoptionVerdict): void {
+  const { instance, node, failed } = status;
+  const key = instanceKey(instance, node);
+  state.runs.define(key, state.runs.definitions.get(key) ?? definitionOn(state, instance, node));
+  if (obstacle === undefined) assign(state, status);
+  else if (failed === undefined) refuse(state, status, obstacle);
+  else noteStatus(state, status);
 }
 
 /** A person has moved it in maintenance: its end on the former node was no failure. */
@@ -220,66 +185,6 @@ function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): voi
       (it) => keyOf(it) !== keyOf(other) || it.atMs !== endedMs,
     );
   }
-}
-
-function othersOf(state: State, instance: InstanceId, node: NodeId): readonly InstanceStatus[] {
-  return state.members.list
-    .flatMap((other) => state.instances.get(instanceKey(instance, other.node)) ?? [])
-    .filter((status) => status.node !== node && status.role !== 'stopped');
-}
-
-/** A primitive waits for its own probes, and for those of the primitives that can move it; below `RUNS_LEVEL` for all. */
-function probedIn(state: State): (id: ResourceId) => boolean {
-  const { config, orders, members } = state;
-  const probes = [...orders.values()].filter(
-    ({ action, node }) => action === 'probe' && isWorking(state, node),
-  );
-  const open = [
-    ...probes.map(({ instance }) => primitiveOf(instance)),
-    ...probedAgain(state),
-    ...members.list.flatMap(({ node }) =>
-      isWorking(state, node) ? lackingProbes(state, node) : [],
-    ),
-  ];
-  if (config === undefined || !keepsRuns(state)) return () => open.length === 0;
-  const { dependents, prerequisites } = influencesOf(config);
-  const waiting = reachedFrom(open, dependents, prerequisites);
-  return (id) => !waiting.has(id);
-}
-
-/** Why an instance that was found needs a restart; undefined: it can be taken over. */
-function obstacleOf(state: State, status: InstanceStatus): string | undefined {
-  const { instance, node, role, outside, failed } = status;
-  if (failed !== undefined || outside?.obstacle !== undefined) {
-    return outside?.obstacle ?? failed?.reason;
-  }
-  const id = primitiveOf(instance);
-  const own = state.runs.get(instanceKey(instance, node));
-  if (own?.hasMissedRestart)
-    return 'it has missed a restart or a new secret while its node was away';
-  const isForeign = own?.custody === 'foreign';
-  const [former] = state.runs
-    .concerning(id)
-    .filter((run) => isForeign && run.node === node && run.successors?.includes(id));
-  if (former !== undefined) return `it was started as ${former.instance}, which has to stop`;
-  const orders = [...state.orders.values()];
-  const counts = (other: { readonly node: NodeId }): boolean =>
-    other.node !== node && mayRun(state, other.node, instance);
-  const nodesOf = (items: readonly { readonly node: NodeId }[]): readonly NodeId[] =>
-    sortedTexts(new Set([node, ...items.filter(counts).map((item) => item.node)]));
-  const starts = orders.filter((order) => order.instance === instance && order.action === 'start');
-  const places = nodesOf([...othersOf(state, instance, node), ...starts]);
-  if (places.length > 1) return `it runs on ${listText(places)}`;
-  if (role !== 'promoted') return undefined;
-  const holders = nodesOf([
-    ...[...state.instances.values()].filter(
-      (other) => other.role === 'promoted' && primitiveOf(other.instance) === id,
-    ),
-    ...orders.filter((order) => order.action === 'promote' && primitiveOf(order.instance) === id),
-  ]);
-  const isRemoved = own?.former !== undefined;
-  const isTooMany = holders.length > (isRemoved ? 1 : promotedMaxOf(state.config, id));
-  return isTooMany ? `it is promoted on ${listText(holders)}` : undefined;
 }
 
 /** The assignment takes the number of an order, so that it is newer than all before. */

@@ -59,6 +59,12 @@ export type DisarmCommand =
       readonly sightings: readonly Sighting[];
     })
   | (OfMember & { readonly kind: 'seen'; readonly sighting: Sighting })
+  /** The leader's decisions about instances that were found running, under this version of the configuration. */
+  | {
+      readonly kind: 'judged';
+      readonly ifVersion: number;
+      readonly verdicts: readonly AdoptionVerdict[];
+    }
   /** The instance is under the lease now, unless there is an `obstacle`. */
   | (OfMember & {
       readonly kind: 'adopted';
@@ -66,6 +72,12 @@ export type DisarmCommand =
       readonly assignment: number;
       readonly obstacle?: string | undefined;
     });
+
+/** An instance that was found running is adopted, or restarted because of an `obstacle`. */
+export interface AdoptionVerdict extends OfMember {
+  readonly instance: InstanceId;
+  readonly obstacle?: string | undefined;
+}
 
 export type DisarmHappening =
   | { readonly kind: 'disarmed'; readonly by: string; readonly manager?: string | undefined }

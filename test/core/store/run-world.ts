@@ -59,7 +59,7 @@ export class RunWorld {
   apply(command: Command) {
     this.#trace(JSON.stringify(command, (key, it) => (unsaid.includes(key) ? undefined : it)));
     this.log.atMs += 100_000;
-    this.#twin?.apply({ ...command, atMs: this.log.atMs } as never, this.state.index + 1);
+    this.#twin?.assume({ ...command, atMs: this.log.atMs } as never);
     return this.log.apply(command);
   }
 

@@ -52,7 +52,7 @@ export class StoreWorld {
 
   apply(command: Unstamped<Command>): Outcome {
     const stamped = { ...command, atMs: this.atMs } as Command;
-    const outcome = this.state.apply(stamped, this.state.index + 1);
+    const outcome = this.state.assume(stamped);
     this.state.assertInvariants();
     return outcome;
   }

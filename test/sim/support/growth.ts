@@ -54,7 +54,20 @@ export async function callsFor(count: number) {
     const standby = await counted([1, 2], () => setStandby(true));
     setStandby(false);
     simulation.runFor(2000);
-    return { apply, standby, powerOff: await counted([0, 2], () => cluster.host(1).powerOff()) };
+    const maintenance = await counted([1, 2], () => {
+      for (const maintenance of [true, false]) {
+        cluster.configure(({ options }) => ({ options: { ...options, maintenance } }));
+        simulation.runFor(6000);
+      }
+    });
+    if (cluster.status(0)?.facts.instances.some(({ outside }) => outside))
+      throw new Error('not all are adopted');
+    return {
+      apply,
+      standby,
+      maintenance,
+      powerOff: await counted([0, 2], () => cluster.host(1).powerOff()),
+    };
   } finally {
     await session.post('Profiler.stopPreciseCoverage');
     session.disconnect();

@@ -92,7 +92,7 @@ export function assume(
   command: Unstamped<Command>,
   { wallMs }: Pick<NodeContext, 'wallMs'>,
 ): Outcome {
-  return state.apply({ ...command, atMs: wallMs } as Command, state.index + 1);
+  return state.assume({ ...command, atMs: wallMs } as Command);
 }
 
 export function assumeSwitch(

@@ -494,7 +494,7 @@ export class InterimWork implements NodePart {
     const state = this.#interim?.state;
     if (state === undefined) return;
     for (const command of this.#proposals.due(context.now)) {
-      state.apply(command, state.index + 1);
+      state.assume(command);
       context.changed();
     }
     this.#proposals.settle(state);

@@ -232,6 +232,9 @@ export class Decisions {
     if (this.#lookAt !== undefined && this.#lookAt <= context.now) this.#isDue = true;
     if (!this.#isDue || this.#underWay !== undefined) return;
     this.#isDue = false;
+    const { dueVerdicts } = context.state;
+    // A plan would be for other facts. The next one follows when the entry is applied.
+    if (dueVerdicts !== undefined) return void this.#append(dueVerdicts, context);
     const planned = planNow(context);
     if (planned === undefined) return;
     const { plan } = planned;

@@ -39,8 +39,9 @@ export function planNow(context: NodeContext): Planned | undefined {
   if (input === undefined) return undefined;
   const considered = consider(input);
   const plan = planOf(considered, input);
-  const { awaitingAdoption, disarmed } = context.state;
-  const isArming = awaitingAdoption.size > 0 || disarmed?.phase === 'ending';
+  const { awaitingAdoption, disarmed, dueVerdicts } = context.state;
+  const isArming =
+    awaitingAdoption.size > 0 || dueVerdicts !== undefined || disarmed?.phase === 'ending';
   const isReleasing = pendingReleases(input.status).length > 0;
   const planned = {
     plan,
@@ -60,7 +61,7 @@ export function planNow(context: NodeContext): Planned | undefined {
 export function planWith({ state, wallMs }: NodeContext, config: ClusterConfig): Plan | undefined {
   const copy = ClusterState.fromImage(state.image());
   const change = { config, ifVersion: state.configVersion, source: undefined, by: '', what: '' };
-  copy.apply({ kind: 'configure', ...change, atMs: wallMs }, state.index + 1);
+  copy.assume({ kind: 'configure', ...change, atMs: wallMs });
   if (state.facts().released) assumeAdoption(copy, wallMs);
   // It includes the restarts of single resources, which follow as soon as their nodes are prepared.
   const first = copy.facts().updates && copy.schedulerInput(wallMs);

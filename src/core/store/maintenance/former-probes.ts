@@ -12,8 +12,9 @@ import {
 } from '../../../model/levels.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
 import { type InstanceStatus, works } from '../../../model/status.ts';
+import { isWorking } from '../adoption-verdicts.ts';
 import { keyOf } from '../instance-key.ts';
-import { hasOrder, isWorking } from '../outside.ts';
+import { hasOrder } from '../outside.ts';
 import type { State } from '../state.ts';
 import { isReplica } from './former-restoration.ts';
 

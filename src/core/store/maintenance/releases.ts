@@ -15,8 +15,20 @@ import { putStatus } from '../outside.ts';
 import type { State } from '../state.ts';
 import { endReleases } from './ends.ts';
 
-/** Call it after each entry. */
-export function followReleases(state: State): void {
+/** Call it after each entry. `only`: the one primitive whose rows that has changed. */
+export function followReleases(state: State, only?: ResourceId): void {
+  if (only === undefined) followReleased(state);
+  const { released = [], instances, orders, interrupted } = state;
+  const ids = only === undefined ? released : released.includes(only) ? [only] : [];
+  for (const id of ids) {
+    const busy = new Set([...orders.of(id), ...interrupted].map(keyOf));
+    for (const status of instances.of(id))
+      if (status.role !== 'stopped' && !busy.has(keyOf(status)) && isDue(state, status))
+        release(state, status);
+  }
+}
+
+function followReleased(state: State): void {
   const before = state.released ?? [];
   const wanted = releasedIn(state);
   if (before.length + wanted.length === 0) return;
@@ -24,12 +36,6 @@ export function followReleases(state: State): void {
   state.released = wanted.length === 0 ? undefined : wanted;
   const ended = new Set(before).difference(released);
   if (ended.size > 0) endReleases(state, ended);
-  const ordered = new Set([...state.orders.values()].map(keyOf));
-  const recovering = new Set(state.interrupted.map(keyOf));
-  for (const [key, status] of [...state.instances]) {
-    if (status.role === 'stopped' || !released.has(primitiveOf(status.instance))) continue;
-    if (!ordered.has(key) && !recovering.has(key) && isDue(state, status)) release(state, status);
-  }
 }
 
 function releasedIn({ config, level, disarmed, sections }: State): readonly ResourceId[] {
