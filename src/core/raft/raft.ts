@@ -245,7 +245,7 @@ export class Raft<Data extends SnapshotData = string>
         return;
       case 'busy':
         this.#core.busy = input.nodes;
- return;
+        return;
       case 'peer-silent':
         this.#peerSilent(input.peer, now);
         return;
@@ -416,7 +416,7 @@ export class Raft<Data extends SnapshotData = string>
     const refusal =
       message.term <= term ? 'term-behind' : this.#voteRefusal(positionOf(message), now);
     if (refusal === undefined) {
-      if (this.#role.kind === 'follower') this.#watch.giveWay(now);
+      this.#yieldTo(from, now);
       outbox.send(from, { kind: 'pre-vote-reply', term: message.term, granted: true, ...reminder });
       return;
     }
@@ -425,6 +425,18 @@ export class Raft<Data extends SnapshotData = string>
     if (this.#role.kind === 'leader') this.#role.leadership.missedBy(from, now);
     // Both have lost the leader, and only this one of them can win.
     if (refusal === 'log-behind' && this.#role.kind === 'follower') this.#watch.hurry(now);
+  }
+
+  /**
+   * If the pre-votes of two nodes cross, both would win them and then vote for themselves. Without a third voter that costs a whole
+   * election timeout, so the node with the greater name withdraws.
+   */
+  #yieldTo(candidate: NodeId, now: Instant): void {
+    if (this.#role.kind === 'pre-candidate' && candidate < this.#core.self) {
+      this.#role = { kind: 'follower', leader: undefined };
+      this.#watch.retry(now);
+    }
+    if (this.#role.kind === 'follower') this.#watch.giveWay(now);
   }
 
   #onPreVoteReply(from: NodeId, message: PreVoteReply, now: Instant): void {

@@ -47,3 +47,18 @@ test('a busy leader that loses its power is replaced as soon as any other', () =
   cluster.run(1000);
   expect(cluster.leader()).not.toBe(leader);
 });
+
+test('two voters that notice the loss of their leader at the same moment do not split the vote', () => {
+  for (let seed = 1; seed <= 30; seed += 1) {
+    const cluster = new Cluster({ nodes: 3, seed, resources: [] });
+    cluster.simulation.powerOnAll();
+    cluster.run(3000);
+    const leader = cluster.leader();
+    const { term } = statusOf(cluster, leader).raft;
+    leader.powerOff();
+    cluster.run(330);
+    for (const host of cluster.simulation.hosts) host.stallAgent(100);
+    cluster.run(300);
+    expect(statusOf(cluster, cluster.leader()).raft.term, `seed ${seed}`).toBe(term + 1);
+  }
+});
