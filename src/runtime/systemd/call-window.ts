@@ -20,6 +20,11 @@ export class CallWindow {
   };
   readonly #open = new Set<() => void>();
 
+  /** Whether a call of an operation waits for its turn. */
+  get hasQueue(): boolean {
+    return this.#waiting.stop.size + this.#waiting.operation.size > 0;
+  }
+
   enter(urgency: Urgency): Turn {
     const { promise: begun, resolve } = Promise.withResolvers<void>();
     this.#waiting[urgency].add(resolve);

@@ -1,4 +1,4 @@
-import { type Patience, patienceOf } from './systemd-connection.ts';
+import { type Patience, patienceOf } from './patience.ts';
 import { unitsOf } from './unit-family.ts';
 import type { UnitParts } from './unit-operation.ts';
 

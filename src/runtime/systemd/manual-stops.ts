@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { withLoggedStop } from './logged-stops.ts';
-import type { Patience } from './systemd-connection.ts';
+import type { Patience } from './patience.ts';
 import { isWorking, typeOf, type Unit } from './unit.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
 import { isDaemon, serverOfStoppedSocket } from './unit-faults.ts';

@@ -1,11 +1,10 @@
 import type { BusSignal } from '../dbus/bus-client.ts';
 import { JobStops } from './job-stops.ts';
+import { atEndOf, type Patience, patienceOf } from './patience.ts';
 import {
   managerInterface,
   managerPath,
   NoAnswer,
-  type Patience,
-  patienceOf,
   propertiesInterface,
   SystemdConnection,
   signalsOf,
@@ -155,17 +154,14 @@ export class SystemdBus {
     const { promise, resolve } = Promise.withResolvers<JobResult>();
     const { signal } = patience;
     const cancel = (): void => resolve('cancelled');
-    const timer = setTimeout(
-      () => resolve('timed-out'),
-      Math.max(0, patience.untilMs - performance.now()),
-    );
+    const endWait = atEndOf(patience, () => resolve('timed-out'));
     signal?.addEventListener('abort', cancel);
     if (signal?.aborted) cancel();
     this.#jobs.set(resolve, job);
     const ended = this.#ended.get(job);
     if (ended !== undefined) resolve(ended);
     const result = await promise;
-    clearTimeout(timer);
+    endWait();
     signal?.removeEventListener('abort', cancel);
     this.#jobs.delete(resolve);
     return result;

@@ -8,25 +8,13 @@ import {
   busDriver,
 } from '../dbus/bus-client.ts';
 import type { MethodCall } from '../dbus/bus-message.ts';
-import { CallWindow, type Urgency } from './call-window.ts';
+import { CallWindow } from './call-window.ts';
+import { atEndOf, leftMs, noteAnswer, type Patience, patienceOf } from './patience.ts';
 
 export const systemdService = 'org.freedesktop.systemd1';
 export const managerPath = '/org/freedesktop/systemd1';
 export const managerInterface = 'org.freedesktop.systemd1.Manager';
 export const propertiesInterface = 'org.freedesktop.DBus.Properties';
-
-/** How long an answer is waited for, and asked for again. */
-export interface Patience {
-  /** The time on the clock of `performance.now()`. */
-  readonly untilMs: number;
-  readonly signal?: AbortSignal | undefined;
-  /** Default: `operation`. */
-  readonly urgency?: Urgency | undefined;
-}
-
-export function patienceOf(timeoutMs: number, signal?: AbortSignal): Patience {
-  return { untilMs: performance.now() + timeoutMs, signal };
-}
 
 /** systemd has not answered in time. This shows nothing about its units. */
 export class NoAnswer extends Error {
@@ -85,7 +73,9 @@ export class SystemdConnection {
     const turn = this.#window.enter(patience.urgency ?? 'operation');
     try {
       await withPatience(turn.begun, patience);
-      return await this.#askUntilAnswered(call, patience);
+      const answer = await this.#askUntilAnswered(call, patience);
+      noteAnswer(this.#window.hasQueue);
+      return answer;
     } finally {
       turn.end();
     }
@@ -97,7 +87,7 @@ export class SystemdConnection {
         return await this.#ask(call, patience);
       } catch (error) {
         if (isAnswer(error) || patience.signal?.aborted === true) throw error;
-        if (this.#isClosed || performance.now() + retryMs >= patience.untilMs) {
+        if (this.#isClosed || leftMs(patience) <= retryMs) {
           throw new NoAnswer(error);
         }
       }
@@ -110,11 +100,11 @@ export class SystemdConnection {
     void this.#bus?.then((bus) => bus.close()).catch(() => undefined);
   }
 
-  async #ask(call: MethodCall, { untilMs, signal }: Patience): Promise<unknown> {
-    const bus = await within(leftMs(untilMs), this.#connect(), signal);
+  async #ask(call: MethodCall, patience: Patience): Promise<unknown> {
+    const bus = await within(patience, this.#connect());
     try {
       const addressed = { destination: systemdService, ...call };
-      const [answer] = await bus.call(addressed, leftMs(untilMs), signal);
+      const [answer] = await bus.call(addressed, leftMs(patience), patience.signal);
       this.#silentSince = undefined;
       return answer;
     } catch (error) {
@@ -160,7 +150,7 @@ export class SystemdConnection {
       },
     );
     try {
-      await within(connectMs, this.#subscribe(bus, direct));
+      await within(patienceOf(connectMs), this.#subscribe(bus, direct));
     } catch (error) {
       bus.close();
       throw error;
@@ -267,28 +257,27 @@ async function busCall(bus: BusClient, member: string, rule: string): Promise<vo
 }
 
 /** Waits for work that others wait for as well: it goes on when this patience ends. Throws as `invoke` does. */
-export async function withPatience<T>(work: Promise<T>, { untilMs, signal }: Patience): Promise<T> {
+export async function withPatience<T>(work: Promise<T>, patience: Patience): Promise<T> {
   try {
-    return await within(leftMs(untilMs), work, signal);
+    return await within(patience, work);
   } catch (error) {
     throw isAnswer(error) || error instanceof NoAnswer ? error : new NoAnswer(error);
   }
 }
 
-function leftMs(untilMs: number): number {
-  return Math.max(1, Math.round(untilMs - performance.now()));
-}
-
-async function within<T>(ms: number, work: Promise<T>, signal?: AbortSignal): Promise<T> {
+async function within<T>(patience: Patience, work: Promise<T>): Promise<T> {
+  const [{ signal }, ms] = [patience, leftMs(patience)];
   const { promise, reject } = Promise.withResolvers<T>();
-  const timer = setTimeout(() => reject(new Error(`no answer from D-Bus within ${ms} ms`)), ms);
+  const endWait = atEndOf(patience, () =>
+    reject(new Error(`no answer from D-Bus within ${ms} ms`)),
+  );
   const cancel = (): void => reject(new Error('cancelled'));
   signal?.addEventListener('abort', cancel);
   if (signal?.aborted) cancel();
   try {
     return await Promise.race([work, promise]);
   } finally {
-    clearTimeout(timer);
+    endWait();
     signal?.removeEventListener('abort', cancel);
   }
 }

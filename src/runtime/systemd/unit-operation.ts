@@ -7,8 +7,9 @@ import type { AgentPlaces } from '../resources/find-agents.ts';
 import { leaseEnded, ocf } from '../resources/result.ts';
 import { type Footprint, type Footprints, hasProcesses } from './footprints.ts';
 import type { LeaseEnds } from './lease-ends.ts';
+import { type Patience, patienceOf } from './patience.ts';
 import type { SystemdBus } from './systemd-bus.ts';
-import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
+import { NoAnswer, withPatience } from './systemd-connection.ts';
 import {
   hasStopCommands,
   isDown,

@@ -1,7 +1,8 @@
 import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
-import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
+import { type Patience, patienceOf } from './patience.ts';
+import { NoAnswer, withPatience } from './systemd-connection.ts';
 import { isDown } from './unit.ts';
 import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import type { UnitTable } from './unit-table.ts';

@@ -2,7 +2,7 @@ import { type InstanceId, primitiveOf, type ResourceId } from '../../model/ids.t
 import { pause } from '../resources/command.ts';
 import type { Footprint, Footprints } from './footprints.ts';
 import type { ManualStops } from './manual-stops.ts';
-import { type Patience, patienceOf } from './systemd-connection.ts';
+import { type Patience, patienceOf } from './patience.ts';
 import { isOnItsWayUp, isRecovering, isWorking } from './unit.ts';
 import { deathText } from './unit-failure.ts';
 import { type Family, isWrapper } from './unit-family.ts';

@@ -1,5 +1,6 @@
+import { type Patience, patienceOf } from './patience.ts';
 import type { SystemdBus } from './systemd-bus.ts';
-import { NoAnswer, type Patience, patienceOf, withPatience } from './systemd-connection.ts';
+import { NoAnswer, withPatience } from './systemd-connection.ts';
 import { isDown, isWorking, type Unit } from './unit.ts';
 import {
   type Family,
@@ -229,7 +230,7 @@ export class UnitTable {
       // systemd would load a stopped unit from its files for each call of the question.
       if (name === user && row.last === undefined) this.#options.bus.keepLoaded(path);
       // Other callers may wait for the same answer, so the question outlasts a caller that gives up.
-      const untilMs = Math.max(patience.untilMs, row.askedMs + answerMs);
+      const untilMs = Math.max(patience.untilMs, patienceOf(answerMs).untilMs);
       const answer = this.#ask(path, row, { untilMs, urgency: patience.urgency });
       row.answer = answer;
       answer.catch(() => {

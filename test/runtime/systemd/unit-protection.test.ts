@@ -2,11 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import {
-  NoAnswer,
-  type Patience,
-  patienceOf,
-} from '../../../src/runtime/systemd/systemd-connection.ts';
+import { type Patience, patienceOf } from '../../../src/runtime/systemd/patience.ts';
+import { NoAnswer } from '../../../src/runtime/systemd/systemd-connection.ts';
 import { readFamily } from '../../../src/runtime/systemd/unit-family.ts';
 import { UnitProtection } from '../../../src/runtime/systemd/unit-protection.ts';
 import { dropInText, needsPath, UnitTies } from '../../../src/runtime/systemd/unit-ties.ts';
