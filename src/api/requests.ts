@@ -381,6 +381,8 @@ export interface StatusReport {
   /** Undefined: there is no fence device, and nothing was ever to be fenced. */
   readonly fencing?: FencingReport | undefined;
   readonly metrics?: readonly SectionMetric[];
+  /** The leader has yet to decide whether instances that were found running are adopted. */
+  readonly awaitsVerdicts?: true;
   /** No order in flight and nothing left to order. */
   readonly settled: boolean;
   /** Where each of `facts.updates` stands, and which revision each of its copies has. */

@@ -42,7 +42,7 @@ export function untilArmed(client: Client, timeoutMs: number): Promise<StatusRep
       ({ instance, outside, assignment, failed }) =>
         outside !== undefined && (failed ? isStopping(instance) : assignment !== undefined),
     );
-    return isOpen ? undefined : status;
+    return isOpen || status.awaitsVerdicts ? undefined : status;
   };
   return poll(client, timeoutMs, look, (last) => {
     const { disarmed, members = [] } = last?.facts ?? {};

@@ -59,10 +59,11 @@ export async function maintenanceNotes(
     : [`a node that is cut off still pauses or stops these: ${listText(bound)}`];
 }
 
-function isChanging({ facts, actions }: StatusReport): boolean {
+function isChanging({ facts, actions, awaitsVerdicts }: StatusReport): boolean {
   const { released = [], members, instances } = facts;
   const working = members.flatMap((it) => (it.presence === 'joined' && !it.behind ? it.node : []));
   return (
+    awaitsVerdicts ||
     pendingReleases(facts).length > 0 ||
     actions.some(
       ({ action, instance, node, inFlight, reason }) =>

@@ -109,6 +109,7 @@ export function statusReport(
     fencing: fencingReport(context),
     ...featureReports(context, assumed),
     ...(metrics.length === 0 ? {} : { metrics }),
+    ...(context.state.dueVerdicts && { awaitsVerdicts: true }),
     settled: planned?.settled ?? false,
     mayStop: mayStop(context),
     trouble,
