@@ -45,6 +45,7 @@ import { everySecond, shareWakeUp } from '../runtime/time/every-second.ts';
 import { WallWatch } from '../runtime/time/wall-watch.ts';
 import { Admission } from './admission.ts';
 import { AskedNodes } from './asked-nodes.ts';
+import { CalmCollector } from './calm-collector.ts';
 import { clusterUnits } from './cluster-units.ts';
 import { CommandServer } from './command-server.ts';
 import { completeConfig } from './complete-config.ts';
@@ -375,7 +376,9 @@ export class Agent {
     await this.#streams.start();
     await this.#control.listen();
     await this.#commands.open();
+    const collector = new CalmCollector();
     this.#endLooks = everySecond(() => {
+      collector.look(this.#machine.raft.leader && this.#machine.state.changed);
       const offsetMs = this.#wall.look();
       if (offsetMs !== undefined) this.#driver.feed({ kind: 'wall-clock', offsetMs });
       this.#peerGate.look();

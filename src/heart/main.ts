@@ -32,8 +32,8 @@ const agentPatienceMs = 10_000;
 const startMaxMs = 60_000;
 /** Delay after a crash, so that a heart that crashes repeatedly does not block a processor with real-time priority. */
 const crashPauseMs = 1000;
-/** Those of this process, with a larger young generation: with 1 MB a large plan takes a fifth longer. */
-const agentFlags = [...process.execArgv, '--max-semi-space-size=2'];
+/** Those of this process, with a larger young generation: with 1 MB a large plan takes a fifth longer. `CalmCollector` needs `gc`. */
+const agentFlags = [...process.execArgv, '--max-semi-space-size=2', '--expose-gc'];
 
 /** The unit's main process. */
 async function main(): Promise<void> {

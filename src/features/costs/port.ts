@@ -1,5 +1,6 @@
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { costOf, LARGE_BYTES } from '../../model/patience/restart-cost.ts';
 import { works } from '../../model/status.ts';
 import { readText } from '../../runtime/gate/proc.ts';
@@ -9,7 +10,7 @@ export const featurePort: FeaturePort = { open: memoryWatch };
 
 /** Least time between two rounds through the instances of this node. */
 const ROUND_MS = 5000;
-const INSTANCES_PER_LOOK = 8;
+const INSTANCES_PER_LOOK = 3;
 /** Of an instance with more processes only these count, so that the agent does not stall. */
 const PROCESSES_MAX = 200;
 
@@ -24,7 +25,11 @@ function memoryWatch({ self, state, resources, feed }: PortAround): Port {
         waiting = state()
           .instancesOn(self)
           .filter(works)
-          .map(({ instance }) => instance);
+          .map(({ instance }) => instance)
+          .filter((instance) => {
+            const agent = state().definition(instance, self)?.agent;
+            return agent === undefined || !kindOf(agent).isInstant;
+          });
       }
       for (const instance of waiting.splice(0, INSTANCES_PER_LOOK)) {
         const resource = primitiveOf(instance);

@@ -40,11 +40,13 @@ export async function findLacks(needs: readonly Need[], host: HostFacts): Promis
   const held = needs.flatMap((need) => heldFor(need, devices));
   const answers = new Map<string, Trouble | undefined>();
   const lacks = new Map<string, Trouble & { readonly resources: ResourceId[] }>();
+  const listings = new Map<string, ReadonlySet<string>>();
   const lacking = new Set<ResourceId>();
   for (const need of needs) {
     if (lacking.has(need.resource)) continue;
     const key = JSON.stringify({ ...need, resource: undefined });
-    if (!answers.has(key)) answers.set(key, await troubleOf(need, { ...host, devices }, held));
+    if (!answers.has(key))
+      answers.set(key, await troubleOf(need, { ...host, devices }, held, listings));
     const trouble = answers.get(key);
     if (trouble === undefined) continue;
     lacking.add(need.resource);
@@ -59,6 +61,7 @@ async function troubleOf(
   need: Need,
   host: HostFacts,
   held: readonly HeldAddress[],
+  listings: Map<string, ReadonlySet<string>>,
 ): Promise<Trouble | undefined> {
   const { kind, what } = need;
   const { devices, listeners = [], places, wereMet = false } = host;
@@ -66,7 +69,7 @@ async function troubleOf(
     case 'agent':
       return await agentTrouble(what, places ?? agentPlaces);
     case 'unit': {
-      const trouble = await unitTrouble(what, places?.unitDirectories ?? unitPath);
+      const trouble = await unitTrouble(what, places?.unitDirectories ?? unitPath, listings);
       return (
         trouble && {
           text: trouble.text,

@@ -1,5 +1,5 @@
-import { lstat, readlink } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, readlink } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { programTrouble } from '../resources/program-trouble.ts';
 import { UserPaths } from '../user-paths/user-paths.ts';
 
@@ -25,17 +25,24 @@ export interface UnitTrouble {
   readonly isMasked: boolean;
 }
 
-/** Why a unit could not start, by its files: a question to systemd would make it load the unit each time. */
+/**
+ * Why a unit could not start, by its files: a question to systemd would make it load the unit each time.
+ * @param listings the names in each directory. Questions about many units share them
+ */
 export async function unitTrouble(
   unit: string,
   directories: readonly string[],
+  listings: Map<string, ReadonlySet<string>> = new Map(),
 ): Promise<UnitTrouble | undefined> {
   // These need no file.
   if (/\.(?:device|scope|slice)$/.test(unit)) return undefined;
   const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
   const paths = names.flatMap((name) => directories.map((directory) => join(directory, name)));
   for (const path of paths) {
-    if ((await lstat(path).catch(() => undefined)) === undefined) continue;
+    const directory = dirname(path);
+    if (!listings.has(directory))
+      listings.set(directory, new Set(await readdir(directory).catch(() => [])));
+    if (!listings.get(directory)?.has(basename(path))) continue;
     if ((await readlink(path).catch(() => '')) === '/dev/null') {
       return { text: `the unit ${unit} is masked`, isMasked: true };
     }

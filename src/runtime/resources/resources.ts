@@ -365,7 +365,7 @@ export class Resources {
     const watches = action === 'start' || (action === 'monitor' && !this.#life.isWatched(instance));
     if (works && watches) await this.#watch(operation);
     if (works && action === 'reload') this.#services.reloaded(operation);
-    if (action === 'monitor') this.#tidy(instance);
+    if (action === 'monitor' && !kindOf(operation.agent).isInstant) this.#tidy(instance);
     return works && this.#isOutOfReach(operation)
       ? { ...answer, exitCode: ocf.error, reason: outOfReach }
       : answer;

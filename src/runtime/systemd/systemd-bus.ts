@@ -90,6 +90,18 @@ export class SystemdBus {
     return String(await this.#call('LoadUnit', [unit], patience));
   }
 
+  /** The real names of all units that systemd has in memory. Any other unit is down. */
+  async loadedUnits(patience: Patience): Promise<ReadonlySet<string>> {
+    const rows = listIn(await this.#call('ListUnits', [], patience));
+    return new Set(rows.map((row) => String(listIn(row)[0])));
+  }
+
+  /** As in `UnitState`. systemd reads no file for this answer. */
+  async changedAtUs(path: string, patience: Patience): Promise<number> {
+    const name = 'StateChangeTimestampMonotonic';
+    return Number((await this.#someProperties(path, unitInterface, [name], patience))?.[name]);
+  }
+
   async unitState(path: string, patience: Patience): Promise<UnitState> {
     const isService = path.endsWith('_2eservice');
     const [[unit, job], service] = await Promise.all([

@@ -103,6 +103,7 @@ export class SystemdUnits {
     const protection = new UnitProtection({
       table,
       ties,
+      loadedUnits: (patience) => bus.loadedUnits(patience),
       reload: (patience) => bus.reload(patience),
       isFollowed: (name) => runs.has(name),
       onReleased: (name) => this.#forget(name),

@@ -86,7 +86,10 @@ export class UnitOperation {
     const name = this.#name;
     if (action === 'kill') return await this.#kill();
     if (action === 'stop' || action === 'release' || action === 'adopt') runs.forget(name);
-    await withPatience(leaseEnds.completed(name), patience);
+    await withPatience(
+      Promise.all([leaseEnds.completed(name), protection.untilLoadable(name)]),
+      patience,
+    );
     switch (action) {
       case 'start':
         return await table.during(name, () => this.#start());
@@ -211,7 +214,7 @@ export class UnitOperation {
     const { table, footprints, runs, ties } = this.#parts;
     const { instance, seeks, level } = this.#operation;
     const name = this.#name;
-    const footprint = await footprints.fresh(await table.read(name, this.#time.patience, 0));
+    const footprint = await footprints.fresh(await table.confirm(name, this.#time.patience));
     const { main } = footprint.family;
     if ((level ?? BY_HAND_LEVEL) < BY_HAND_LEVEL) ties.holds.end(name);
     if (await runs.isStoppedByHand(footprint.family, this.#time.patience)) {

@@ -1,6 +1,7 @@
 import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
+import { EarlyTies } from './early-ties.ts';
 import { type Patience, patienceOf } from './patience.ts';
 import { NoAnswer, withPatience } from './systemd-connection.ts';
 import { isDown } from './unit.ts';
@@ -14,6 +15,7 @@ export type UnitGates = ReadonlyMap<string, GateNumber | undefined>;
 export interface UnitProtectionOptions {
   readonly table: Pick<UnitTable, 'read' | 'setResources'>;
   readonly ties: UnitTies;
+  readonly loadedUnits: (patience: Patience) => Promise<ReadonlySet<string>>;
   /** Makes systemd read its files again. */
   readonly reload: (patience: Patience) => Promise<void>;
   /** Whether the cluster runs the unit here. */
@@ -33,6 +35,7 @@ const reloadMs = 180_000;
  */
 export class UnitProtection {
   readonly #options: UnitProtectionOptions;
+  readonly #early: EarlyTies;
   /** All units of the configuration; undefined until they are known. */
   #known: UnitGates | undefined;
   /** Units that this process has started, stopped or probed: their permits are right. */
@@ -55,6 +58,12 @@ export class UnitProtection {
 
   constructor(options: UnitProtectionOptions) {
     this.#options = options;
+    this.#early = new EarlyTies(options.ties, options.loadedUnits);
+  }
+
+  /** An operation waits for this before it asks systemd about its unit. */
+  untilLoadable(unit: string): Promise<void> | undefined {
+    return this.#early.untilLoadable(unit);
   }
 
   /**
@@ -65,6 +74,7 @@ export class UnitProtection {
     this.#known = units;
     this.#options.table.setResources(units.keys());
     this.invite(this.#options.ties.invited); // This ends the invitations of a former agent.
+    await this.#early.tie(units, () => this.#known === units);
     for (let isFirst = true; this.#known === units; isFirst = false) {
       const { refused, silence } = await this.#tryPrepare(units);
       for (const [unit, words] of refused) this.#report(unit, words);
@@ -258,7 +268,7 @@ export class UnitProtection {
     const { ties, isFollowed } = this.#options;
     const { name, members } = family;
     if (ties.isReleased(name)) return false;
-    const isNew = !ties.isTied(name, gate);
+    const isNew = !ties.isTied(name, gate) || this.#early.has(name);
     const isChanged = this.#tie(family, gate);
     const runs = members.some(({ unit }) => !isDown(unit)) && !ties.hasEndedWithLease(name);
     const isOwn = isFollowed(name) || !this.#ruled.has(name);
@@ -268,7 +278,8 @@ export class UnitProtection {
 
   #tie(family: Family, gate: GateNumber | undefined): boolean {
     const isChanged = this.#tieOthers(family.name, otherNames(family), gate);
-    return this.#options.ties.tie(family.name, gate) || isChanged;
+    const isUnread = this.#early.cameTooLate(family);
+    return this.#options.ties.tie(family.name, gate) || isChanged || isUnread;
   }
 
   /** A unit can be in several families, such as the service of two timers. */

@@ -13,7 +13,13 @@ import {
 export interface UnitTableOptions {
   readonly bus: Pick<
     SystemdBus,
-    'loadUnit' | 'unitState' | 'unitSettings' | 'wholesOf' | 'keepLoaded' | 'letUnload'
+    | 'loadUnit'
+    | 'unitState'
+    | 'changedAtUs'
+    | 'unitSettings'
+    | 'wholesOf'
+    | 'keepLoaded'
+    | 'letUnload'
   >;
   /** A family was read. `isAsked`: by a caller of `read`, and not because of a signal. */
   readonly onRead: (family: Family, isAsked: boolean) => void;
@@ -32,6 +38,8 @@ interface Row {
 const answerMs = 20_000;
 /** A family may never come to rest, as with a busy socket. */
 const readsMax = 3;
+/** A few properties change without a signal, such as whether the unit is enabled. */
+const trustedMs = 60_000;
 /** After a reload this many families are read together, and the others in turn. */
 const rereadsMax = 8;
 
@@ -91,7 +99,18 @@ export class UnitTable {
     return this.#read(name, patience, maxAgeMs, true);
   }
 
-  /** The same without waiting. `onRead` reports the family as soon as systemd has answered. */
+  /** The family as it is now. For a single unit at rest, one small question shows that its row still holds. */
+  async confirm(name: string, patience: Patience): Promise<Family> {
+    const [family, path] = [this.last(name), this.#paths.get(name)];
+    const isSimple =
+      family?.members.length === 1 && family.sockets.length === 0 && family.main.job === undefined;
+    const isKnown = isSimple && path !== undefined && this.#rows.get(path)?.answer !== undefined;
+    const isSame =
+      isKnown && family.main.changedAtUs === (await this.#options.bus.changedAtUs(path, patience));
+    return await this.read(name, patience, isSame ? trustedMs : 0);
+  }
+
+  /** The same as `read` without waiting. `onRead` reports the family as soon as systemd has answered. */
   track(name: string): void {
     if (this.#tracked.has(name) && this.#families.has(name)) return;
     this.#tracked.add(name);

@@ -76,6 +76,10 @@ export class UnitTies {
     return this.#present(unit) !== undefined;
   }
 
+  additionPath(unit: string): string {
+    return join(this.#directory(unit), dropInName);
+  }
+
   /** Whether the addition is as it should be. */
   isTied(unit: string, gate: GateNumber | undefined): boolean {
     return this.#present(unit) === this.#text(unit, gate);
@@ -118,7 +122,7 @@ export class UnitTies {
 
   /** Takes the addition back. */
   untie(unit: string): void {
-    rmSync(join(this.#directory(unit), dropInName), { force: true });
+    rmSync(this.additionPath(unit), { force: true });
     this.revoke(unit);
     removeIfEmpty(this.#directory(unit));
     // Until its next reload systemd still reads the file.
@@ -299,11 +303,11 @@ export class UnitTies {
     if (gate === undefined || !this.#obeysPermit(unit) || !hasCommandPermit(permit))
       allowCommands(permit);
     mkdirSync(this.#directory(unit), { recursive: true });
-    writeFileSync(join(this.#directory(unit), dropInName), text);
+    writeFileSync(this.additionPath(unit), text);
   }
 
   #present(unit: string): string | undefined {
-    return textIn(join(this.#directory(unit), dropInName));
+    return textIn(this.additionPath(unit));
   }
 
   #directory(unit: string): string {

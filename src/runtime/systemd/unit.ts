@@ -15,6 +15,10 @@ export interface UnitState {
   readonly result: string;
   readonly exitStatus: number;
   readonly needsReload: boolean;
+  /** The paths of the drop-ins that systemd has read. */
+  readonly dropIns: readonly string[];
+  /** When its state last changed, in µs of CLOCK_MONOTONIC. */
+  readonly changedAtUs: number;
   /** `enabled`, `disabled`, `static`…: what systemd would do with it at boot. */
   readonly fileState: string;
   /** The id of its newest run, which its lines in the journal have; empty where there was none. */
@@ -81,6 +85,8 @@ export function stateIn(all: Properties, job: string | undefined, wasStopped = f
     result: text('Result'),
     exitStatus: Number(all.ExecMainStatus ?? 0),
     needsReload: all.NeedDaemonReload === true,
+    dropIns: names('DropInPaths'),
+    changedAtUs: Number(all.StateChangeTimestampMonotonic ?? 0),
     fileState: text('UnitFileState'),
     invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),
     activeSinceMs: Number(all.ActiveEnterTimestampMonotonic ?? 0) / 1000,

@@ -43,6 +43,7 @@ beforeEach(() => {
       reloads += 1;
       return reload(given);
     },
+    loadedUnits: async () => new Set(running),
     onReleased: () => {},
     ties: new UnitTies({
       gate: { pathWhileOpen: () => join(directory, 'gate') },
@@ -204,4 +205,12 @@ test('a unit that was already running belongs to the host until the cluster acts
   expect(units.map((unit) => protection.isForeign(unit))).toEqual([true, false]);
   await start('own.service');
   expect(protection.isForeign('own.service')).toBe(false);
+});
+
+test('a unit that was started just before its early addition is reloaded, and may still be restarted', async () => {
+  await protection.prepare(new Map());
+  reloads = 0;
+  answer = () => running.add('a.service');
+  await protection.prepare(new Map([...'abcd'].map((name) => [`${name}.service`, 1])));
+  expect([reloads, mayStart('a.service'), mayStart('b.service')]).toEqual([1, true, false]);
 });
