@@ -29,6 +29,7 @@ export const aloneInSoak: readonly string[] = [
   'test/machines/hiccups-cheap.test.ts',
   'test/machines/hiccups-postgresql.test.ts',
   'test/machines/hiccups-redis.test.ts',
+  'test/machines/many-services.test.ts',
   'test/machines/pair-life.test.ts',
   'test/machines/pair-returns.test.ts',
   'test/machines/patch.test.ts',

@@ -8,7 +8,7 @@ const root: string = join(import.meta.dirname, '..');
  * `.cache/test/unit.json` has the time of each file.
  */
 export const slowUnitPatterns: readonly string[] = [
-  'test/sim/scenarios/{databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,screens,self-stop}.test.ts',
+  'test/sim/scenarios/{databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,overload,screens,self-stop}.test.ts',
   'test/build/hung-tests.test.ts',
   'test/build/soak-choice.test.ts',
   'test/cli/apply-add.test.ts',

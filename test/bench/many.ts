@@ -1,11 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { currentPackage } from '../kernels/current-package.ts';
 import { Lab } from '../lab/lab.ts';
 import { LabError, LabUsageError } from '../lab/lab-error.ts';
-import { formCluster } from '../machines/machine-cluster.ts';
 import { startClient } from './many/client.ts';
-import { clusterManager } from './many/cluster.ts';
+import { clusterManager, installCluster } from './many/cluster.ts';
 import { type Figure, growthTarget, type SetUp, setUps, targetOf, units } from './many/figures.ts';
 import { floorManager } from './many/floor.ts';
 import { installServices, SERVICES_MAX, servicesOf } from './many/services.ts';
@@ -80,19 +78,6 @@ async function measureAll(lab: Lab, series: Series, options: BenchOptions): Prom
       await measure({ trials, setUp, count }, series, options);
     }
   }
-}
-
-async function installCluster(lab: Lab): Promise<void> {
-  const deb = await currentPackage();
-  await Promise.all(
-    lab.hosts.map(async (host) => {
-      await host.copyIn(deb, '/srv/holdfast.deb');
-      // One sync for all files, so that none is written during a trial.
-      const script = 'dpkg --force-unsafe-io --install /srv/holdfast.deb && sync -f /usr';
-      await host.execOrThrow(['setsid', '--wait', 'sh', '-c', script]);
-    }),
-  );
-  await formCluster(lab);
 }
 
 async function measure(

@@ -19,3 +19,11 @@ it.each([
   const end = await runProgram(['sh', '-c', line], { timeoutMs, isPatient: true });
   expect(end.kind).toBe('timed-out');
 });
+
+it('a program that has ended while this process was stalled is not late', async () => {
+  const end = runProgram(['echo', 'done'], { timeoutMs: 100 });
+  await new Promise((resolve) =>
+    setImmediate(() => resolve(Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000))),
+  );
+  expect((await end).kind).not.toBe('timed-out');
+});

@@ -1,9 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../src/api/requests.ts';
+import { currentPackage } from '../../kernels/current-package.ts';
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { LabError } from '../../lab/lab-error.ts';
-import { holdfast, until } from '../../machines/machine-cluster.ts';
+import { formCluster, holdfast, until } from '../../machines/machine-cluster.ts';
 import { askAgent } from './agent-socket.ts';
 import { watchEvents } from './event-watch.ts';
 import type { Manager } from './manager.ts';
@@ -85,4 +86,17 @@ function configOf(services: readonly Service[], hasHealth: boolean): string {
   const groups = services.map(({ name }) => `  ${name}-site: { members: [${name}-ip, ${name}] }`);
   const body = services.length > 0 ? ['resources:', ...resources, 'groups:', ...groups] : [];
   return ['cluster: machines', ...body, ''].join('\n');
+}
+
+export async function installCluster(lab: Lab): Promise<void> {
+  const deb = await currentPackage();
+  await Promise.all(
+    lab.hosts.map(async (host) => {
+      await host.copyIn(deb, '/srv/holdfast.deb');
+      // One sync for all files, so that none is written during a trial.
+      const script = 'dpkg --force-unsafe-io --install /srv/holdfast.deb && sync -f /usr';
+      await host.execOrThrow(['setsid', '--wait', 'sh', '-c', script]);
+    }),
+  );
+  await formCluster(lab);
 }

@@ -16,3 +16,17 @@ test('what a check complains of that was made out of turn ends with the next one
   if (next === undefined) throw new Error('no check is due');
   expect(checks.complain(next, undefined)).toBeUndefined();
 });
+
+test('the monitors of instances that start together are spread, and none is late', () => {
+  const firsts = Array.from({ length: 110 }, (_, place) => {
+    const checks = new RecurringChecks(place);
+    checks.follow([monitor], true, undefined, instant(1234));
+    const first = checks.deadline();
+    expect(first - 1234).toBeLessThanOrEqual(monitor.intervalMs);
+    checks.begun(monitor, instant(first + 3));
+    expect(checks.deadline()).toBe(first + monitor.intervalMs);
+    return first;
+  });
+  const together = [...Map.groupBy(firsts, (at) => at).values()].map(({ length }) => length);
+  expect(Math.max(...together)).toBe(10);
+});

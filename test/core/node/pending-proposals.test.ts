@@ -27,6 +27,16 @@ describe('what a node wants in the log', () => {
     expect(proposals.deadline(context)).toBeUndefined();
   });
 
+  it('is not repeated while the leader works off what was sent before it', () => {
+    const proposals = new PendingProposals();
+    proposals.add('first', command, () => true, now);
+    proposals.add('second', command, () => false, now);
+    proposals.due(now);
+    proposals.settle(new ClusterState(), addMs(now, 900));
+    expect(proposals.due(addMs(now, 1800))).toEqual([]);
+    expect(proposals.due(addMs(now, 1900))).toEqual([command]);
+  });
+
   it('is said again immediately to a new leader', () => {
     const proposals = new PendingProposals();
     proposals.add('leave', command, () => false, now);

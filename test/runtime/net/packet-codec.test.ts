@@ -39,6 +39,7 @@ const statements: fc.Arbitrary<StatedProgress> = fc.record({
   behind: fc.constantFrom(undefined, ...behindCauses),
   waitingMs: fc.option(uint32, { nil: undefined }),
   asksForWay: fc.constantFrom(undefined, true as const),
+  isBusy: fc.constantFrom(undefined, true as const),
 });
 
 /** With the marks of a witness, of a node without a vote, of late reports and of a slow heartbeat, or without. */
@@ -156,6 +157,7 @@ describe('packet codec', () => {
       behind: 'log',
       waitingMs: ms,
       asksForWay: true,
+      isBusy: true,
     } as const;
     const marks = { reportsLate: true, learner: true, pauseMs: 8000, skipped: 3 } as const;
     const packet = { ...heartbeat, ...marks, progress, hears: all.slice(0, 500) };
