@@ -7,7 +7,7 @@ const GROWTH_BYTES = 16 * 2 ** 20;
 const HEAP_MAX_BYTES = 256 * 2 ** 20;
 
 /**
- * Gives back the memory that a large change has needed. V8 does that only for a process that allocates next to nothing, and an agent
+ * Gives back the memory that a large change has needed. V8 does that only for a process that makes hardly any garbage, and an agent
  * with many services never gets that quiet.
  */
 export class CalmCollector {

@@ -48,6 +48,7 @@ beforeEach(() => {
     self: alpha,
     resources: resources as unknown as Resources,
     config: () => config,
+    takeQueue: () => () => {},
     facts: () => world.state.facts(),
   });
 });

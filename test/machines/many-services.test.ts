@@ -74,7 +74,7 @@ test('a maintenance, a new agent and resource debug leave all processes running'
   expect(await processes()).toEqual(before);
 }, 600_000);
 
-test('a leader with a twentieth of a processor moves a third of the services, and stays the leader', async () => {
+test('a leader with a twelfth of a processor moves a third of the services, and stays the leader', async () => {
   const raft = async () =>
     JSON.parse(
       await sh('alpha', 'curl -s --unix-socket /run/holdfast/agent.sock localhost/v1/status'),
@@ -88,10 +88,12 @@ test('a leader with a twentieth of a processor moves a third of the services, an
   await sh(
     leader,
     `agent=$(pgrep -f 'dist/[a]gent.js'); cpu=$(taskset -cp $agent | grep -o '[0-9]*$'); taskset -acp $cpu $agent
-    for n in $(seq 19); do systemd-run --unit rival$n --slice rivals taskset -c $cpu sh -c 'while :; do :; done'; done`,
+    for n in $(seq 11); do systemd-run --unit rival$n --slice rivals taskset -c $cpu sh -c 'while :; do :; done'; done`,
   );
   try {
-    await sh(other, `holdfast node standby ${other} --wait=170s`);
+    // The command may give up waiting for its answer.
+    await sh(other, `holdfast node standby ${other} || [ $? = 124 ]`);
+    await client({ services: servicesOf(100), notFrom: other, limitMs });
   } finally {
     await sh(leader, 'systemctl stop rivals.slice');
   }

@@ -551,7 +551,7 @@ export class Host {
     const kernel = this.#world.world.kernel(this.index);
     const things = kernel
       .reached(gate, controlGroups)
-      .flatMap((it) => (isPause && it.isPaused ? [] : it.instance));
+      .flatMap((it) => (isPause && it.isPaused && !it.isKilled ? [] : it.instance));
     const held = addresses.filter((address) => kernel.holds(address, this.#world.queue.now));
     return [...things, ...held];
   }

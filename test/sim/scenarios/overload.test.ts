@@ -39,7 +39,7 @@ test('a leader that never gets a processor is replaced in the end', () => {
   expect(cluster.leader()).not.toBe(leader);
 });
 
-test('a busy leader that loses its power is replaced as soon as any other', () => {
+test('a busy leader that loses its power is replaced within a second', () => {
   const { cluster, leader } = watched();
   leader.starveAgent(5000);
   cluster.run(3000);
