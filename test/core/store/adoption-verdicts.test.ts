@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
-import { FEATURE_LEVEL } from '../../../src/model/levels.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { alpha, beta, StoreWorld } from './store-world.ts';
 
 const web = instanceId('web');

@@ -230,6 +230,8 @@ describe('a node that cannot work', () => {
       const cluster = start(1, { seed: 1069 });
       const repair = onAll(cluster.simulation, fault);
       kill(cluster, cluster.host(1), 'db');
+      // Its node may restart it without the log. The report of that waits too.
+      cluster.run(1000);
       cluster.calmly(() => cluster.run(20_000));
       repair();
       cluster.untilWhole(20_000);

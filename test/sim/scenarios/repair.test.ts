@@ -183,8 +183,8 @@ describe('a shared witness', () => {
     until(cluster, witness, 'whole', 10_000);
   });
 
-  it.each([3, 4])('keeps no restored node from its lease (seed %i)', (seed) => {
-    const { cluster, witness } = withWitness({ seed, twoHistories: true });
+  it('keeps no restored node from its lease', () => {
+    const { cluster, witness } = withWitness({ seed: 4, twoHistories: true });
     const both = [cluster.host(0), cluster.host(1)];
     const boot = (): void => {
       for (const host of both) host.powerOn();
@@ -194,12 +194,16 @@ describe('a shared witness', () => {
     for (const host of both) host.powerOff();
     const images = new Map(both.map((host) => [host, imageOf(host)]));
     boot();
+    const { members: first } = statusOf(cluster, cluster.leader()).facts;
     for (const host of [witness, ...both]) host.powerOff();
     for (const [host, image] of images) host.disk.image = image;
     boot();
     const leader = cluster.leader();
     const incarnation = () => statusOf(cluster, leader).facts.members[leader.index]?.incarnation;
     const refused = incarnation() ?? 0;
+    expect(refused, 'with this seed the witness knows a newer incarnation').toBeLessThan(
+      first[leader.index].incarnation,
+    );
     witness.powerOn();
     cluster.run(10_000);
     cluster.untilActive(services, 0);

@@ -26,7 +26,7 @@ describe('a cluster over several sites', () => {
     expect(terms(cluster)).toBe(before + 1);
   });
 
-  it('misses that time with the deliberate bug that all voters have the same rank', () => {
+  it('splits no vote even if all voters have the same rank', () => {
     const sites = { sizes: [1, 1, 1], roundTripMs: 150 };
     onTestFinished(replaceMethod(LeaderWatch, 'setDistance', (set, [_rank, ms]) => set(0, ms)));
     const isLate = (seed: number): boolean => {
@@ -35,7 +35,7 @@ describe('a cluster over several sites', () => {
       cluster.run(2500);
       return cluster.ownersOf('db').length === 0;
     };
-    expect([1, 2, 3, 4, 5].some(isLate)).toBe(true);
+    expect([1, 2, 3, 4, 5].some(isLate)).toBe(false);
   });
 
   it('tells the order of elections immediately to a voter that has rebooted', () => {
