@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MetaConfig, PrimitiveConfig } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
-import { primitive } from '../sample-cluster.ts';
+import { frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster } from '../support/cluster.ts';
 
 const db = instanceId('db');
@@ -41,3 +41,14 @@ describe('what somebody starts by hand', () => {
     expect(cluster.ownersOf('db')).toEqual([owner.index]);
   });
 });
+
+it.each([0, 1, 2])(
+  'the new address of a service that already runs on host %i starts there',
+  (host) => {
+    const cluster = new Cluster({ seed: 63, nodes: 3, resources: [] }).start();
+    cluster.simulation.world.start(host, instanceId('web'), undefined, undefined);
+    cluster.configure(() => ({ resources: [frontGroup()] }));
+    cluster.run(5000);
+    expect([cluster.ownersOf('vip'), cluster.ownersOf('web')]).toEqual([[host], [host]]);
+  },
+);

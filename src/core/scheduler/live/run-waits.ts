@@ -6,6 +6,7 @@
 import { isExclusive, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { mayRunTwice } from '../../../model/lease/outlasting.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { influencesOf, reachedFrom } from '../../../model/runs/neighbours.ts';
 import { awaitsProof, concernedBy, type RunFacts, rivalsOf } from '../../../model/runs/rivals.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
 import { localAt } from '../facts.ts';
@@ -52,7 +53,9 @@ class RunWaits {
       for (const draft of this.#book.ofInstance[instance.index] ?? []) {
         if (draft.inFlight || draft.action === 'probe') continue;
         for (const rival of rivalsOf(draft, this.#facts)) this.#waitForRival(draft, rival);
-        if (draft.action === 'start') this.#waitForFirstProbes(instance, draft);
+        if (draft.action !== 'start') continue;
+        this.#waitForFirstProbes(instance, draft);
+        this.#waitForNewDependents(draft);
       }
     }
     for (const run of this.#runs) if (run.former ?? run.successors) this.#orderEnd(run);
@@ -100,6 +103,26 @@ class RunWaits {
       if (config.nodes[node]?.role === 'witness' || !isUnknown(this.#nodeOf({ node }))) continue;
       if (mayRunTwice(config, resource, facts.level)) return;
       this.#hold(start, { rule: 'waits-for-behind-node', resource, node, cause: behind.cause });
+    }
+  }
+
+  /** A new service may be running already. If its address were placed before that is known, it would draw the service away from its data. */
+  #waitForNewDependents(start: Draft): void {
+    const { newcomers, config } = this.#situation;
+    if (newcomers.size === 0 || start.takeover || !isExclusive(start.instance)) return;
+    const [, ...dependents] = reachedFrom(
+      [primitiveOf(start.instance)],
+      influencesOf(config).dependents,
+    );
+    for (const probe of dependents
+      .filter((id) => newcomers.has(id))
+      .flatMap((id) => this.#draftsOf(id))) {
+      if (probe.action !== 'probe' || this.#nodeOf(probe).behind !== undefined) continue;
+      const isFree =
+        (probe.blockedBy ??
+          this.#waits.blocked.get(probe) ??
+          this.#waits.before.get(probe)?.[0]) === undefined;
+      if (isFree) this.#waits.wait(start, probe);
     }
   }
 
