@@ -9,7 +9,7 @@ import type { ClusterConfig } from '../model/config.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
 import { prefixOf } from '../model/kinds/parameters.ts';
-import type { Operation, OperationResult } from '../model/operation.ts';
+import { harmlessActions, type Operation, type OperationResult } from '../model/operation.ts';
 import { cloneMeta, cloneShapeOf, nameForAgent } from '../model/resources/clone-shape.ts';
 import { monitorsOf } from '../model/resources/monitors.ts';
 import { primitiveById } from '../model/resources/resources.ts';
@@ -42,9 +42,6 @@ const CHECK_TIMEOUT_MS = 10_000;
 const DEBUG_TIMEOUT_MS = 25_000;
 /** An operation by hand waits this long for a running monitor, and looks this often. */
 const [QUEUE_MS, QUEUE_LOOK_MS] = [4000, 50] as const;
-
-/** Actions that an operator may run at any time, because they change nothing. Only the cluster runs the others. */
-const harmless: readonly string[] = ['monitor', 'validate-all', 'meta-data'];
 
 /** Answers what people ask about the agents of this node; nothing of it goes through the log. */
 export class AgentQuestions {
@@ -142,13 +139,18 @@ export class AgentQuestions {
       (item) => primitiveOf(item.instance) === resource && item.node === self,
     );
     const instance = here?.instance ?? instanceId(resource);
-    if (!harmless.includes(action)) {
+    if (!harmlessActions.includes(action)) {
       const last = resources.lastOf(instance, action);
       if (last !== undefined) return debugAnswer(last, true, undefined);
+      const owner = facts().instances.find(
+        (it) => it.instance === instance && it.node !== self && it.role !== 'stopped',
+      );
       return apiError(
         'unsafe',
-        `${action} of ${resource} has not run on this node, and only the cluster may run it`,
-        `holdfast resource restart ${resource}`,
+        `${action} of ${resource} has not run on this node since its agent started, and only the cluster may run it`,
+        owner
+          ? `on ${owner.node}: holdfast resource debug ${resource} ${action}`
+          : `holdfast resource restart ${resource}`,
       );
     }
     const isBusy = facts().orders.some((item) => item.instance === instance && item.node === self);

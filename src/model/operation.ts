@@ -100,3 +100,6 @@ export interface OperationResult {
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;
 }
+
+/** Actions that an operator may run at any time, because they change nothing. Only the cluster runs the others. */
+export const harmlessActions: readonly string[] = ['monitor', 'validate-all', 'meta-data'];

@@ -62,6 +62,23 @@ describe('--wait of a change', () => {
     expect([exitCode, error]).toEqual([113, expect.stringContaining('logs --resource=web')]);
   });
 
+  test('ignores what was broken before a maintenance, and is tried again at its end', async () => {
+    breaks('web', 'start');
+    expect((await run('resource restart web')).exitCode).toBe(113);
+    await served.run('maintenance', 'on');
+    expect(await run('maintenance off')).toMatchObject({ exitCode: 0 });
+  });
+
+  test('does not trust a start that follows a failed one before it has lasted a second', async () => {
+    breaks('db', 'start', [served.cluster.ownerOf('db').index]);
+    expect((await run('resource set db with.command=other')).error).toBe('');
+    const { facts, wallMs } = served.cluster.status(0);
+    const db = facts.instances.find(
+      ({ instance, role }) => instance === 'db' && role === 'started',
+    );
+    expect(wallMs - db.sinceMs).toBeGreaterThanOrEqual(1000);
+  });
+
   test('succeeds if another node can run it, and fails if no node is left', async () => {
     const others = ['alpha', 'bravo', 'charlie'];
     const { index } = served.cluster.ownerOf('db');

@@ -1,4 +1,5 @@
 import type { Values } from '../../model/arguments/argument.ts';
+import { harmlessActions } from '../../model/operation.ts';
 
 export const resourceRequests = {
   move: {
@@ -68,7 +69,10 @@ export const resourceRequests = {
       action: { type: 'operation' },
       trace: { type: 'flag', default: false, means: 'needs `admin` if the resource uses secrets' },
     },
-    text: ({ action, resource }: Values): string => `run ${action} of ${resource} by hand`,
+    text: ({ action, resource }: Values): string =>
+      harmlessActions.includes(String(action))
+        ? `run ${action} of ${resource} by hand`
+        : `show the last ${action} of ${resource}`,
     answer: 'debug',
     means: 'the `environment` of the agent, its `result`, and its `steps`',
   },

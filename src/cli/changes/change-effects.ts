@@ -6,7 +6,7 @@ import { primitiveOf } from '../../model/ids.ts';
 import type { PlannedAction } from '../../model/plan.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { isWarm, serversOf } from '../../model/resources/warm-standby.ts';
-import type { Failure } from '../../model/status.ts';
+import { type Failure, works } from '../../model/status.ts';
 import { partsOf, resourceViews } from '../../screen/resource-view.ts';
 import { missingResources } from '../resources/missing-resources.ts';
 
@@ -24,6 +24,9 @@ export type Shortfall =
   | { readonly kind: 'blocked'; readonly resource: string; readonly failure: Failure }
   | { readonly kind: 'not-promoted'; readonly resource: string; readonly text: string };
 
+/** systemd calls a simple unit started before its program has run. So after a failure, a start counts only when it has lasted this long. */
+const PROVEN_MS = 1000;
+
 /**
  * Separates the effects of a change from trouble that the cluster had before. A change concerns the resources that it
  * names, creates or changes, those that were in order before it, and those that are tried on a node because of it.
@@ -38,6 +41,8 @@ export class ChangeEffects {
   readonly #oldFailures: ReadonlySet<string>;
   /** The places, as `placeOf` gives them: where a resource had failed before and did not run, as long as that counts. */
   readonly #brokenPlaces: ReadonlySet<string>;
+  /** Primitives that were down before, although nothing kept them from running but a fault or a lack of nodes. */
+  readonly #missing: ReadonlySet<string>;
 
   /** `mustRun`: the resource that the command is to start. */
   constructor(before: StatusReport, now: StatusReport, mustRun?: string) {
@@ -54,17 +59,23 @@ export class ChangeEffects {
         this.#oldFailures.has(failureKey(item)) && !this.#changed.has(primitiveOf(item.instance)),
     );
     // A resource that has recovered and was then stopped, as on standby, is not broken.
-    const missing = missingResources(before);
+    const idle = brokenInMaintenance(before).filter((id) => !this.#changed.has(id));
+    const missing = missingResources(before).union(new Set(idle));
+    this.#missing = missing;
     const pending = new Set(before.actions.map(placeOf));
     const lasting = old.filter(
       (item) => missing.has(primitiveOf(item.instance)) || pending.has(placeOf(item)),
     );
-    this.#brokenPlaces = new Set(lasting.map(placeOf).filter((place) => !healthy.has(place)));
+    const retried = idle.flatMap((id) => now.facts.members.map(({ node }) => `${id}@${node}`));
+    this.#brokenPlaces = new Set(
+      [...lasting.map(placeOf), ...retried].filter((place) => !healthy.has(place)),
+    );
   }
 
   /** Whether nothing is pending, except further attempts to repair what was broken before. */
   get isSettled(): boolean {
     const { settled, actions, updates = [] } = this.#now;
+    if (this.#hasUnprovenStart) return false;
     if (settled) return true;
     if (updates.some(({ isActive }) => isActive)) return false;
     const others = new Set<string>();
@@ -79,6 +90,14 @@ export class ChangeEffects {
     const isAtRest = ({ id, blockedBy }: PlannedAction): boolean =>
       others.has(id) || (blockedBy !== undefined && blockedBy.rule !== 'backs-off');
     return others.size > 0 && actions.every(isAtRest);
+  }
+
+  get #hasUnprovenStart(): boolean {
+    const { facts, wallMs } = this.#now;
+    const failed = new Set(this.failures.map(({ instance }) => instance));
+    return facts.instances.some(
+      (it) => failed.has(it.instance) && works(it) && Math.abs(wallMs - it.sinceMs) < PROVEN_MS,
+    );
   }
 
   /** Failures since the change that are not repetitions of earlier ones, oldest first. */
@@ -104,7 +123,7 @@ export class ChangeEffects {
   }
 
   #notRunning(): readonly Shortfall[] {
-    const [was, is] = [missingResources(this.#before), missingResources(this.#now)];
+    const [was, is] = [this.#missing, missingResources(this.#now)];
     const { failures } = this;
     const working = new Set<string>(
       healthyInstances(this.#now).map(({ instance }) => primitiveOf(instance)),
@@ -162,6 +181,20 @@ function placeOf({ instance, node }: Place): string {
 
 function failureKey(failure: Failure | undefined): string {
   return failure === undefined ? '' : `${placeOf(failure)} ${failure.action} ${failure.atMs}`;
+}
+
+/** The primitives that are down in a group with a failed member, while the cluster makes no further attempt. */
+function brokenInMaintenance(status: StatusReport): readonly string[] {
+  const failed = new Set<string>(
+    status.facts.failures.map(({ instance }) => primitiveOf(instance)),
+  );
+  if (failed.size === 0) return [];
+  const down = new Set(
+    resourceViews(status).flatMap((it) => (it.managed || it.state === 'running' ? [] : it.name)),
+  );
+  return status.resources
+    .map((resource) => namesOf(resource).filter((id) => down.has(id)))
+    .flatMap((ids) => (ids.some((id) => failed.has(id)) ? ids : []));
 }
 
 function healthyInstances({ facts }: StatusReport): readonly Place[] {

@@ -56,6 +56,16 @@ export default class Events extends ClusterCommand {
     const unreported = answer.unreported && wanted(answer.unreported);
     const shown = this.jsonEnabled() ? events : inOrderOfTime(knownEvents({ events, unreported }));
     this.#show(shown, follow);
+    const [oldest] = answer.events;
+    if (
+      since !== undefined &&
+      oldest !== undefined &&
+      oldest.number > after + 1 &&
+      oldest.atMs > since
+    )
+      this.doubt([
+        `the cluster no longer has its events from before ${new Date(oldest.atMs).toISOString()}; see holdfast logs`,
+      ]);
     if (follow) {
       const from = answer.events.at(-1)?.number ?? after;
       await followEvents(this.client, from, (news) => this.#show(wanted(news), true));

@@ -70,6 +70,11 @@ async function troubleOf(
       return await agentTrouble(what, places ?? agentPlaces);
     case 'unit': {
       const trouble = await unitTrouble(what, places?.unitDirectories ?? unitPath, listings);
+      if (trouble?.lacksProgram && packageOf(what) === undefined)
+        return {
+          text: trouble.text,
+          fix: `install that program, or correct ExecStart= in ${what}`,
+        };
       return (
         trouble && {
           text: trouble.text,

@@ -23,6 +23,8 @@ export const unitPath: readonly string[] = [
 export interface UnitTrouble {
   readonly text: string;
   readonly isMasked: boolean;
+  /** The unit exists, and its program does not. */
+  readonly lacksProgram?: true;
 }
 
 /**
@@ -47,7 +49,9 @@ export async function unitTrouble(
       return { text: `the unit ${unit} is masked`, isMasked: true };
     }
     const trouble = await startTrouble(path, paths);
-    return trouble === undefined ? undefined : { text: `${trouble} (${unit})`, isMasked: false };
+    return trouble === undefined
+      ? undefined
+      : { text: `${trouble} (${unit})`, isMasked: false, lacksProgram: true };
   }
   return { text: `there is no unit ${unit}`, isMasked: false };
 }

@@ -62,6 +62,7 @@ export class OwnStatement implements NodePart {
   #lateAt: Instant | undefined;
   /** What the last answer said, without the times. */
   #said: string | undefined;
+  /** The cause that the journal has named last. */
   #behind: BehindCause | undefined;
   #isDiskInDoubt = false;
   #testimony: Testimony | undefined;
@@ -191,11 +192,9 @@ export class OwnStatement implements NodePart {
 
   #cause(context: NodeContext): BehindCause | undefined {
     const cause = this.disk.cause ?? this.feed.cause(context);
-    if (cause === this.#behind) return cause;
     // Without a leader all nodes wait, and the journal says that already.
-    if ((cause ?? this.#behind) !== 'no-leader') {
-      context.emit({ kind: 'note', note: { kind: 'behind', cause } });
-    }
+    if (cause === this.#behind || cause === 'no-leader') return cause;
+    context.emit({ kind: 'note', note: { kind: 'behind', cause } });
     this.#behind = cause;
     return cause;
   }

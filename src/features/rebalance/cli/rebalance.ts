@@ -5,6 +5,7 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { dryRunFlag, waitFlag } from '../../../cli/flags.ts';
 import { checkDataOf } from '../../../cli/nodes/check-data.ts';
 import { askResource } from '../../../cli/resources/ask-resource.ts';
+import { missingResources } from '../../../cli/resources/missing-resources.ts';
 import { goneSince } from '../../../cli/upgrade/upgrade-plan.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { RebalanceMove } from '../../../forecast/rebalance.ts';
@@ -25,7 +26,7 @@ interface Rebalanced {
 export default class Rebalance extends ClusterCommand {
   static override summary = 'Spread the resources over the nodes, one move after the other.';
   static override description =
-    'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay. It stops if a node or a resource fails meanwhile.';
+    'Each move is a short outage, as with `resource move`. Resources with a `stickiness` of their own stay. It stops if a node or a running resource fails meanwhile.';
   static override examples: string[] = ['rebalance --dry-run', 'rebalance'];
   static override flags: FlagInput<{ wait: number | undefined; 'dry-run': boolean }> = {
     wait: { ...waitFlag(), description: 'timeout for each move; without this flag 10min' },
@@ -71,7 +72,10 @@ export default class Rebalance extends ClusterCommand {
 /** The moves were computed for the cluster as it was, and a failure may have made them harmful. */
 function refuseChanged(begun: StatusReport, now: StatusReport, resource: string): void {
   const known = new Set(begun.facts.failures.map(({ atMs }) => atMs));
-  const failure = now.facts.failures.find(({ atMs }) => !known.has(atMs));
+  const broken = missingResources(begun);
+  const failure = now.facts.failures.find(
+    ({ atMs, instance }) => !known.has(atMs) && !broken.has(primitiveOf(instance)),
+  );
   const change =
     goneSince(begun, now) ??
     (failure && `${primitiveOf(failure.instance)} failed on ${failure.node}`);
