@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { ChangeEffects } from '../../src/cli/changes/change-effects.ts';
 import type { CoordinationState } from '../../src/features/coordination/model/coordination-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { Operation } from '../../src/model/operation.ts';
@@ -71,12 +72,15 @@ describe('--wait of a change', () => {
 
   test('does not trust a start that follows a failed one before it has lasted a second', async () => {
     breaks('db', 'start', [served.cluster.ownerOf('db').index]);
+    const before = served.cluster.status(0);
     expect((await run('resource set db with.command=other')).error).toBe('');
-    const { facts, wallMs } = served.cluster.status(0);
-    const db = facts.instances.find(
-      ({ instance, role }) => instance === 'db' && role === 'started',
+    const now = served.cluster.status(0);
+    const { sinceMs } = now.facts.instances.find(
+      (it) => it.instance === 'db' && it.role === 'started',
     );
-    expect(wallMs - db.sinceMs).toBeGreaterThanOrEqual(1000);
+    const isSettledAfter = (ms) =>
+      new ChangeEffects(before, { ...now, wallMs: sinceMs + ms }).isSettled;
+    expect([200, 1200].map(isSettledAfter)).toEqual([false, true]);
   });
 
   test('succeeds if another node can run it, and fails if no node is left', async () => {

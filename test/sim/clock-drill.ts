@@ -41,7 +41,7 @@ export class ClockDrill {
     }
     simulation.runFor(SETTLE_MS);
     this.#make('before');
-    const leader = leaderOf(simulation);
+    const leader = this.#leader();
     const hosts = simulation.hosts.filter((host) => which !== 'leader' || host === leader);
     const repair = setAhead(hosts, 5 * YEAR_MS);
     this.#check('while the clock is ahead');
@@ -115,19 +115,27 @@ export class ClockDrill {
       this.#fail(`${when}, the state has events of the future`);
   }
 
+  /** An agent shows no status in the middle of a turn. */
+  #leader(): ReturnType<typeof leaderOf> {
+    const simulation = this.#simulation;
+    if (leaderOf(simulation) === undefined)
+      simulation.waitFor(20, () => leaderOf(simulation) !== undefined, 1);
+    return leaderOf(simulation);
+  }
+
   #state(): ClusterState | undefined {
-    return leaderOf(this.#simulation)?.agent?.state;
+    return this.#leader()?.agent?.state;
   }
 
   #wallMs(): number {
-    const answer = leaderOf(this.#simulation)?.agent?.peek({ kind: 'status' });
+    const answer = this.#leader()?.agent?.peek({ kind: 'status' });
     return answer?.kind === 'status' ? answer.status.wallMs : 0;
   }
 
   #ask(request: ApiRequest): void {
     const simulation = this.#simulation;
     let answer: ApiResponse | undefined;
-    simulation.request(leaderOf(simulation)?.index ?? 0, request, (response) => {
+    simulation.request(this.#leader()?.index ?? 0, request, (response) => {
       answer = response;
     });
     simulation.waitFor(5000, () => answer !== undefined, 10);

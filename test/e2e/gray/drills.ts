@@ -7,6 +7,7 @@ import { mountLoopDisk } from '../../lab/loop-disk.ts';
 import { gapAfter } from '../../lab/observation.ts';
 import type { ObserverHandle } from '../../lab/observer-handle.ts';
 import { projectRoot } from '../../lab/project.ts';
+import { runningProcesses } from '../../lab/running-processes.ts';
 import { floatingIp, TestCluster, webConfig } from '../cluster.ts';
 import { faultyUnit } from '../faulty-unit.ts';
 import { type GrayFault, type Repair, stateDirectory } from './faults.ts';
@@ -68,7 +69,8 @@ export class GrayDrills {
       await observer.mark('failure');
       await killServer(host);
       await observer.waitForAnswer({ timeoutMs: patienceMs });
-      const running = await Promise.all(cluster.hosts.map(serverPids));
+      // beta may have restarted its server just before the end of its lease froze it.
+      const running = cluster.hosts.map((host) => runningProcesses(host, /^nginx: /));
       if (running.filter(({ length }) => length > 0).length > 1) throw new Error('two web servers');
       return await downtime(observer);
     });
