@@ -73,7 +73,7 @@ async function troubleOf(
       if (trouble?.lacksProgram && packageOf(what) === undefined)
         return {
           text: trouble.text,
-          fix: `install that program, or correct ExecStart= in ${what}`,
+          fix: `correct that path in ${what}, or install the program`,
         };
       return (
         trouble && {

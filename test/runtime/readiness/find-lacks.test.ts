@@ -77,7 +77,7 @@ test.each<readonly [Need['kind'], string, RegExp | undefined]>([
   [
     'unit',
     'left.service',
-    /^the program .usr.sbin.no-such does not exist .left.service.: install left/,
+    /^the program .usr.sbin.no-such does not exist .left.service.: correct that path in left/,
   ],
   ['agent', 'ocf:heartbeat:pgsql', /^there is no agent .*: apt-get install resource-agents$/],
   ['agent', 'check:check_http', /: apt-get install monitoring-plugins$/],
