@@ -127,8 +127,8 @@ export class Heart implements Machine<HeartInput, HeartEffect> {
         break;
       case 'agent-busy':
         if (agent.working && !agent.isBusy(now)) this.#parts.views.changed();
- agent.busy(now);
- break;
+        agent.busy(now);
+        break;
       case 'agent-loading':
         agent.loading(now);
         break;

@@ -65,7 +65,7 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
     behind,
     waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
     asksForWay: progress.asksForWay,
-isBusy: progress.isBusy,
+    isBusy: progress.isBusy,
   };
 }
 

@@ -70,7 +70,7 @@ export function readProgress(words: readonly number[]): StatedProgress | undefin
     behind: cause === 0 ? undefined : (behindCauses[cause - 1] ?? 'log'),
     waitingMs: isWaiting ? numbers[waitingAt] : undefined,
     ...(numbers[askingAt] === 1 && { asksForWay: true }),
-...(numbers[askingAt + 1] === 1 && { isBusy: true }),
+    ...(numbers[askingAt + 1] === 1 && { isBusy: true }),
   };
 }
 

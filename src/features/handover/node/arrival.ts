@@ -1,4 +1,3 @@
-import { addMs } from '../../../base/instant.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { works } from '../../../model/status.ts';
