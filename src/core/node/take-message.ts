@@ -31,7 +31,7 @@ export function takePeerMessage(
       return parts.pair.receive(from, message.message, context);
     case 'propose':
       return parts.batch.take(
-        parts.transit.arrived(from, message.command, message.sent, arrivalFrom(from, context)),
+        parts.transit.arrived(from, message.command, message.sent, context),
         context,
       );
     case 'feed-request':

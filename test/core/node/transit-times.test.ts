@@ -48,3 +48,11 @@ it('does not take two messages that were sent together for a sign that they were
   const arrival = { now: instant(200), wallMs: WALL_MS + 200, ...clean };
   expect([1, 2].map(() => times.delayOf(beta, sent, arrival))).toEqual([200, 200]);
 });
+
+it('dates no operation before its order, although the clock of its node is behind', () => {
+  const state = { order: () => ({ atMs: WALL_MS - 500 }) };
+  const context = { state, now: instant(0), wallMs: WALL_MS };
+  const sent = { clock: 1, at: instant(77_000), wallMs: WALL_MS - 3000 };
+  const result = { kind: 'result', order: 7, durationMs: 100 };
+  expect(new TransitTimes().arrived(beta, result, sent, context).agoMs).toBe(400);
+});

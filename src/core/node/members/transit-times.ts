@@ -93,8 +93,16 @@ export class TransitTimes {
   }
 
   /** A proposal with the age that it has at its arrival. */
-  arrived(from: NodeId, command: Command, sent: Sent | undefined, arrival: Arrival): Command {
-    const delayMs = this.delayOf(from, sent, arrival);
+  arrived(from: NodeId, command: Command, sent: Sent | undefined, context: NodeContext): Command {
+    const foundMs = this.delayOf(from, sent, arrivalFrom(from, context));
+    const delayMs = Math.min(foundMs, longestDelayMs(command, context));
     return delayMs >= NOTABLE_MS ? aged(command, delayMs) : command;
   }
+}
+
+/** An operation cannot begin before its order, even if the wall clocks of two nodes suggest that. */
+function longestDelayMs(command: Command, { state, wallMs }: NodeContext): number {
+  const order = command.kind === 'result' ? state.order(command.order) : undefined;
+  if (command.kind !== 'result' || order === undefined) return Number.POSITIVE_INFINITY;
+  return Math.round(wallMs - order.atMs - command.durationMs - (command.agoMs ?? 0));
 }
