@@ -190,7 +190,12 @@ export class NodeAssembly {
       switches: () => this.switches.all,
       isConnected: () => this.connections.isConnected,
     });
-    this.formerInterim = new FormerInterim(disk.unreported ?? [], this.interim, this.reports);
+    this.formerInterim = new FormerInterim(
+      disk.unreported ?? [],
+      this.interim,
+      this.reports,
+      this.history,
+    );
     this.work = new OwnWork(
       start,
       this.membership,

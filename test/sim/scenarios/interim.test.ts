@@ -287,6 +287,25 @@ describe('the screens of the node that continues alone', () => {
     expect(running?.map(({ instance }) => instance)).toEqual(['vip', 'web']);
   });
 
+  it('show a death that has happened between two agents', () => {
+    const { cluster, voter, other } = pair(1);
+    moveTo(cluster, voter);
+    voter.powerOff();
+    cluster.untilActive(['vip', 'web'], INTERIM_LIMIT_MS);
+    // The voter returns behind a blocked port, so the next agent is neither alone nor led.
+    grayFaults['port blocked'](cluster.simulation, voter);
+    voter.powerOn();
+    cluster.run(500);
+    other.killAgent();
+    expect(cluster.simulation.world.kill(other.index, instanceId('web'), false)).toBe(true);
+    cluster.run(1500);
+    const answer = cluster.ask(other.index, { kind: 'events', after: 0, limit: 1000 });
+    const kinds = answer.unreported
+      .filter(({ what }) => what.instance === 'web')
+      .map(({ what }) => what.kind);
+    expect(kinds.slice(0, 2)).toEqual(['alone-started', 'alone-failed']);
+  });
+
   it('ask for no confirmation about services that may overlap', () => {
     const resources = [frontGroup({ overlap: 'allowed' })];
     const cluster = new Cluster({ nodes: 2, resources }).start();

@@ -12,6 +12,9 @@ import { isLogDelayed } from '../overload.ts';
 import { isPausedNow, roleAfter, workOf } from './instance-work.ts';
 import type { OwnRuns } from './own-runs.ts';
 
+/** With the prober's two surveys a second, no row gets much older than `AGE_LIMIT_MS`. */
+const STALE_MS = 1500;
+
 interface GapSources {
   readonly runs: Pick<OwnRuns, 'all' | 'unlisted'>;
   readonly gates: Pick<GateWatch, 'stopped' | 'isFirstOfBoot'>;
@@ -23,7 +26,7 @@ interface GapSources {
 /** The instances that may be running on this node, and for which its table has no row, or one that no monitor keeps current. */
 export class RunGaps {
   readonly #sources: GapSources;
-  /** Copies that a previous agent has started alone. The log learns of them only by the probes after the next join. */
+  /** What a previous agent has started alone. The log learns of it only by the probes after the next join. */
   readonly #startedAlone: readonly InstanceId[];
   /** The end of the log at the start of this agent. The commit index on the disk may be lower than what the previous one has applied. */
   readonly #inheritedUpTo: number;
@@ -32,7 +35,7 @@ export class RunGaps {
     this.#sources = sources;
     this.#inheritedUpTo = disk.entries.at(-1)?.index ?? 0;
     this.#startedAlone = (disk.unreported ?? []).flatMap(({ what }) =>
-      what.kind === 'alone-started' && !isExclusive(what.instance) ? [what.instance] : [],
+      what.kind === 'alone-started' ? what.instance : [],
     );
   }
 
@@ -87,9 +90,6 @@ export class RunGaps {
     return roleAfter(ended, instance, 'started', context) === 'stopped';
   }
 }
-
-/** With a survey each second, no row gets much older than `AGE_LIMIT_MS`. */
-const STALE_MS = 1500;
 
 function unappliedStarts({ state, self, raft }: NodeContext): readonly Pick<Order, 'instance'>[] {
   return raft
