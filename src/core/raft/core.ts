@@ -54,12 +54,12 @@ export class RaftCore {
     assert(this.log.lastTerm <= this.#term, 'raft: the disk has lost the term of its entries');
   }
 
-  /** The term only grows. */
   /** Whether load explains that this node has waited so long for a peer, or for its own disk. */
   excuses(node: NodeId, waitedMs: number): boolean {
     return waitedMs < BUSY_MAX_MS && this.busy.includes(node);
   }
 
+  /** The term only grows. */
   get term(): number {
     return this.#term;
   }
