@@ -2,7 +2,8 @@
 
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import { floatingIp, TestCluster } from './cluster.ts';
+import { installWeb, webConfiguration } from '../lab/web.ts';
+import { floatingIp, holdfast, TestCluster } from './cluster.ts';
 import { exampleConfig, exampleHosts } from './services/example.ts';
 import { installPodman } from './services/podman.ts';
 import {
@@ -171,6 +172,34 @@ describe('a pair', () => {
     const clients = await WaitingClients.open(cluster.lab, floatingIp, 10);
     await voter.powerOff();
     expect((await clients.woken()).reset).toBe(10);
+  });
+});
+
+describe('an address whose server is outside the cluster', () => {
+  const config = `cluster: lab
+resources:
+  ip: { agent: address, with: { ip: ${floatingIp}/24 } }
+groups:
+  site: { members: [ip], overlap: allowed }
+`;
+  useCluster(2, config, async (host) => {
+    await installWeb(host);
+    await host.execOrThrow(['sh', '-c', `nginx -c ${webConfiguration} >/dev/null 2>&1`]);
+  });
+
+  it('has its clients reset in a planned move, as the dry run says', async () => {
+    const former = await holder();
+    const next = cluster.running.find((it) => it !== former)?.name ?? '';
+    expect(await holdfast(former, ['resource', 'move', 'site', next, '--dry-run'])).toMatch(
+      /its clients are reset.*holdfast resource set ip drain=30s/s,
+    );
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 10);
+    const startMs = Date.now();
+    await moveAway(former);
+    const { reset, atMs } = await clients.woken();
+    expect(reset).toBe(10);
+    // A handover would keep these idle clients for 30 s.
+    expect(atMs - startMs).toBeLessThan(20_000);
   });
 });
 

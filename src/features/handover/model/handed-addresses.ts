@@ -1,3 +1,5 @@
+import { agentName } from '../../../model/agents/agent-spec.ts';
+import { knownServer } from '../../../model/agents/known-server.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { isFloatingAddress } from '../../../model/config-file/checks/check-addresses.ts';
 import { featureModels } from '../../../model/feature-model.ts';
@@ -17,16 +19,20 @@ export interface HandedAddress {
   /** The other primitives that are placed with it. */
   readonly servers: readonly ResourceId[];
   readonly drainMs: number;
-  /** Why the configuration rules a handover out, although the servers would allow one. */
+  /** Why the configuration rules a handover out. Nodes obey this; the store still accepts the handover of an older release. */
   readonly obstacle: string | undefined;
 }
 
 /** In `hold` new clients wait for the drain. They repeat their SYN after 1 and 3 s, and then only after 7 s. */
 const defaultDrainMs: Readonly<Record<HandoverMode, number>> = { pass: 30_000, hold: 2000 };
 
+/** Agents that only report something, and have no clients. */
+const observers = /^(?:notify|check(?::.*)?|ocf:\w+:(?:pingd?|ethmonitor|Health\w+|SysInfo))$/;
+
 const known = new WeakMap<ClusterConfig, ReadonlyMap<ResourceId, HandedAddress>>();
 const none: ReadonlyMap<ResourceId, HandedAddress> = new Map();
 
+/** The store reads which addresses these are, so a change of that set needs a feature level. Their obstacles need none. */
 export function handedAddresses(
   config: ClusterConfig | undefined,
 ): ReadonlyMap<ResourceId, HandedAddress> {
@@ -50,10 +56,10 @@ function findAll(config: ClusterConfig): readonly HandedAddress[] {
     // Only the servers of its own group keep a warm standby from moving.
     const copies = servers.filter(({ id }) => isPlainCopy(config, id));
     const runsOnce = !isWarm(top) && copies.length < servers.length;
-    const ids = (runsOnce ? servers : copies).map(({ id }) => id);
+    const meant = runsOnce ? servers : copies;
     return own
       .filter(isFloatingAddress)
-      .flatMap((address) => handed(config, address, runsOnce ? 'hold' : 'pass', ids) ?? []);
+      .flatMap((address) => handed(config, address, runsOnce ? 'hold' : 'pass', meant) ?? []);
   });
 }
 
@@ -61,20 +67,41 @@ function handed(
   config: ClusterConfig,
   address: PrimitiveConfig,
   mode: HandoverMode,
-  servers: readonly ResourceId[],
+  primitives: readonly PrimitiveConfig[],
 ): HandedAddress | undefined {
   const { id: resource } = address;
+  const servers = primitives.map(({ id }) => id);
   const { overlap, keepConnections, drainMs: own } = settingsOf(config, resource);
   const [written] = [
     own ?? [],
     featureModels.flatMap((it) => it.drainMs?.(config, resource) ?? []),
     servers.flatMap((id) => settingsOf(config, id).drainMs ?? []),
   ].flat();
-  // A server that the cluster does not know may be one that must not have clients on two nodes.
   if (servers.length === 0 && overlap !== 'allowed' && written === undefined) return undefined;
   if (written === 0 || keepConnections) return undefined;
   const drainMs = written ?? defaultDrainMs[mode];
-  return { resource, mode, servers, drainMs, obstacle: obstacleOf(address) };
+  const needsConsent = mode === 'pass' && written === undefined;
+  const obstacle =
+    obstacleOf(address) ?? (needsConsent ? missingConsent(resource, primitives) : undefined);
+  return { resource, mode, servers, drainMs, obstacle };
+}
+
+/**
+ * During a drain two servers have clients, so two databases would both accept writes, and two brokers would separate publishers from
+ * subscribers. A server outside the configuration may be one of these.
+ */
+function missingConsent(
+  address: ResourceId,
+  primitives: readonly PrimitiveConfig[],
+): string | undefined {
+  const remedy = `so its clients are reset. If two servers may have clients at the same time, allow a handover: holdfast resource set ${address} drain=30s`;
+  if (primitives.every(({ agent }) => observers.test(agentName(agent))))
+    return `the address has no server in the configuration, ${remedy}`;
+  for (const server of primitives) {
+    const kind = knownServer(server);
+    if (kind === 'database' || kind === 'broker') return `${server.id} is a ${kind}, ${remedy}`;
+  }
+  return undefined;
 }
 
 function obstacleOf({ agent, parameters }: PrimitiveConfig): string | undefined {
