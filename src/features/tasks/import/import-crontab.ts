@@ -4,6 +4,7 @@ import { runsJobsOfHost } from '../../../model/text/shell-line.ts';
 import { parseSchedule } from '../model/task-schedule.ts';
 import { HOME_DIRECTORY } from '../model.ts';
 import { jobCommand } from './job-command.ts';
+import { jobProgram } from './job-program.ts';
 import { type CrontabLine, readCrontab, seemsToHaveUsers } from './read-crontab.ts';
 
 export interface CrontabOptions {
@@ -123,17 +124,9 @@ function taskBody(
   };
 }
 
-/** Words that say nothing about the job. */
-const wrappers = new Set(
-  '[ test cd sh bash env nice ionice chronic flock timeout sudo exec export . source command if sleep'.split(
-    ' ',
-  ),
-);
-
 /** A name after the program of the job. */
 function freeName(command: string, taken: Readonly<Record<string, unknown>>): string {
-  const words = command.split(/[\s;|&()'"]+/).filter((word) => /^[\w./-]*[A-Za-z]/.test(word));
-  const program = words.find((word) => !wrappers.has(word) && !word.startsWith('-')) ?? 'task';
+  const program = jobProgram(command) ?? 'task';
   const base =
     program
       .split('/')

@@ -136,3 +136,19 @@ what is this
     expect(tasks.map(({ id }) => id)).toEqual(['a', 'a-2']);
   });
 });
+
+test.each([
+  ['cd /srv/shop && ./manage clean', 'manage'],
+  ['(cd /srv/shop; ./manage mail) >/dev/null 2>&1', 'manage'],
+  ['env QUIET=1 /opt/report', 'report'],
+  ['QUIET=1 /usr/bin/env LANG=C $HOME/bin/report.sh', 'report'],
+  ['. /etc/profile; sleep 30; nice -n 10 /opt/report', 'report'],
+  ['test -d /run/shop && timeout 10m /opt/report', 'report'],
+  ['/usr/bin/flock -n /run/shop.lock sudo -u www-data /opt/report', 'report'],
+  ['bash -c "cd /srv/shop && ./manage clean"', 'manage'],
+  ['cd /srv/shop', 'task'],
+])('the task for %j is named after its program', (command, name) => {
+  expect(tasksOf(`0 2 * * * ${command}`, { ...berlin, hasUsers: false }).tasks).toMatchObject([
+    { id: name },
+  ]);
+});
