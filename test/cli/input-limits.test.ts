@@ -49,6 +49,36 @@ test.each<[string, () => readonly string[], string]>([
   ['a dump as Compose file', () => ['import', 'compose', dump()], 'larger than 1 MB'],
   ['a dump for keepalived', () => ['import', 'keepalived', dump()], 'larger than 4 MB'],
   ['a dump for Pacemaker', () => ['import', 'pacemaker', dump()], 'larger than 100 MB'],
+  [
+    'a long text of crmsh',
+    () => pacemaker('primitive a Dummy\n'.repeat(120_000)),
+    'may have 2000000 characters',
+  ],
+  [
+    'a long text of pcs',
+    () => pacemaker('Cluster Name:\n'.repeat(150_000)),
+    'may have 2000000 characters',
+  ],
+  [
+    'a long script of crm',
+    () => pacemaker('crm configure primitive a Dummy\n'.repeat(40_000)),
+    'may have 1000000 characters',
+  ],
+  [
+    'a long CIB',
+    () => pacemaker(`<cib>${' '.repeat(8_000_000)}</cib>`),
+    '8000000 characters outside its status',
+  ],
+  [
+    'a long status',
+    () => pacemaker(`<cib><status>${'<a/>'.repeat(500_000)}</status></cib>`),
+    'may have 500000 tags',
+  ],
+  [
+    'many resources',
+    () => pacemaker('primitive a Dummy\n'.repeat(20_001)),
+    '20000 resources and constraints',
+  ],
   ['a device without end', () => ['config', 'check', '/dev/zero'], 'larger than 4 MB'],
   ['a dump as .env', () => compose(small, '--env-file', dump()), 'larger than 1 MB'],
   ['a dump as env_file', () => compose(`${small}    env_file: ${dump()}`), 'larger than 1 MB'],
@@ -107,4 +137,13 @@ test.each<[string, () => readonly string[], string]>([
 ])('%s is refused, and the message names the limit', async (_what, words, limit) => {
   const { exitCode, error } = await runCommand(join(directory, 'no.sock'), ...words());
   expect([exitCode, error.slice(0, 400)]).toEqual([65, expect.stringContaining(limit)]);
+});
+
+test.each([
+  ['a template whose resource is left out', 'pcs resource create RESOURCE_NAME\n', 65],
+  ['the configuration of a new cluster', 'node 1: alpha\nproperty stonith-enabled=false\n', 0],
+])('an import without any resource: %s', async (_what, text, exitCode) => {
+  expect(await runCommand(join(directory, 'no.sock'), ...pacemaker(text))).toMatchObject({
+    exitCode,
+  });
 });

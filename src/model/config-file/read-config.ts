@@ -121,6 +121,7 @@ export function readConfig(
 const foreignWords: Readonly<Record<ForeignFormat, string>> = {
   cib: 'this is a Pacemaker configuration (XML)',
   crmsh: 'this is what `crm configure show` prints, a Pacemaker configuration',
+  'crm-script': 'this is a script of crm commands, a Pacemaker configuration',
   pcs: 'this is what `pcs config` prints, a Pacemaker configuration',
   'pcs-script': 'this is a script of pcs commands, a Pacemaker configuration',
 };

@@ -43,7 +43,7 @@ export default class ImportKeepalived extends ClusterCommand {
     const { KeepalivedMistake } = await import('../../../import/keepalived/mistake.ts');
     try {
       const imported = importKeepalived(files);
-      const result = { ...imported, problems: await checkImport(imported.text) };
+      const result = { ...imported, problems: await checkImport(imported.text, true) };
       this.log(result.text.trimEnd());
       if (!this.jsonEnabled())
         for (const line of summaryOf(result)) process.stderr.write(`${line}\n`);

@@ -8,6 +8,9 @@ import { checkImport, problemLines } from '../../import/import-check.ts';
 import { noteLines } from '../../import/import-notes.ts';
 import { readPacemaker } from '../../input/pacemaker-input.ts';
 
+/** The definition of a resource, in each of the formats. The configuration of a new cluster has none. */
+const definition = /\bprimitive\s|\bresource\s+create\s|\bResource: /;
+
 export default class ImportPacemaker extends ClusterCommand {
   static override summary = 'Convert a Pacemaker configuration to YAML.';
   static override description =
@@ -27,8 +30,14 @@ export default class ImportPacemaker extends ClusterCommand {
 
   async run(): Promise<ImportedCib> {
     const { args } = await this.parse(ImportPacemaker);
-    const imported = await readPacemaker(args.file, await importer());
-    const result = { ...imported, problems: await checkImport(imported.text) };
+    const read = await importer();
+    const [pending, hasDefinition] = await readPacemaker(
+      args.file,
+      (text) => [read(text), definition.test(text)] as const,
+    );
+    const imported = await pending;
+    const needsResources = hasDefinition && imported.fenceDevices === 0;
+    const result = { ...imported, problems: await checkImport(imported.text, needsResources) };
     this.log(result.text.trimEnd());
     if (!this.jsonEnabled())
       for (const line of remarks(result, args.file)) process.stderr.write(`${line}\n`);

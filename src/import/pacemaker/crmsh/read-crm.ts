@@ -66,6 +66,16 @@ const sets = { attributes: 'instance_attributes', meta: 'meta_attributes' };
 
 /** Reads the output of `crm configure show` as XML elements. Throws NotCib. */
 export function readCrm(text: string): Element {
+  return cibOf(statementsOf(text));
+}
+
+/** Whether a command of `crm configure` defines a part of the configuration. */
+export function isDefinition(command: string): boolean {
+  return commands.has(command) || /^(?:xml|fencing[-_]topology)$/.test(command);
+}
+
+/** The configuration that statements of crmsh make. Throws NotCib. */
+export function cibOf(statements: readonly Statement[]): Element {
   const sections = new Map<string, Element[]>();
   const put = (section: string, element: Element): void => {
     const elements = sections.get(section);
@@ -74,7 +84,7 @@ export function readCrm(text: string): Element {
   };
   const topologies: Statement[] = [];
   let last = '';
-  for (const statement of statementsOf(text)) {
+  for (const statement of statements) {
     const [first] = statement.words;
     const name = first?.text.toLowerCase().replace('fencing-topology', 'fencing_topology') ?? '';
     const command = commands.get(name);

@@ -15,21 +15,36 @@ export interface Statement {
   readonly line: number;
 }
 
-/** The prompt before a command that was copied from a terminal or a script. */
-const prompt = /^(?:crm\([^)]*\)(?:configure)?#\s*|crm\s+configure\s+)/;
+/** The remedy for a script that cannot be read. */
+export const showHint = 'import the output of `crm configure show`';
+
+/** The prompt before a command that was copied from a terminal. */
+const prompt = /^crm\([^)]*\)(?:configure)?#\s*/;
+const call = /^(?:sudo\s+)?crm\s+(?:-\S+\s+)*configure\s+/;
+/** The beginning of a here document in which the shell replaces variables, with the word that ends it. */
+const hereDocument = /^[^#"']{0,200}<<-?\s*([A-Za-z_]\w*)/;
+/** `$id=` and `$role=` are words of crmsh. */
+const substitution = /(?<!\\)(?:\$(?!(?:id|id-ref|role)=)(?:\w+|\{\w+\}?|\()|`)/;
 
 /** The statements of a text: a line each, or several with a backslash at their ends. */
 export function statementsOf(text: string): readonly Statement[] {
   const statements: Statement[] = [];
   let comments: string[] = [];
   let parts: Word[] = [];
+  let documentEnd: string | undefined;
+  let isCall = false;
   for (const [i, whole] of text.split(/\r?\n/).entries()) {
     const isFirst = parts.length === 0;
-    const line = isFirst ? whole.trim().replace(prompt, '') : whole.trim();
+    const line = isFirst ? whole.trim().replace(prompt, '').replace(call, '') : whole.trim();
     if (isFirst && line.startsWith('#')) {
       comments.push(line.replace(/^#+\s*/, ''));
       continue;
     }
+    if (isFirst) isCall = call.test(whole.trim());
+    if (line === documentEnd) documentEnd = undefined;
+    if (documentEnd !== undefined) refuseSubstitution(line, i + 1);
+    else if (isCall) refuseSubstitution(line.replaceAll(/("[^"]*")|'[^']*'/g, '$1'), i + 1);
+    documentEnd ??= hereDocument.exec(line)?.[1];
     const isContinued = line.endsWith('\\');
     const part = { text: isContinued ? line.slice(0, -1).trim() : line, line: i + 1 };
     if (part.text !== '' || isContinued) parts.push(part);
@@ -40,6 +55,14 @@ export function statementsOf(text: string): readonly Statement[] {
   if (parts.length > 0)
     throw new NotCib('it is cut off: its last line ends with a backslash', true);
   return statements;
+}
+
+/** A text with bare statements is not followed as a script, so the values of its variables are unknown. */
+function refuseSubstitution(text: string, line: number): void {
+  const [found] = substitution.exec(text) ?? [];
+  if (found === undefined) return;
+  const fix = `write the value into the script, or ${showHint}`;
+  throw new NotCib(`line ${line}: the value of ${found.slice(0, 60)} is not known; ${fix}`, true);
 }
 
 function statementFrom(parts: readonly Word[], comments: readonly string[]): Statement {

@@ -13,8 +13,8 @@ export function unwrapped(words: readonly string[]): readonly string[] {
   return at < 0 ? [] : words.slice(at);
 }
 
-export function isPcs(program: string): boolean {
-  return /^(?:\S*\/)?pcs$/.test(program);
+export function isProgram(word: string, name: string): boolean {
+  return word.replace(/^\S*\//, '') === name;
 }
 
 export function onlyNamesPrograms(program: string): boolean {

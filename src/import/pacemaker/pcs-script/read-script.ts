@@ -12,7 +12,7 @@ import {
 import { Refused } from './pcs-words.ts';
 import { resourceCommands } from './resource-commands.ts';
 import { cibHint, mistakeAt } from './script-mistake.ts';
-import { followScript, type PcsCall } from './shell-commands.ts';
+import { followScript, type PcsCall, refuseUnknown } from './shell-commands.ts';
 import { UNKNOWN } from './shell-variables.ts';
 import { takesAway } from './takes-away.ts';
 
@@ -20,8 +20,6 @@ const commands: ReadonlyMap<string, PcsCommand> = new Map(
   Object.entries({ ...resourceCommands, ...constraintCommands, ...clusterCommands }),
 );
 const NAME_WORDS_MAX = 5;
-const SCRIPT_CHARS_MAX = 1_000_000;
-const CALLS_MAX = 10_000;
 
 /** Commands that show something, or act on a running cluster, and leave its configuration as it is. */
 const withoutEffect = [
@@ -49,9 +47,6 @@ const replaced: readonly (readonly [RegExp, string])[] = [
  * file `-f` names.
  */
 export function readScript(text: string, metadataOf: MetadataOf): Element {
-  if (text.length > SCRIPT_CHARS_MAX) {
-    throw new NotCib(`a script may have ${SCRIPT_CHARS_MAX} characters; ${cibHint}`, true);
-  }
   const draft = new CibDraft();
   const files = new Set<string | undefined>();
   /** For each file of `-f` with a change that no `cib-push` has followed, the line of the first one. */
@@ -60,15 +55,13 @@ export function readScript(text: string, metadataOf: MetadataOf): Element {
   const aims = new Set<string | undefined>();
   let count = 0;
   followScript(text, {
+    program: 'pcs',
     remark({ kind, text: words, line }): void {
       draft.line = line;
       draft.remark(kind, words);
     },
     call(call): boolean {
       count += 1;
-      if (count > CALLS_MAX) {
-        throw mistakeAt(call.line, `a script may call pcs ${CALLS_MAX} times; ${cibHint}`);
-      }
       draft.line = call.line;
       const split = splitOptions(call.words);
       files.add(split.options.get('-f'));
@@ -149,12 +142,4 @@ function carryOut(
   }
   if (call.isConditional) draft.remark('adapted', `${doubt}, and was read as if that held`);
   return true;
-}
-
-/** `needed`: the words, or parts of words, on which the result depends. */
-function refuseUnknown({ line, words, causes }: PcsCall, needed: readonly string[]): void {
-  if (!needed.some((word) => word.includes(UNKNOWN))) return;
-  const cause = causes.find((it, i) => it !== undefined && words[i - 1] !== '-f');
-  const fix = `write the value into the script, or ${cibHint}`;
-  throw mistakeAt(line, `the value of ${cause?.slice(0, 60)} is not known; ${fix}`);
 }

@@ -1,18 +1,27 @@
 import { DEPTH_MAX, grownText, TextBudget } from '../../limits.ts';
 import type { Remark } from '../element.ts';
+import { NotCib } from '../not-cib.ts';
 import { withoutPrompts } from './pasted-text.ts';
-import { isPcs, mentionsPcs, onlyNamesPrograms, runsScript, unwrapped } from './pcs-mentions.ts';
+import {
+  isProgram,
+  mentionsPcs,
+  onlyNamesPrograms,
+  runsScript,
+  unwrapped,
+} from './pcs-mentions.ts';
 import { cibHint, mistakeAt } from './script-mistake.ts';
 import { type Body, type Statement, statementsOf } from './shell-syntax.ts';
 import { tokensOf, type Word } from './shell-tokens.ts';
 import { type Expanded, ShellVariables, UNKNOWN, type Value } from './shell-variables.ts';
 
-/** One call of pcs, with the arguments that it would get. */
+/** One call of pcs or crm, with the arguments that it would get. */
 export interface PcsCall extends Expanded {
   readonly line: number;
 }
 
 export interface ScriptListener {
+  /** The program whose calls are reported. */
+  readonly program: 'pcs' | 'crm';
   /** Returns whether the call changes the configuration, and so counts as a success. */
   call(call: PcsCall): boolean;
   remark(remark: Remark): void;
@@ -20,6 +29,8 @@ export interface ScriptListener {
 
 /** A statement counts as this much text, so that empty loops are limited too. */
 const STATEMENT_CHARS = 50;
+const SCRIPT_CHARS_MAX = 1_000_000;
+const CALLS_MAX = 10_000;
 
 const assignment = /^([A-Za-z_]\w*)(\+?=|\[)/;
 const declarations = new Set(['export', 'readonly', 'local', 'declare', 'typeset']);
@@ -29,14 +40,25 @@ const certain = new Set(['echo', 'true', ':', 'sleep']);
 const parameters = [...'123456789'];
 
 /**
- * Follows a script, and reports its calls of pcs. Nothing is executed, so no condition is decided. Each other word `pcs`
+ * Follows a script, and reports its calls of pcs or crm. Nothing is executed, so no condition is decided. Each other word `pcs`
  * outside a comment gets a remark, except as the value of a variable or the name of a package.
  */
 export function followScript(script: string, listener: ScriptListener): void {
+  if (script.length > SCRIPT_CHARS_MAX) {
+    throw new NotCib(`a script may have ${SCRIPT_CHARS_MAX} characters; ${cibHint}`, true);
+  }
   const tokens = tokensOf(withoutPrompts(script));
   const reader = new ScriptReader(listener);
   reader.read(statementsOf(tokens), false);
   reader.noteUnreached(tokens.filter((token) => 'raw' in token));
+}
+
+/** Refuses a call with a value that only a run of the script would show. `needed`: the words, or parts of words, on which the result depends. */
+export function refuseUnknown({ line, words, causes }: PcsCall, needed: readonly string[]): void {
+  if (!needed.some((word) => word.includes(UNKNOWN))) return;
+  const cause = causes.find((it, i) => it !== undefined && words[i - 1] !== '-f');
+  const fix = `write the value into the script, or ${cibHint}`;
+  throw mistakeAt(line, `the value of ${cause?.slice(0, 60)} is not known; ${fix}`);
 }
 
 /** Its methods return whether a statement is known to succeed. */
@@ -55,6 +77,7 @@ class ScriptReader {
   #hasEnded = false;
   #line = 1;
   #depth = 0;
+  #calls = 0;
 
   constructor(listener: ScriptListener) {
     this.#listener = listener;
@@ -78,7 +101,7 @@ class ScriptReader {
     for (const word of words.filter((it) => !this.#reached.has(it))) {
       this.#line = word.line;
       if (!this.#functions.has(word.raw) && this.#mentions(word.raw)) {
-        this.#leaveOut('pcs in a part of the script that does not run');
+        this.#leaveOut(`${this.#listener.program} in a part of the script that does not run`);
       }
     }
   }
@@ -184,7 +207,7 @@ class ScriptReader {
       ...found
     } = this.#expand([word], isConditional, false);
     const text = sign === '=' ? whole.slice(name.length + 1) : UNKNOWN;
-    if (sign !== '=' && this.#mentions(word.raw)) this.#leaveOut(hidden('a variable'));
+    if (sign !== '=' && this.#mentions(word.raw)) this.#leaveOut(this.#hidden('a variable'));
     return () => {
       this.#variables.assign(name, { text, isConditional: isConditional || found.isConditional });
       return !text.includes(UNKNOWN);
@@ -216,7 +239,7 @@ class ScriptReader {
   }
 
   #call(body: Body, { words: [name = '', ...words], isConditional }: Expanded): boolean {
-    if (this.#mentions(words.join(' '))) this.#leaveOut(hidden(name));
+    if (this.#mentions(words.join(' '))) this.#leaveOut(this.#hidden(name));
     const frame = new Map(parameters.map((it) => [it, this.#variables.get(it)]));
     // An unknown value may be any number of words.
     const known = words.findIndex((word) => word.includes(UNKNOWN));
@@ -234,7 +257,7 @@ class ScriptReader {
     const [program = '', ...words] = unwrapped(command.words);
     const isLast = program === 'exit' || (command.words[0] === 'exec' && program !== '');
     const causes = command.causes.slice(command.words.length - words.length);
-    const succeeds = isPcs(program)
+    const succeeds = isProgram(program, this.#listener.program)
       ? this.#pcs({ ...command, words, causes, line: this.#line })
       : this.#other(program, words, command.causes[command.words.length - words.length - 1]);
     if (isLast && command.isConditional) this.#exits.add(this.#line);
@@ -243,6 +266,11 @@ class ScriptReader {
   }
 
   #pcs(call: PcsCall): boolean {
+    this.#calls += 1;
+    if (this.#calls > CALLS_MAX) {
+      const limit = `a script may call ${this.#listener.program} ${CALLS_MAX} times`;
+      throw mistakeAt(call.line, `${limit}; ${cibHint}`);
+    }
     if (!this.#listener.call(call)) return false;
     const text =
       'the end of the script depends on a condition, and was read as if that did not hold';
@@ -270,11 +298,17 @@ class ScriptReader {
     }
     if (program === '.' || program === 'source' || program === 'eval') {
       variables.hasStrangers = true;
-      this.#leaveOut(`\`${program}\` may set variables or call pcs: its commands are not read`);
+      this.#leaveOut(
+        `\`${program}\` may set variables or call ${this.#listener.program}: its commands are not read`,
+      );
     } else if (program.startsWith(UNKNOWN) || runsScript(program)) {
-      this.#leaveOut(hidden(cause ?? program));
+      this.#leaveOut(this.#hidden(cause ?? program));
     } else if (!onlyNamesPrograms(program) && this.#mentions([program, ...words].join(' '))) {
-      this.#leaveOut(/^(?:echo|printf)$/.test(program) ? inText : hidden(cause ?? program));
+      this.#leaveOut(
+        /^(?:echo|printf)$/.test(program)
+          ? `${this.#listener.program} in a printed text is not read as a command`
+          : this.#hidden(cause ?? program),
+      );
     }
     return certain.has(program);
   }
@@ -285,7 +319,9 @@ class ScriptReader {
       this.#spend(word.raw.length);
       const isHidden = word.pieces.some((it) => it.kind === 'computed' && this.#mentions(it.text));
       if (isHidden)
-        this.#leaveOut(hidden(word.isRedirection ? 'the input of a program' : 'a substitution'));
+        this.#leaveOut(
+          this.#hidden(word.isRedirection ? 'the input of a program' : 'a substitution'),
+        );
     }
     return this.#variables.expand(words, isConditional, splits);
   }
@@ -300,6 +336,10 @@ class ScriptReader {
     });
   }
 
+  #hidden(what: string): string {
+    return `${what.slice(0, 40)} may change the configuration: only direct calls of ${this.#listener.program} are read`;
+  }
+
   #leaveOut(text: string): void {
     this.#listener.remark({ kind: 'left-out', text, line: this.#line });
   }
@@ -307,10 +347,4 @@ class ScriptReader {
   #spend(chars: number): void {
     if (!this.#budget.take(chars)) throw mistakeAt(this.#line, `${grownText}; ${cibHint}`);
   }
-}
-
-const inText = 'pcs in a printed text is not read as a command';
-
-function hidden(what: string): string {
-  return `${what.slice(0, 40)} may change the configuration: only direct calls of pcs are read`;
 }

@@ -26,7 +26,9 @@ const engines = new Set(['Docker', 'Podman', 'Rkt']);
 export function readPcs(text: string): Element {
   const sections = new Map<string, Element[]>();
   const put = (name: string, elements: readonly Element[]): void => {
-    sections.set(name, [...(sections.get(name) ?? []), ...elements]);
+    const known = sections.get(name) ?? [];
+    for (const element of elements) known.push(element);
+    sections.set(name, known);
   };
   const outline = outlineOf(text);
   for (const heading of outline) {
