@@ -42,9 +42,34 @@ test('a script beside the file becomes a warm standby with a warning, unless --k
   expect((await run('--keep-scripts', file)).out).not.toContain('systemd:nginx');
 });
 
+test.each(['<VIP>', '$VIP', 'x.x.x.x'])(
+  'a template with %s gives no resource, and fails',
+  async (ip) => {
+    const file = join(directory, 'keepalived.conf');
+    writeFileSync(file, `vrrp_instance VI {\nvirtual_ipaddress {\n${ip}\n}\n}`);
+    const { exitCode, out } = await run(file, '--json');
+    expect(exitCode).toBe(65);
+    expect(JSON.parse(out)).toMatchObject({
+      problems: [{ message: 'the result has no resource' }],
+      notes: expect.arrayContaining([
+        expect.objectContaining({
+          line: 3,
+          text: `'${ip}' is not an IP address`,
+          needsDecision: true,
+        }),
+      ]),
+    });
+  },
+);
+
 describe('import keepalived refuses', () => {
   test.each([
-    ['an unclosed brace', 'vrrp_instance a {', 65, "bad.conf, line 1: the '{' of"],
+    [
+      'an unclosed brace',
+      'global_defs {\nvrrp_instance a {\npriority 9\n}',
+      65,
+      "bad.conf, line 1: the '{' of",
+    ],
     ['an empty file', '', 65, 'bad.conf, line 1: the file has no settings'],
     ['a binary file', '\x7fELF\0', 65, 'bad.conf, line 1: this is not a text file'],
     ['a missing include', '\ninclude gone', 66, 'bad.conf, line 2: there is no file gone'],

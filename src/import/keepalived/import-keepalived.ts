@@ -11,7 +11,7 @@ import { lvsBlocks, readVirtualServers } from './lvs/read-virtual-servers.ts';
 import { KeepalivedMistake } from './mistake.ts';
 import type { NodeSettings, SyncGroup } from './node-settings.ts';
 import { noteLost } from './note-lost.ts';
-import { parse, type Statement } from './parse.ts';
+import { type Parsed, parse, type Statement } from './parse.ts';
 import { checkBlocks, readChecks } from './read-checks.ts';
 import { readInstance } from './read-instance.ts';
 import { readLines, type SkippedLine } from './read-lines.ts';
@@ -61,6 +61,7 @@ export function importKeepalived(files: readonly KeepalivedFile[]): ImportedKeep
     read.map(({ skipped }) => skipped),
     remarks,
   );
+  for (const { at, text } of read.flatMap(({ warnings }) => warnings)) remarks.decide([], at, text);
   const nodes = read.map(({ file, statements }) => readNode(file, statements, remarks));
   const { body, places, instances, checks, replaced } = clusterBody(nodes, remarks);
   const plain = stringify(body);
@@ -89,15 +90,14 @@ export function importKeepalived(files: readonly KeepalivedFile[]): ImportedKeep
   };
 }
 
-interface ReadFile {
+interface ReadFile extends Parsed {
   readonly file: KeepalivedFile;
-  readonly statements: readonly Statement[];
   readonly skipped: readonly SkippedLine[];
 }
 
 function readFile(file: KeepalivedFile, prefix: string): ReadFile {
   const { lines, skipped } = readLines(file, prefix);
-  const statements = parse(lines);
+  const { statements, warnings } = parse(lines);
   const at = { file: `${prefix}${file.path}`, line: 1 };
   const [first] = statements;
   if (first === undefined) throw new KeepalivedMistake(at, 'the file has no settings');
@@ -105,7 +105,7 @@ function readFile(file: KeepalivedFile, prefix: string): ReadFile {
     const problem = `'${first.name}' is no setting of keepalived, and no other line has one either`;
     throw new KeepalivedMistake(first.at, problem);
   }
-  return { file, statements, skipped };
+  return { file, statements, warnings, skipped };
 }
 
 /** Lines for certain nodes only are no loss where one of the imported nodes has them. */

@@ -66,7 +66,7 @@ function readAddress(
   remarks: Remarks,
 ): readonly Written[] {
   if (!isAddress(name)) {
-    remarks.leftOut(path, at, `'${name}' is not an IP address`);
+    remarks.decide(path, at, `'${name}' is not an IP address`, 'left-out');
     return [];
   }
   const isSix = name.includes(':');

@@ -3,7 +3,7 @@ import { splitWords } from '../../model/text/words.ts';
 import type { Check, NodeSettings, Track } from './node-settings.ts';
 import type { Remarks } from './remarks.ts';
 import { commandHealth, ownProbe, probeHealth } from './scripts/health-body.ts';
-import { serverUnit } from './scripts/known-servers.ts';
+import { isWebServer, serverUnit } from './scripts/known-servers.ts';
 import type { NetworkProbe } from './scripts/network-probe.ts';
 import { type ScriptMeaning, scriptMeaning } from './scripts/script-meaning.ts';
 import { instancesOf, trackingsOf, type Unit } from './units.ts';
@@ -59,12 +59,24 @@ export function testedServices(
       return obstacle === undefined;
     });
     const servers = [...Map.groupBy(replaced, ({ server = '' }) => server)].map(serverOf);
+    if (servers.length === 0) proposeDrain(unit, own, remarks);
     const asked = servers.length > 0 ? undefined : own.find(({ probe }) => probe !== undefined);
     const health =
       asked?.probe && probeHealth(asked.probe, asked.check, asked.check.fall + LATER_FALL);
     return [unit, { servers, health }] as const;
   });
   return new Map(entries);
+}
+
+/** The import never writes `drain` itself, because a database may answer at the same address. */
+function proposeDrain(unit: Unit, tested: readonly Tested[], remarks: Remarks): void {
+  const web = tested.find(
+    ({ meaning, probe }) => meaning.services.some(isWebServer) || probe?.scheme.startsWith('http'),
+  );
+  const trackings = trackingsOf(unit).map(({ value }) => value);
+  if (web === undefined || trackings.some(({ keepsConnections }) => keepsConnections)) return;
+  const text = `a planned move resets the clients. ${web.check.origin} tests a web server: if no database or broker uses the address, add \`drain: 30s\` so that open connections can finish`;
+  remarks.adapted(trackings[0]?.path ?? [], undefined, text);
 }
 
 function serverOf([unit, all]: readonly [string, readonly Tested[]]): Server {

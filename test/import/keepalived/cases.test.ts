@@ -225,3 +225,26 @@ test('an instance with a very long name has rules with different ids', () => {
     text.replace('site', 'x'.repeat(80)).replace('check.sh', 'check.sh\nweight 60');
   expect(imported(both('status', edit)).rules).toHaveLength(2);
 });
+
+test.each<[string, Edit, RegExp]>([
+  ['lacks its last brace', (text) => text.replace(/\}\s*$/, ''), /site' is never closed/],
+  ['lacks its last two', (text) => text.replace(/\}\s*\}\s*$/, ''), /site' is never closed/],
+  ['has a brace too many', (text) => `${text}}\n`, /line 15: '}' closes nothing/],
+])('a file that %s works with keepalived, and is imported with a warning', (_, edit, warning) => {
+  const { resources, rules } = imported(pair('status'));
+  const warnings = expect.stringMatching(warning);
+  expect(imported(both('status', edit))).toMatchObject({ resources, rules, warnings });
+});
+
+test.each([
+  ['/usr/bin/pgrep -x nginx', [], true],
+  ['/usr/bin/curl -sf http://127.0.0.1/', undefined, true],
+  ['/usr/bin/pgrep -x nginx', undefined, false],
+  ['/usr/bin/pgrep -x redis-server', undefined, false],
+  ['/usr/bin/nc -z 127.0.0.1 3306', undefined, false],
+])('drain is proposed only for a web server outside the cluster: %s %j', (line, services, is) => {
+  const files = both('self-check', (text) => text.replace('/usr/bin/pgrep -x keepalived', line));
+  const { notes, resources, groups } = imported(files.map((it) => ({ ...it, services })));
+  expect(notes.includes('add `drain: 30s`')).toBe(is);
+  expect(JSON.stringify([resources, groups])).not.toContain('drain');
+});

@@ -167,10 +167,13 @@ vrrp_instance VI_1 {
 describe('a mistake is named with its file and line', () => {
   test.each([
     [
-      'vrrp_instance VI_1 {\n priority 100\n',
-      "line 1: the '{' of 'vrrp_instance VI_1' is never closed",
+      'vrrp_instance VI_1 {\n priority 100\nvrrp_instance VI_2 {\n priority 90\n}',
+      "line 1: the '{' of 'vrrp_instance VI_1' is never closed: add a '}' before 'vrrp_instance VI_2' in line 3",
     ],
-    ['global_defs {\n}\n}\n', "line 3: '}' closes nothing"],
+    [
+      'vrrp_instance VI_1 {\n authentication {\n virtual_ipaddress {\n 192.0.2.1\n }\n}',
+      "line 2: the '{' of 'authentication' is never closed: add a '}' before 'virtual_ipaddress' in line 3",
+    ],
     ['\n{\n}', "line 2: '{' belongs to no setting"],
     ['\n\ninclude gone.conf\n', 'line 3: there is no file gone.conf to include'],
     ['', 'line 1: the file has no settings'],

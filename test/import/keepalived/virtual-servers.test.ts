@@ -84,3 +84,9 @@ test.each([
 ])('%j gets a warning', (text, words) => {
   expect(imported(text).warnings).toContain(words);
 });
+
+test('back ends at the port of the farm get a warning, because they may run on the balancers', () => {
+  const conflict = 'must not listen on all addresses at port 80';
+  expect(imported(server('lb_kind DR')).warnings).toContain(conflict);
+  expect(imported(server('lb_kind NAT')).warnings).not.toContain(conflict);
+});

@@ -171,6 +171,12 @@ function noteProxy({ at }: Statement, servers: readonly RealServer[], around: Ar
   const direct = servers.every(({ isNat }) => isNat)
     ? ''
     : '. Without direct routing they must listen at their own address, and their answers pass the balancer';
-  const text = `the back ends of a farm see the address of the balancer, not that of the client${direct} (docs/start/coming-from-keepalived.md#virtual-servers)`;
+  // The file does not say which addresses the balancers have.
+  const hasSamePort = servers.some(({ address }) => readAddressPort(address)?.port === around.port);
+  const conflict =
+    hasSamePort && !around.isUdp
+      ? `. A back end on a balancer itself must not listen on all addresses at port ${around.port}, because the farm needs that port`
+      : '';
+  const text = `the back ends of a farm see the address of the balancer, not that of the client${direct}${conflict} (docs/start/coming-from-keepalived.md#virtual-servers)`;
   remarks.decide(path, at, text);
 }

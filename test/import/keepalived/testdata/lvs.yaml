@@ -25,7 +25,8 @@ rules:
 
 farms:
   # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
-  #  must listen at their own address, and their answers pass the balancer
+  #  must listen at their own address, and their answers pass the balancer. A back end on a balancer itself must
+  #  not listen on all addresses at port 80, because the farm needs that port
   #  (docs/start/coming-from-keepalived.md#virtual-servers); also in lvs-bravo.conf, line 12 (lvs-alpha.conf, line
   #  12)
   lvs-192.0.2.90-80:
@@ -38,7 +39,8 @@ farms:
     overlap: allowed
     to: 192.0.2.91:80
   # the back ends of a farm see the address of the balancer, not that of the client. Without direct routing they
-  #  must listen at their own address, and their answers pass the balancer
+  #  must listen at their own address, and their answers pass the balancer. A back end on a balancer itself must
+  #  not listen on all addresses at port 443, because the farm needs that port
   #  (docs/start/coming-from-keepalived.md#virtual-servers); also in lvs-bravo.conf, line 25 (lvs-alpha.conf, line
   #  25)
   lvs-192.0.2.90-443:
