@@ -34,6 +34,13 @@ cp -al "%{holdfast_tree}/." "%{buildroot}/"
 mv "%{buildroot}/usr/share/zsh/vendor-completions" "%{buildroot}/usr/share/zsh/site-functions"
 
 %pre
+# Only the arriving package can make rpm, zypper and dnf 5 stop.
+if { read -r level first <"${HOLDFAST_STATE:-/var/lib/holdfast}/log/level"; } 2>/dev/null &&
+  [ "$level" -gt %{holdfast_level} ] 2>/dev/null; then
+  echo "error: holdfast %{version} cannot read the log on this machine, which has feature level $level, and would not start" >&2
+  echo "hint: install $first or later. To go back, see \"Going back\" in /usr/share/doc/holdfast/guides/upgrade.md" >&2
+  exit 1
+fi
 # An upgrade does not start a node that was stopped on purpose.
 if [ "$1" -gt 1 ] && [ -d /run/systemd/system ]; then
   systemctl is-active --quiet holdfast.service || touch /run/holdfast.stopped

@@ -111,7 +111,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     const [host] = cluster.lab.hosts;
     if (host === undefined) throw new Error('no host');
     const { stderr } = await host.exec(['dpkg', '-i', '/srv/former.deb']);
-    expect(stderr).toContain('Install the newer package again, then: systemctl start holdfast');
+    expect(stderr).toContain('install the newer one again, then: systemctl start holdfast');
     const journal = ['journalctl', '-u', 'holdfast', '--grep=format 2.*install the version'];
     await until('it refuses the log', async () => (await host.exec(journal)).exitCode === 0);
     const failed = ['systemctl', 'is-failed', 'holdfast'];
