@@ -69,7 +69,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/handover/host/mac-filter.ts': 1,
   'src/features/handover/port.ts': 1,
   'src/features/needs/host/firewalld.ts': 1,
-  'src/features/needs/host/settings.ts': 3,
+  'src/features/needs/host/settings.ts': 4,
   'src/features/needs/host/ufw.ts': 3,
   'src/features/needs/host/zones.ts': 4,
   'src/features/notify/host/node-watch.ts': 3,

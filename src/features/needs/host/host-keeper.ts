@@ -49,7 +49,7 @@ export class HostKeeper {
     );
     if (rights.isArmed) {
       const needs = uses.map(({ need }) => need);
-      this.#settings.shareWithUdev(needs.filter((it) => it.kind === 'own-setting'));
+      await this.#settings.shareWithUdev(needs.filter((it) => it.kind === 'own-setting'));
       await this.#zones.keepOnly(
         declared.flatMap((it) => virtualMacOf(it.primitive.parameters)?.device ?? []),
       );
