@@ -10,6 +10,7 @@ import {
 import type { NodeId } from '../../model/ids.ts';
 import { passwordOf } from '../../model/security/password-of.ts';
 import { Redactor } from '../../model/security/redactor.ts';
+import { proxyEnvironment } from '../net/proxy-environment.ts';
 import { firstProgram, writableByOthers } from '../resources/find-agents.ts';
 import { runProgram } from '../run-program.ts';
 import { secretFile } from '../stored-secrets.ts';
@@ -126,6 +127,7 @@ export class FenceAgents {
     const input = inputOf([...Object.entries(parameters), ...read, ['action', 'list']]);
     const end = await runProgram([path], {
       input,
+      env: environmentOf(agent),
       timeoutMs: Math.min(timeoutMs, listTimeoutMs),
       endsWithParent: true,
     });
@@ -175,7 +177,7 @@ export class FenceAgents {
     }
     const input = inputOf([...named, ['action', run.action]]);
     const limits = { timeoutMs: run.timeoutMs, signal, endsWithParent: true };
-    const end = await runProgram([path], { input, ...limits });
+    const end = await runProgram([path], { input, env: environmentOf(run.agent), ...limits });
     const values = secrets.map(([, value]) => value);
     return {
       ...resultOf(run, end, values),
@@ -334,4 +336,11 @@ function lastLine(output: string, secrets: readonly string[]): string {
     '',
   );
   return new Redactor(secrets).withoutValues(line).slice(0, reasonMax).toWellFormed();
+}
+
+const cloudAgents = /^fence_(?:aws|azure|gce|aliyun|ibm_(?:vpc|powervs)|ovh|hetzner|hcloud)/;
+
+/** Only agents of public clouds get the proxy. The others talk to devices in a local network, which a proxy seldom reaches. */
+function environmentOf(agent: string): Readonly<Record<string, string>> {
+  return cloudAgents.test(basename(agent)) ? proxyEnvironment() : {};
 }

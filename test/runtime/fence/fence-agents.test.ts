@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { FenceDevice, FenceRun, FenceRunResult } from '../../../src/model/fencing/fencing.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { FenceAgents } from '../../../src/runtime/fence/fence-agents.ts';
@@ -314,3 +314,16 @@ test.each([
     expect(power).toBe(hasNoStatus ? undefined : 'on');
   },
 );
+
+test.each([
+  ['fence_aws', 'http://proxy.example:3128 .example.org,localhost,127.0.0.1,::1,169.254.169.254'],
+  ['fence_redfish', 'direct'],
+])('only an agent of a cloud gets the proxy of the unit: %s', async (agent, expected) => {
+  for (const name of ['https_proxy', 'NO_PROXY']) vi.stubEnv(name, '');
+  vi.stubEnv('HTTPS_PROXY', 'http://proxy.example:3128');
+  vi.stubEnv('no_proxy', '.example.org');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  writeAgent(agent, `echo "\${https_proxy:-direct} $NO_PROXY" > "$here/proxy"`);
+  await perform({ agent });
+  expect(readFileSync(join(directory, 'proxy'), 'utf8')).toContain(expected);
+});

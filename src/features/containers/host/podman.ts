@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import type { ProgramEnd } from '../../../base/program-end.ts';
 import type { InstanceId } from '../../../model/ids.ts';
 import { compareVersions } from '../../../model/rules/condition-holds.ts';
+import { proxyEnvironment } from '../../../runtime/net/proxy-environment.ts';
 import { programVersion } from '../../../runtime/program-version.ts';
 import { linesOf } from '../../../runtime/resources/command.ts';
 import { servicePath } from '../../../runtime/resources/service-command.ts';
@@ -25,7 +26,8 @@ export function podman(
   signal?: AbortSignal,
 ): Promise<ProgramEnd> {
   return runProgram(['podman', ...words], {
-    env: podmanEnvironment,
+    // Only a download gets the proxy, because podman would pass it on to a container that it creates.
+    env: { ...podmanEnvironment, ...(words[0] === 'pull' && proxyEnvironment()) },
     timeoutMs,
     ...(signal && { signal }),
   });

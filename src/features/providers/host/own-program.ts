@@ -1,4 +1,5 @@
 import { endText } from '../../../base/program-end.ts';
+import { proxyEnvironment } from '../../../runtime/net/proxy-environment.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { CALL_MAX_MS } from '../model/protocol.ts';
 import type { Destination } from '../model.ts';
@@ -35,7 +36,12 @@ export class OwnProgram implements Provider {
     const { address, server, parameters } = this.#around;
     const { program = '', token } = parameters;
     const secret = token === undefined ? {} : { HOLDFAST_TOKEN: token };
-    const env = { HOLDFAST_ADDRESS: address, HOLDFAST_SERVER: server, ...secret };
+    const env = {
+      ...proxyEnvironment(),
+      HOLDFAST_ADDRESS: address,
+      HOLDFAST_SERVER: server,
+      ...secret,
+    };
     const options = { env, signal, timeoutMs: CALL_MAX_MS, endsWithParent: true };
     const end = await runProgram([program, action], options);
     if (end.exitCode === 0) return end.stdout;
