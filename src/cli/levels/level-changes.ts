@@ -86,6 +86,22 @@ export const levelChanges: readonly LevelChanges[] = [
         remedy: 'run `holdfast resource reinit` when `status` asks for it',
         concerns: 'pgsql',
       },
+      {
+        change:
+          'A [planned move](../guides/planned-moves.md#a-server-on-both-nodes) resets the clients of an address that has no server in the configuration, or a database or broker on both nodes',
+        remedy: 'to keep the handover, set `drain: 30s` on the address',
+        concerns: 'addresses',
+      },
+      {
+        change:
+          'Downloads of images, fence agents of clouds and your own provider programs use [the proxy](holdfast-service.md#cas-and-proxy) of the unit',
+        remedy: 'add the hosts that they must reach directly to `no_proxy`',
+      },
+      {
+        change:
+          '`import keepalived` and `import pacemaker` exit with 65 if no resource could be imported, and [very large configurations](../start/coming-from-pacemaker.md) are refused',
+        remedy: 'fill in the placeholders of a template first',
+      },
     ],
   },
   {

@@ -231,6 +231,47 @@ describe('a handover', () => {
   });
 });
 
+describe('an address without a server in the configuration', () => {
+  const alone = (settings: string) =>
+    new Site(undefined, {}, `groups: { front: { members: [vip], overlap: allowed${settings} } }`);
+
+  it('moves without a handover, although it may overlap', () => {
+    const site = alone('');
+    site.move();
+    expect(site.simulation.waitFor(3000, () => site.duties !== '- -', 1)).toBe(false);
+    expect(site.ownerOf('vip')).toBe(site.next);
+    site.expectRest();
+  });
+
+  it('is handed over with drain', () => {
+    const site = alone(', drain: 30s');
+    site.move();
+    site.run(3000);
+    expect(site.duties).toBe('keep pass');
+  });
+
+  // An older release begins such a handover too.
+  it('has its clients reset if only the former owner wants a handover', () => {
+    const site = alone(', drain: 30s');
+    const third = site.otherThan(site.former, site.next);
+    site.move();
+    site.run(2000);
+    const { resources } = configOf(`cluster: demo
+resources:
+  vip: { agent: address, with: { ip: 10.9.0.1/16 } }
+  web: { agent: "systemd:nginx" }
+groups: { front: { members: [vip], overlap: allowed } }`);
+    site.configure(() => ({ resources }));
+    site.run(1000);
+    expect(site.duties).toBe('keep pass');
+    site.move(third);
+    site.run(3000);
+    expect(site.ownerOf('vip')).toBe(third);
+    expect(kernelOf(site.former).resets).toHaveLength(1);
+    site.expectRest();
+  });
+});
+
 describe('a service that runs only once', () => {
   it('stops after its requests, and no client is refused until it runs again', () => {
     const site = new Site('drain: 10s');
