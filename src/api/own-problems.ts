@@ -6,6 +6,7 @@ import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
 import { namedCause } from './behind-problems.ts';
+import { ownPause } from './own-pause.ts';
 import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
@@ -53,9 +54,17 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   const paused = facts.instances.filter(({ isPaused }) => isPaused);
   if (paused[0] !== undefined) {
     const leftMs = Math.max(0, paused[0].sinceMs + pauseMaxMsOf(status) - wallMs);
+    const { frozen, removed } = ownPause(status);
+    const addresses = `floating ${removed.length === 1 ? 'address' : 'addresses'}`;
+    const effects = [
+      ...(frozen.length > 0 ? [`has paused ${listText(frozen)}`] : []),
+      ...(removed.length > 0 ? [`has removed the ${addresses} ${listText(removed)}`] : []),
+    ];
+    const sequel =
+      frozen.length > 0 ? 'The same processes continue' : `It sets the ${addresses} again`;
     const text =
-      `${self} has lost its lease and has paused ${namesOf(paused)}: too few voters receive its heartbeats. ` +
-      `The same processes continue if that ends within ${spanText(leftMs)}, and no other node takes over`;
+      `${self} has lost its lease and ${effects.join(', and ')}: too few voters receive its heartbeats. ` +
+      `${sequel} if that ends within ${spanText(leftMs)}, and no other node takes over`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }
   if (interim !== undefined) {

@@ -7,6 +7,7 @@ import { primitivesOf, resourceById } from '../model/resources/resources.ts';
 import { isWarm } from '../model/resources/warm-standby.ts';
 import { mayHaveOutlived } from '../model/runs/run-record.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
+import { ownPause } from './own-pause.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
 
@@ -53,8 +54,7 @@ export function seenExplanation(
     const assumed = say(planned.state, `${alone}: ${planned.statement}`, planned.command);
     return planned.state === 'stopped' ? doubted(status, parts, assumed) : assumed;
   }
-  const isPaused = instances.some((item) => item.node === self && isPart(item) && item.isPaused);
-  const absent = `it does not run on ${self}${isPaused ? ', where it is paused' : ''}`;
+  const absent = `it does not run on ${self}${pauseText(status, parts)}`;
   const here = own.length > 0 ? `a part of it runs on ${self}` : absent;
   const fact = isStopping ? `it is being stopped on ${self}` : isHere ? `it runs on ${self}` : here;
   // A warm standby is where its addresses are.
@@ -113,4 +113,11 @@ function doubted(
   if (nodes.length === 0) return planned;
   const statement = `${planned.statement}; but ${listText(nodes)} may be running it without contact with the cluster`;
   return { ...planned, state: 'unknown', statement };
+}
+
+function pauseText(status: StatusReport, parts: readonly ResourceId[]): string {
+  const { frozen, removed } = ownPause(status);
+  if (parts.some((id) => frozen.includes(id))) return ', where it is paused';
+  if (!parts.some((id) => removed.includes(id))) return '';
+  return `, where ${parts.length === 1 ? 'it' : 'its address'} was removed at the end of the lease`;
 }

@@ -7,6 +7,7 @@ import { sortedTexts } from '../base/order.ts';
 import { agentName } from '../model/agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
+import { kindOf } from '../model/kinds/kinds.ts';
 import { isReleasedAndDown } from '../model/lease/released.ts';
 import { chainSettings, partsOf as partsOfResource } from '../model/resources/resource-settings.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../model/resources/warm-standby.ts';
@@ -46,8 +47,10 @@ export interface ResourceView {
   readonly isPrimaryLost?: true;
   /** With the state `running`: it has done its work and has ended. For rules and counts it still runs. */
   readonly isFinished?: true | undefined;
-  /** Its processes are frozen on the asked node, which has no lease. */
+  /** It takes part in the pause of the asked node, which has no lease. */
   readonly isPaused?: true | undefined;
+  /** With `isPaused`: the pause has only removed floating addresses of it, and has frozen no process. */
+  readonly isAddressRemoved?: true | undefined;
   /** With the state `stopped`: a person has stopped it on one of `nodes`, which stays its owner. */
   readonly isStoppedByHand?: true | undefined;
   /** With the state `unknown`: it is stopped on the asked node, which continues alone. */
@@ -161,6 +164,7 @@ function primitiveView(
     const here = facts.filter(isHere);
     return stateOf(here, here.filter(isKnown), orders.filter(isHere), true);
   };
+  const isPaused = state !== 'running' && facts.some((fact) => fact.isPaused);
   return {
     name: id,
     depth,
@@ -183,7 +187,8 @@ function primitiveView(
     ...(state === 'running' && started.every(({ finishedMs }) => finishedMs !== undefined)
       ? { isFinished: true }
       : {}),
-    ...(state !== 'running' && facts.some(({ isPaused }) => isPaused) && { isPaused: true }),
+    ...(isPaused && { isPaused }),
+    ...(isPaused && kindOf(agent).setsAddresses && { isAddressRemoved: true }),
     ...(state === 'stopped' && byHandMs.length > 0 && { isStoppedByHand: true }),
     sinceMs: newestOf(
       state === 'stopped'
@@ -276,6 +281,7 @@ function holderView(
   const nodes = sortedTexts(new Set(parts.flatMap((part) => part.nodes)));
   const stateAt = (node: string): ResourceState =>
     worstOf(parts.map((part) => stateOfPartOn(part, node)));
+  const paused = state === 'running' ? [] : parts.filter(({ isPaused }) => isPaused);
   return {
     name: resource.id,
     depth,
@@ -291,7 +297,9 @@ function holderView(
     ...(state === 'running' && parts.every(({ isFinished }) => isFinished)
       ? { isFinished: true }
       : {}),
-    ...(state !== 'running' && parts.some(({ isPaused }) => isPaused) && { isPaused: true }),
+    ...(paused.length > 0 && { isPaused: true }),
+    ...(paused.length > 0 &&
+      paused.every((it) => it.isAddressRemoved) && { isAddressRemoved: true }),
     ...(state === 'stopped' && parts.some((it) => it.isStoppedByHand) && { isStoppedByHand: true }),
     ...(state === 'unknown' && parts.some((it) => it.isStoppedHere) && { isStoppedHere: true }),
     sinceMs: undefined,
@@ -328,7 +336,8 @@ export function stateText(view: ResourceView): string {
   const { state, stoppedByWish, lacksPrimary, isPrimaryLost } = view;
   if (state === 'running' && lacksPrimary) return isPrimaryLost ? 'primary lost' : 'no primary';
   if (view.isFinished) return 'finished';
-  if (view.isPaused) return 'paused here';
+  if (view.isAddressRemoved && view.agent !== undefined) return 'removed here';
+  if (view.isPaused && !view.isAddressRemoved) return 'paused here';
   if (view.isStoppedByHand && state === 'stopped') return 'stopped by hand';
   if (view.isStoppedHere) return stoppedByWish ? 'stopped here (on request)' : 'stopped here';
   return state === 'stopped' && stoppedByWish ? 'stopped (on request)' : state;

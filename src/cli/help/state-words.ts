@@ -56,6 +56,8 @@ const others: Words = {
   paused:
     'its processes are frozen, because its node has no lease. They continue if no other node takes over.',
   'paused here': 'it is paused on this node.',
+  'removed here':
+    'this node has no lease, and has removed the floating address. It sets the address again if no other node takes over.',
   'stopped here': 'it does not run on this node, which continues alone. The other node may run it.',
   'stopped by hand':
     'its unit was stopped with systemctl. To start it, run `systemctl start` on its node.',

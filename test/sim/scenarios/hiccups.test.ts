@@ -64,14 +64,31 @@ describe('a cut between all nodes', () => {
     const { cluster, owner, all, cut } = start();
     cut(all, 3000);
     const status = statusOf(cluster, owner);
-    expect(new Set(resourceViews(status).map(stateText))).toEqual(new Set(['paused here']));
+    expect(cluster.ownersOf('vip')).toEqual([]);
+    expect(Object.fromEntries(resourceViews(status).map((it) => [it.name, stateText(it)]))).toEqual(
+      { front: 'paused here', vip: 'removed here', web: 'paused here', db: 'paused here' },
+    );
     expect(
       problemsOf(status)
         .map(({ text }) => text)
         .join(),
-    ).toContain('has paused db, vip and web');
-    const { explanation } = cluster.ask(owner.index, { kind: 'why', resource: 'db' });
-    expect(explanation.statement).toContain('where it is paused');
+    ).toContain('has paused db and web, and has removed the floating address vip:');
+    const why = (resource) => cluster.ask(owner.index, { kind: 'why', resource }).explanation;
+    expect(why('db').statement).toContain('where it is paused');
+    expect(why('vip').statement).toContain('where it was removed');
+  });
+
+  it('is not called a pause on a node that has only floating addresses', () => {
+    const [vip] = frontGroup().members;
+    const cluster = new Cluster({ nodes: 3, resources: [{ ...frontGroup(), members: [vip] }] });
+    const owner = cluster.start().ownerOf('vip');
+    for (const { index } of cluster.simulation.hosts) cluster.faults.isolate(index);
+    cluster.run(3000);
+    const status = statusOf(cluster, owner);
+    expect(resourceViews(status).map(stateText)).toEqual(['unknown', 'removed here']);
+    const { text } = problemsOf(status).find(({ code }) => code === 'lease-lost');
+    expect(text).toContain('has lost its lease and has removed the floating address vip:');
+    expect(text).not.toMatch(/paused|processes/);
   });
 
   it.each(['none', 'watchdog', 'fencing'])(
