@@ -169,7 +169,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/systemd/systemd-connection.ts': 1,
   'src/runtime/systemd/systemd-units.ts': 2,
   'src/runtime/systemd/unit-groups.ts': 1,
-  'src/runtime/systemd/unit-ties.ts': 22,
+  'src/runtime/systemd/unit-ties.ts': 24,
   'src/runtime/tcp-counters.ts': 1,
   'src/runtime/time/boot-id.ts': 1,
   'src/runtime/watchdog/device-facts.ts': 7,

@@ -249,6 +249,11 @@ export class UnitProtection {
         silence = error instanceof Error ? error.message : String(error);
       });
     }
+    // The drop-ins of the boot also leave marks, for units that this agent has never tied.
+    if (silence === undefined && this.#known === units) {
+      for (const unit of ties.skipped())
+        if (!units.has(unit) && !ties.hasAddition(unit)) ties.takeSkip(unit);
+    }
     return { refused, silence };
   }
 

@@ -144,6 +144,13 @@ export class UnitTies {
     if (this.hasAddition(unit)) return;
     removeCommandPermit(this.#ofRun(unit));
     rmSync(this.#ofRun(`${unit}.servers`), { force: true });
+    this.takeSkip(unit);
+  }
+
+  /** The units that packaging/ask-start has marked to be skipped. */
+  skipped(): readonly string[] {
+    const directory = this.#skip('');
+    return existsSync(directory) ? readdirSync(directory) : [];
   }
 
   commandPermits(family: Family, except: readonly string[] = []): readonly string[] {

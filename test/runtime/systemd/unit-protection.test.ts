@@ -1,4 +1,11 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -105,6 +112,40 @@ describe('a unit that consists of parts', () => {
     await protection.stopped(await familyOf(whole), patience);
     expect([mayStart(whole), mayStart(part)]).toEqual([true, true]);
     expect(reloads).toBe(2);
+  });
+});
+
+describe('the mark of a skipped start', () => {
+  const marks = (): readonly string[] => readdirSync(join(directory, 'permits-skipped'));
+  const known = (...units: readonly string[]) => new Map(units.map((unit) => [unit, 5]));
+
+  /** As packaging/ask-start does on a standby. */
+  function skip(unit: string): void {
+    mkdirSync(join(directory, 'permits-skipped'), { recursive: true });
+    writeFileSync(join(directory, 'permits-skipped', unit), '');
+  }
+
+  test('is removed with its resource, and stays for the others', async () => {
+    await protection.prepare(known('web.service', 'db.service'));
+    for (const unit of ['web.service', 'db.service']) skip(unit);
+    await protection.prepare(known('db.service'));
+    expect(marks()).toEqual(['db.service']);
+  });
+
+  test('is removed if its unit stops only after the resource is gone', async () => {
+    await protection.prepare(known('web.service'));
+    running.add('web.service');
+    await protection.prepare(known());
+    running.clear();
+    skip('web.service');
+    await protection.stopped(await familyOf('web.service'), patience);
+    expect(marks()).toEqual([]);
+  });
+
+  test('from the boot is removed if its resource was deleted while the node was off', async () => {
+    skip('web.service');
+    await protection.prepare(known());
+    expect(marks()).toEqual([]);
   });
 });
 
