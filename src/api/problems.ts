@@ -29,6 +29,7 @@ import { resetProblems, weaknessProblems } from './host-problems.ts';
 import { linkProblems, singlePathProblems } from './link-problems.ts';
 import { abstentionProblem, logProblems } from './log-problems.ts';
 import { memberProblems, partialCutText } from './member-problems.ts';
+import { oncePerResource } from './once-per-resource.ts';
 import { ownProblems, troubleProblems } from './own-problems.ts';
 import { partnerProblem, returnProblem } from './partner-problems.ts';
 import { survivalProblems } from './present-survival.ts';
@@ -41,7 +42,6 @@ import {
   votersInReach,
   votersText,
 } from './quorum.ts';
-import { readinessProblems } from './readiness-problems.ts';
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
@@ -92,6 +92,8 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
   if (abstainingNodes(status).includes(status.self)) {
     return [...logProblems(status), ...troubleProblems(status)];
   }
+  const isKept = (item: StatusProblem): boolean =>
+    !featureStatuses.some((feature) => feature.replaces?.(item, status));
   const found = [
     ...quorumProblems(status),
     ...logProblems(status),
@@ -109,8 +111,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...fencingProblems(status),
     ...featureStatuses.flatMap((feature) => feature.problems(status)),
     ...updateProblems(status),
-    ...readinessProblems(status),
-    ...resourceProblems(status),
+    ...oncePerResource(resourceProblems(status).filter(isKept), status),
     ...linkProblems(status),
     ...clockProblems(status),
     ...resetProblems(status),
@@ -122,10 +123,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...weaknessProblems(status),
     ...timeProblems(status),
   ];
-  const kept = found.filter(
-    (it) => !featureStatuses.some((feature) => feature.replaces?.(it, status)),
-  );
-  return inOrderOfUrgency(kept, status);
+  return inOrderOfUrgency(found.filter(isKept), status);
 }
 
 function quorumProblems(status: StatusReport): readonly StatusProblem[] {

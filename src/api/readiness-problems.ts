@@ -9,8 +9,8 @@ import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 
 /** Nodes on which resources could not start if they had to. */
-export function readinessProblems(status: StatusReport): readonly StatusProblem[] {
-  return lackNotices(hostLacks(status)).map(({ resource, text, next }) =>
+export function readinessProblems(lacks: readonly NodeLack[]): readonly StatusProblem[] {
+  return lackNotices(lacks).map(({ resource, text, next }) =>
     problem('warning', 'node-not-ready', resource, text, next),
   );
 }
@@ -37,7 +37,7 @@ export function lacksThatMatter(status: StatusReport): readonly NodeLack[] {
 }
 
 /** The lacks, without resources that are stopped on purpose, have started on that node after all, or have their data elsewhere. */
-function hostLacks(status: StatusReport): readonly NodeLack[] {
+export function hostLacks(status: StatusReport): readonly NodeLack[] {
   const { facts, assignments } = status;
   const lacks = lacksOf(facts.members);
   if (lacks.length === 0) return [];

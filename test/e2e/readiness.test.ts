@@ -87,13 +87,19 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
     const other = '  other: { agent: process, with: { command: /var/other } }\nrules:';
     await cluster.configure(config.replace('rules:', other));
     await cluster.until('all are barred', ({ bans = [] }) => bans.length === 3);
-    await expect.poll(problems, soon).toEqual([expect.stringContaining('alpha, beta and gamma')]);
-    const status = (await cluster.status(cluster.host('gamma'))) ?? expect.fail('no status');
     const remedy = 'on alpha, beta and gamma: install /var/other';
-    expect(problemsOf(status)[0]).toMatchObject({
-      code: 'resource-not-running',
-      next: expect.stringContaining(remedy),
-    });
+    const ofOther = async () => {
+      const status = await cluster.status(cluster.host('gamma'));
+      return status && problemsOf(status).filter(({ about }) => about === 'other');
+    };
+    await expect
+      .poll(async () => (await ofOther())?.[0], soon)
+      .toMatchObject({
+        code: 'resource-not-running',
+        text: expect.stringContaining('other could not start on alpha, beta and gamma'),
+        next: expect.stringContaining(remedy),
+      });
+    expect(await problems()).toEqual([]);
     const why = await on('gamma', 'why', 'other');
     expect([why.split(remedy).length - 1, why.includes('cleanup')]).toEqual([1, false]);
     await cluster.configure(config);
