@@ -16,6 +16,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/apply-part.test.ts',
   'test/cli/apply.test.ts',
   'test/cli/automation.test.ts',
+  'test/cli/broken-service.test.ts',
   'test/cli/command-tree.test.ts',
   'test/cli/commands.test.ts',
   'test/cli/config-commands.test.ts',

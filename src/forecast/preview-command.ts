@@ -1,15 +1,28 @@
 import { moveRefusal } from '../core/scheduler/move-refusal.ts';
+import { armedCopy } from '../core/store/armed-copy.ts';
 import { ClusterState } from '../core/store/cluster-state.ts';
 import { objectionTo } from '../core/store/objections.ts';
 import type { Command } from '../model/command.ts';
 import type { ClusterConfig } from '../model/config.ts';
-import { instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { type InstanceId, instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { nextTryMs } from '../model/next-try.ts';
+import type { Reason } from '../model/reason.ts';
+import { settingsOf } from '../model/resources/resource-settings.ts';
 import type { SavedState } from '../model/saved-state.ts';
 import { DryRun, type Unstamped } from './dry-run.ts';
 import { type Forecast, forecast } from './forecast.ts';
 import { type InstancePlaces, placesOf } from './instance-places.ts';
 import { apply, noQuestion, type Question } from './question.ts';
 import { QuestionError } from './question-error.ts';
+
+/** An instance that has failed before, and whose next start is too late to be among the steps of a forecast. */
+export interface Retry {
+  readonly instance: InstanceId;
+  /** Wall clock, ms since 1970. */
+  readonly atMs: number;
+  /** Why it is not started before that. */
+  readonly reason: Reason;
+}
 
 /** Undefined: that cluster had no configuration yet. */
 export function savedConfig(saved: SavedState): ClusterConfig | undefined {
@@ -29,19 +42,48 @@ export function wouldChange(saved: SavedState, command: Unstamped<Command>): boo
   return apply(dryRun, command);
 }
 
-/** The steps after a change, and what is left undone with it and would not be without it. */
+/**
+ * The steps after a change, and what is left undone with it and would not be without it.
+ * `retries`: broken instances that the change returns to the cluster's care.
+ */
 export function previewOf(
   saved: SavedState,
   change: Partial<Question>,
-): Pick<Forecast, 'steps' | 'unfulfilled' | 'waiting'> {
+): Pick<Forecast, 'steps' | 'unfulfilled' | 'waiting'> & { readonly retries: readonly Retry[] } {
   const { steps, unfulfilled, waiting } = forecast(saved, { ...noQuestion, ...change });
   const anyway = unfulfilled.length === 0 ? [] : forecast(saved, noQuestion).unfulfilled;
   const known = new Set(anyway.map(({ instance }) => instance));
+  const before = unfulfilled.length === 0 ? undefined : savedConfig(saved);
+  const isResumed = ({ instance }: Retry): boolean =>
+    before !== undefined &&
+    isLeftAlone(before, instance, saved.wallMs) &&
+    !isLeftAlone(change.config ?? before, instance, saved.wallMs);
+  const retries = retriesIn(unfulfilled).filter(isResumed);
+  for (const { instance } of retries) known.add(instance);
   return {
     steps,
     waiting,
+    retries,
     unfulfilled: unfulfilled.filter(({ instance }) => !known.has(instance)),
   };
+}
+
+/** The instances that a disarmed cluster would try again later, once it is armed. */
+export function retriesAfterArming(saved: SavedState): readonly Retry[] {
+  const image = armedCopy(ClusterState.fromImage(saved.image), saved.wallMs).image();
+  return retriesIn(forecast({ ...saved, image }, noQuestion).unfulfilled);
+}
+
+function retriesIn(unfulfilled: Forecast['unfulfilled']): readonly Retry[] {
+  return unfulfilled.flatMap(({ instance, reason }) => {
+    const atMs = nextTryMs(reason);
+    return atMs === undefined ? [] : { instance, reason, atMs };
+  });
+}
+
+function isLeftAlone(config: ClusterConfig, instance: InstanceId, wallMs: number): boolean {
+  const { managed, maintenance } = settingsOf(config, primitiveOf(instance), wallMs);
+  return config.options.maintenance || maintenance || !managed;
 }
 
 /** What runs now and would run nowhere once a change has been carried out. */

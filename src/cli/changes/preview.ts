@@ -10,7 +10,7 @@ import type { SavedState } from '../../model/saved-state.ts';
 import { waitText } from '../../model/updates/update-text.ts';
 import { configFor } from '../apply/config-for.ts';
 import { askLacks } from '../apply/lacks-with.ts';
-import { stepText } from '../render/forecast-text.ts';
+import { retryText, stepText } from '../render/forecast-text.ts';
 import type { Done } from './change.ts';
 
 /** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */
@@ -63,7 +63,8 @@ async function effectsOf(
     reportsWith(needs.length === 0 ? [] : await askLacks(client, node, needs)),
   );
   const commands = [...(question.commands ?? []), ...(await Promise.all(reports)).flat()];
-  const { steps, unfulfilled, waiting = [] } = previewOf(saved, { ...question, commands });
+  const preview = previewOf(saved, { ...question, commands });
+  const { steps, unfulfilled, retries, waiting = [] } = preview;
   const waits = waiting.map(
     ({ resource, wait }) =>
       `the update of ${resource} would not finish: ${waitText(wait)}; ${waitRemedy(resource, wait)}`,
@@ -82,7 +83,11 @@ async function effectsOf(
   );
   return {
     changed: true,
-    steps: [...steps.filter(({ action }) => action !== 'probe').map(stepText), ...notes],
+    steps: [
+      ...steps.filter(({ action }) => action !== 'probe').map(stepText),
+      ...retries.map(retryText),
+      ...notes,
+    ],
     notRunning: unfulfilled
       .filter(({ instance }) => !unforeseen.includes(instance))
       .map(({ instance, action, reason }) => {

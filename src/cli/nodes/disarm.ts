@@ -2,6 +2,7 @@ import type { ControlClient } from '../../client/control-client.ts';
 import { listText, reasonText } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';
 import type { ChangeOptions, ChangeResult } from '../changes/change.ts';
+import { retryText } from '../render/forecast-text.ts';
 import { UpdateWatch } from '../waiting/update-watch.ts';
 import { untilArmed, untilReleased } from '../waiting/wait-for-arming.ts';
 import { waitUntilSettled } from '../waiting/wait-until-settled.ts';
@@ -70,6 +71,8 @@ export async function endMaintenance(
 
 async function previewArming(client: ControlClient): Promise<ChangeResult> {
   const { found, away, actions, updated = [] } = (await client.ask('adoption', {})).adoption;
+  const { retriesAfterArming } = await import('../../forecast/preview-command.ts');
+  const retries = retriesAfterArming(await client.state());
   const plan = [
     ...away.map((node) => `wait until ${node} is back, or known to be off`),
     ...found.map(({ instance, node, obstacle }) =>
@@ -81,6 +84,7 @@ async function previewArming(client: ControlClient): Promise<ChangeResult> {
       (it) =>
         `${it.action} ${it.instance} on ${it.node}${'blockedBy' in it && it.blockedBy ? `, but ${reasonText(it.blockedBy)}` : ''}`,
     ),
+    ...retries.map(retryText),
   ];
   return { changed: true, dryRun: true, index: 0, plan, status: undefined };
 }

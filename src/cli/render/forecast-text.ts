@@ -1,9 +1,11 @@
 import type { Change } from '../../forecast/changes.ts';
 import type { Forecast } from '../../forecast/forecast.ts';
 import type { Place } from '../../forecast/instance-places.ts';
+import type { Retry } from '../../forecast/preview-command.ts';
 import type { ForecastStep } from '../../forecast/steps.ts';
 import { lackNotices } from '../../model/readiness/lacks.ts';
 import { reasonText } from '../../model/reason-text.ts';
+import { utcText } from '../../model/text/utc-time.ts';
 import type { Mood, Paint } from '../../screen/paint.ts';
 import { safeText } from '../../screen/safe-text.ts';
 import { tableLines } from '../../screen/table.ts';
@@ -138,4 +140,9 @@ function endText({ end }: Forecast): string {
       return `NO QUORUM: of ${end.voters.length} voters ${left} would be left; nothing is started until a majority is back.`;
     }
   }
+}
+
+export function retryText({ instance, atMs, reason }: Retry): string {
+  const time = utcText(Math.ceil(atMs / 1000) * 1000);
+  return `${instance} would be tried again at ${time}: ${reasonText(reason)}`;
 }
