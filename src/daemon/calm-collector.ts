@@ -11,18 +11,24 @@ const HEAP_MAX_BYTES = 256 * 2 ** 20;
  * with many services never gets that quiet.
  */
 export class CalmCollector {
-  #bytes = getHeapStatistics().total_heap_size;
+  readonly #heapBytes: () => number;
+  #bytes: number;
   #index = 0;
   #calmLooks = 0;
+
+  constructor(heapBytes: () => number = () => getHeapStatistics().total_heap_size) {
+    this.#heapBytes = heapBytes;
+    this.#bytes = heapBytes();
+  }
 
   /** Call it once a second. `index`: that of the applied log; undefined: a stall could delay a failover now. */
   look(index: number | undefined): void {
     this.#calmLooks = index === this.#index ? this.#calmLooks + 1 : 0;
     this.#index = index ?? this.#index;
     if (this.#calmLooks < CALM_LOOKS) return;
-    const bytes = getHeapStatistics().total_heap_size;
+    const bytes = this.#heapBytes();
     if (bytes < this.#bytes + GROWTH_BYTES || bytes > HEAP_MAX_BYTES) return;
     globalThis.gc?.({ type: 'major', flavor: 'last-resort' });
-    this.#bytes = getHeapStatistics().total_heap_size;
+    this.#bytes = this.#heapBytes();
   }
 }
