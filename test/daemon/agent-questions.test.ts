@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { AgentQuestions } from '../../src/daemon/agent-questions.ts';
+import { AgentQuestions, type AgentQuestionsOptions } from '../../src/daemon/agent-questions.ts';
 import { type ClusterConfig, defaultMeta } from '../../src/model/config.ts';
-import { resourceId } from '../../src/model/ids.ts';
+import { instanceId, resourceId } from '../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../src/model/operation.ts';
 import type { Resources } from '../../src/runtime/resources/resources.ts';
 import { alpha, beta, configOf, primitive, StoreWorld } from '../core/store/store-world.ts';
@@ -23,23 +23,33 @@ const config: ClusterConfig = {
       promotable: { max: 1, maxPerNode: 1 },
       notify: true,
     },
+    primitive('web'),
   ],
 };
 
 let performed: Operation[];
 let questions: AgentQuestions;
 let parameters: readonly object[];
+let world: StoreWorld;
+let takeQueue: AgentQuestionsOptions['takeQueue'];
+/** Gets the function that ends an operation. */
+let onPerform: (end: () => void) => void;
 beforeEach(() => {
   performed = [];
+  takeQueue = () => () => {};
+  onPerform = (end) => end();
   parameters = [];
-  const world = new StoreWorld(config);
+  world = new StoreWorld(config);
   world.join(alpha, beta);
   const resources = {
     perform: (operation: Operation, answer: (result: OperationResult) => void) => {
       performed.push(operation);
-      answer(done);
+      onPerform(() => answer(done));
     },
-    lastOf: () => ({ instance: 'db', action: 'monitor', atMs: 0, environment: {}, result: done }),
+    lastOf: (instance: string, action: string) =>
+      action === 'monitor'
+        ? { instance, action, atMs: 0, environment: {}, result: done }
+        : undefined,
     stepsFile: () => '/nowhere/steps',
     metadata: () =>
       Promise.resolve({ parameters, actions: [{ name: 'validate-all' }], name: 'pgsql' }),
@@ -48,7 +58,7 @@ beforeEach(() => {
     self: alpha,
     resources: resources as unknown as Resources,
     config: () => config,
-    takeQueue: () => () => {},
+    takeQueue: (operation) => takeQueue(operation),
     facts: () => world.state.facts(),
   });
 });
@@ -79,5 +89,45 @@ describe('an agent that is asked by hand', () => {
     expect(await questions.answer({ ...check, agent: 'ocf:heartbeat:pgsql' })).toMatchObject({
       doubts: ['pgsql needs the parameter command: what it runs'],
     });
+  });
+});
+
+describe('resource debug', () => {
+  const debug = (action: string) =>
+    questions.answer({
+      kind: 'debug',
+      resource: resourceId('web'),
+      action,
+      trace: false,
+      by: 'root',
+    });
+
+  it('waits for the queue of its instance, and holds the queue until its monitor ends', async () => {
+    const asked: string[] = [];
+    const freed: OperationResult[] = [];
+    takeQueue = ({ instance }) => {
+      asked.push(instance);
+      return undefined;
+    };
+    const begun = new Promise<() => void>((resolve) => {
+      onPerform = resolve;
+    });
+    const answer = debug('monitor');
+    await expect.poll(() => asked.length > 1 || performed.length > 0).toBe(true);
+    expect([performed, new Set(asked)]).toEqual([[], new Set(['web'])]);
+    takeQueue = () => (result) => freed.push(result);
+    const end = await begun;
+    expect(freed).toEqual([]);
+    end();
+    expect(await answer).toMatchObject({ kind: 'debug', isLast: false, result: done });
+    expect([performed.length, freed]).toEqual([1, [done]]);
+  });
+
+  it('names the node that has run a start, and proposes a restart only if there is none', async () => {
+    expect(JSON.stringify(await debug('start'))).toContain('"holdfast resource restart web"');
+    world.start(instanceId('web'), beta);
+    const refusal = JSON.stringify(await debug('start'));
+    expect(refusal).toContain('"on beta: holdfast resource debug web start"');
+    expect(performed).toEqual([]);
   });
 });
