@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
-import { instanceId, resourceId } from '../../../src/model/ids.ts';
+import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { withAllFeatures } from '../all-features.ts';
@@ -320,6 +320,35 @@ describe('the status', () => {
     expect(cluster.simulation.waitFor(1000, isProbed, 1)).toBe(true);
     expect(ownRow(cluster, host)).toEqual([]);
   });
+
+  it.each([
+    ['runs', true],
+    ['has died', false],
+  ])(
+    'shows as unknown a copy that %s, until the new agent of a node without a lease has probed it',
+    (_, runs) => {
+      const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+      const { simulation } = cluster;
+      const host = cluster.otherThan(cluster.leader());
+      const [copy] = simulation.world.running(host.index);
+      cluster.faults.isolate(host.index);
+      cluster.run(3000);
+      host.quality = { ...host.quality, slowness: 20 };
+      host.killAgent();
+      if (!runs) simulation.world.kill(host.index, copy, false);
+      const shown = () => {
+        const status = statusOf(cluster, host);
+        const { runningOn } = resourceViews(status).find(({ name }) => name === primitiveOf(copy));
+        return [sightsOf(status).get(host.id), runningOn.includes(host.id)];
+      };
+      expect(simulation.waitFor(5000, () => cluster.status(host.index) !== undefined, 1)).toBe(
+        true,
+      );
+      expect(shown()).toEqual(['unknown', false]);
+      expect(simulation.waitFor(5000, () => shown()[0] === 'known', 10)).toBe(true);
+      expect(shown()).toEqual(['known', runs]);
+    },
+  );
 
   it('shows no copy from before its boot on a node that ran alone and joins again', () => {
     const resources = [cachesClone(), frontGroup({ overlap: 'allowed' })];
