@@ -183,8 +183,8 @@ describe('a shared witness', () => {
     until(cluster, witness, 'whole', 10_000);
   });
 
-  it('keeps no restored node from its lease', () => {
-    const { cluster, witness } = withWitness({ seed: 4, twoHistories: true });
+  it.each([4, 10])('keeps no restored node from its lease (seed %i)', (seed) => {
+    const { cluster, witness } = withWitness({ seed, twoHistories: true });
     const both = [cluster.host(0), cluster.host(1)];
     const boot = (): void => {
       for (const host of both) host.powerOn();

@@ -38,6 +38,24 @@ describe('a cluster over several sites', () => {
     expect([1, 2, 3, 4, 5].some(isLate)).toBe(false);
   });
 
+  describe('with five voters, of which the first by name is the farthest', () => {
+    const sites = { sizes: [1, 1, 1, 1, 1], roundTripMs: [75, 60, 60, 20, 20] };
+    const successor = (seed: number): string => {
+      const cluster = new Cluster({ seed, nodes: 5, sites }).start();
+      leaderLossMs(cluster);
+      return cluster.leader().id;
+    };
+
+    it.each([1, 2])('elects a nearer one when its leader is lost (seed %i)', (seed) => {
+      expect(successor(seed)).not.toBe('alpha');
+    });
+
+    it('elects the farthest one with the deliberate bug that all voters have the same rank', () => {
+      onTestFinished(replaceMethod(LeaderWatch, 'setDistance', (set, [_rank, ms]) => set(0, ms)));
+      expect(successor(1)).toBe('alpha');
+    });
+  });
+
   it('tells the order of elections immediately to a voter that has rebooted', () => {
     const informed = new Set<string>();
     onTestFinished(
