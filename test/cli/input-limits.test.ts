@@ -141,7 +141,7 @@ test.each<[string, () => readonly string[], string]>([
 
 test.each([
   ['a template whose resource is left out', 'pcs resource create RESOURCE_NAME\n', 65],
-  ['the configuration of a new cluster', 'node 1: alpha\nproperty stonith-enabled=false\n', 0],
+  ['the configuration of a new cluster', 'node 1: alpha\nproperty cluster-name=shop\n', 0],
 ])('an import without any resource: %s', async (_what, text, exitCode) => {
   expect(await runCommand(join(directory, 'no.sock'), ...pacemaker(text))).toMatchObject({
     exitCode,
