@@ -1,3 +1,6 @@
+import type { Socket } from 'node:dgram';
+import { keyOf } from '../../model/config-file/checks/check-addresses.ts';
+import { isIpAddress } from '../../model/health/health-form.ts';
 import {
   type DnsQuestion,
   dnsTypes,
@@ -7,6 +10,8 @@ import {
 import { type Attempt, failed, findingOf } from './attempt.ts';
 
 const NXDOMAIN = 3;
+/** After a silence of this length, or of half the timeout, a reply is also looked for from other addresses. */
+const SILENCE_MS = 250;
 const codeNames: Readonly<Record<number, string>> = {
   1: 'FORMERR',
   2: 'SERVFAIL',
@@ -25,9 +30,47 @@ export function askDns(question: DnsQuestion, run: Attempt): void {
     ...labels.flatMap((label) => [Buffer.from([label.length]), Buffer.from(label)]),
     Buffer.from([0, 0, dnsTypes[type], 0, 1]),
   ]);
+  const isReply = (answer: Buffer): boolean => answer.length >= 12 && answer.readUInt16BE(0) === id;
   sendDatagram(to, query, run, (answer) => {
-    if (answer.length >= 12 && answer.readUInt16BE(0) === id) run.end(judged(question, answer));
+    if (isReply(answer)) run.end(judged(question, answer));
   });
+  const silenceMs = Math.min(SILENCE_MS, question.timeoutMs / 2);
+  const timer = setTimeout(() => findOtherSource(to, query, run, isReply), silenceMs).unref();
+  alsoRelease(run, () => clearTimeout(timer));
+}
+
+/**
+ * A server that listens on all addresses may reply from another one than was asked. The kernel hides such a reply from a connected
+ * socket, so the query is repeated from an unconnected one. That socket does not judge anything else.
+ */
+function findOtherSource(
+  { host, port }: Endpoint,
+  query: Buffer,
+  run: Attempt,
+  isReply: (answer: Buffer) => boolean,
+): void {
+  const socket = socketFor(host).unref();
+  alsoRelease(run, () => socket.close());
+  const plain = (address: string): string => keyOf(address.replace(/%.*/, ''));
+  socket.on('error', () => {});
+  socket.on('message', (answer, { address }) => {
+    if (!isReply(answer) || !isIpAddress(host) || plain(address) === plain(host)) return;
+    const text = `the reply comes from ${address} instead of ${host}, so clients discard it`;
+    run.end(failed('protocol', text));
+  });
+  socket.send(query, port, host, () => {});
+}
+
+function alsoRelease(run: Attempt, free: () => void): void {
+  const { release } = run;
+  run.release = () => {
+    free();
+    release();
+  };
+}
+
+function socketFor(host: string): Socket {
+  return process.getBuiltinModule('node:dgram').createSocket(host.includes(':') ? 'udp6' : 'udp4');
 }
 
 function judged({ name, type, needs }: DnsQuestion, answer: Buffer): Finding {
@@ -49,9 +92,7 @@ export function sendDatagram(
   run: Attempt,
   answered: (answer: Buffer) => void,
 ): void {
-  const socket = process
-    .getBuiltinModule('node:dgram')
-    .createSocket(host.includes(':') ? 'udp6' : 'udp4');
+  const socket = socketFor(host);
   run.release = () => socket.close();
   const fail = (error: Error | null): void => {
     if (error !== null) run.end(findingOf(error, true));
