@@ -33,7 +33,7 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
   /** The resources of that configuration whose start depends on reports that a dry run cannot foresee. */
   unforeseen?(status: StatusReport, config: ClusterConfig): readonly string[];
   /** What could be better, and is no problem. Only `doctor` shows it. */
-  advice?(status: StatusReport): readonly Remedy[];
+  advice?(status: StatusReport, config: ClusterConfig): readonly Remedy[];
   /** The meaning of each of its codes, for `holdfast help CODE`. */
   readonly meanings: Readonly<Record<Code, string>>;
   /** The codes of problems that usually end once the resources run; they are listed after their causes. */

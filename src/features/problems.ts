@@ -4,6 +4,7 @@ export { featureStatus as adopt } from './adopt/problems.ts';
 export { featureStatus as alerts } from './alerts/problems.ts';
 export { featureStatus as bgp } from './bgp/problems.ts';
 export { featureStatus as coordination } from './coordination/problems.ts';
+export { featureStatus as costs } from './costs/problems.ts';
 export { featureStatus as drbd } from './drbd/problems.ts';
 export { featureStatus as emergency } from './emergency/problems.ts';
 export { featureStatus as exposed } from './exposed/problems.ts';

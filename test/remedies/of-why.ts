@@ -285,6 +285,23 @@ export const ofDoctor: readonly RemedyCase[] = [
     proposes: 'holdfast resource set site warm-standby=true',
   },
   {
+    doctor:
+      /a planned move or a restart takes site down for about 8 s, because web takes 8 s to stop/,
+    cause: async (scene) => {
+      scene.slowStop('web', 8000);
+      await scene.type('resource restart web');
+      scene.wait(10_000);
+      scene.repairAgents();
+    },
+    proposes:
+      'if it may run on all nodes at the same time: holdfast resource set site warm-standby=true',
+  },
+  {
+    doctor: /the health check of web asks port 53 by TCP/,
+    cause: ['resource set web health=53'],
+    proposes: 'holdfast resource set web health=dns',
+  },
+  {
     doctor: /db has "on-fail: fence" for monitor and start/,
     shape: { level: 10 },
     cause: [

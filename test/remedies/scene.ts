@@ -118,6 +118,12 @@ export class Scene {
     for (const host of this.cluster.simulation.hosts) host.quality = { ...goodAgents, broken };
   }
 
+  /** From now on each stop of a resource takes this much longer, on all hosts. */
+  slowStop(instance: string, ms: number): void {
+    const stopMs = (operation: Operation): number => (operation.instance === instance ? ms : 0);
+    for (const host of this.cluster.simulation.hosts) host.quality = { ...goodAgents, stopMs };
+  }
+
   repairAgents(): void {
     for (const host of this.cluster.simulation.hosts) host.healAgents();
   }

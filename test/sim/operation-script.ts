@@ -22,6 +22,8 @@ export interface AgentQuality {
   readonly slowness: number;
   /** Each start takes this much longer. */
   readonly startMs?: number;
+  /** The same for each stop. */
+  readonly stopMs?: (operation: Operation) => number;
   /** Operations that always end so, and do nothing; undefined for those that go as they are drawn. */
   readonly broken?: (operation: Operation) => BrokenEnd | undefined;
 }
@@ -41,7 +43,8 @@ export function drawOperation(
 ): OperationScript {
   const longest = operation.action === 'monitor' ? 30 : 120;
   const moreMs = operation.action === 'start' ? (quality.startMs ?? 0) : 0;
-  const durationMs = between(prng, 3, longest) * quality.slowness + moreMs;
+  const stopMs = operation.action === 'stop' ? (quality.stopMs?.(operation) ?? 0) : 0;
+  const durationMs = between(prng, 3, longest) * quality.slowness + moreMs + stopMs;
   const effectAtMs = durationMs * prng.fraction();
   return { durationMs, effectAtMs, outcome: drawOutcome(prng, quality, operation) };
 }

@@ -44,7 +44,7 @@ export function settingFindings({
     ...watchdogFindings(status),
     ...warmFindings(config, nodes),
     ...featureStatuses
-      .flatMap((feature) => feature.advice?.(status) ?? [])
+      .flatMap((feature) => feature.advice?.(status, config) ?? [])
       .map(({ text, command }) => setting('note', text, command)),
     ...nodeFindings(config, nodes),
     ...cloudFindings(config, hosts),
