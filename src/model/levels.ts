@@ -250,10 +250,14 @@ export const MAINTENANCE_LEVEL = 26;
 /** Each restoration begins with probes, and ends when another node has replaced its instance. */
 export const REPLACED_LEVEL = 27;
 
+/** Nodes report servers that do not listen at their floating address, and their UDP sockets. */
+export const BINDING_LEVEL = 28;
 /** A stop by hand holds, and units are held back at boot. */
 export const BY_HAND_LEVEL = 28;
 /** Nodes know the agent `postgresql`. */
 export const DATABASE_LEVEL = 28;
+/** A server is stopped only after its drain, and a drain ends if its packets do not get through. */
+export const DRAIN_FIRST_LEVEL = 28;
 /** The log has the hazards. Below it, only the node of an instance acts on them. */
 export const HAZARD_LEVEL = 28;
 /** Every primary records which replica has caught up. */

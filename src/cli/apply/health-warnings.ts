@@ -1,3 +1,4 @@
+import type { StatusReport } from '../../api/requests.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -41,9 +42,11 @@ export async function healthWarnings(
     const servers = nodesOf(server);
     const owner = nodesOf(floating?.resource).find((node) => servers.includes(node));
     if (floating !== undefined && owner !== undefined && (isRemote || owner === status.self)) {
-      return tried(client, check, floating.address, owner);
+      return tried(client, status, check, floating.address, owner);
     }
-    return servers.includes(status.self) ? tried(client, check, ownAddress, status.self) : [];
+    return servers.includes(status.self)
+      ? tried(client, status, check, ownAddress, status.self)
+      : [];
   });
   return (await Promise.all(lines)).flat();
 }
@@ -55,6 +58,7 @@ function definition(config: ClusterConfig, id: ResourceId): string {
 
 async function tried(
   client: ControlClient,
+  { bindings = [] }: StatusReport,
   check: HealthCheck,
   address: string,
   node: NodeId,
@@ -64,8 +68,19 @@ async function tried(
   const asked = { check: line, address, timeoutMs, status, text, host, ca, verify, connectOnly };
   const answer = await client.ask('check-health', asked).catch(withoutAnswer);
   const head = `${check.subject}: health fails, although ${check.server} runs on ${node}`;
+  const { form, server } = check;
+  const isUdp = bindings.some(
+    (it) =>
+      it.server === server &&
+      it.kind === 'udp' &&
+      it.sockets.some(({ port }) => form.kind === 'port' && port === form.port),
+  );
+  const remedyFor = (doubt: string): string =>
+    isUdp && doubt === 'connection refused'
+      ? `${server} listens there for UDP, and a port is asked by TCP: use a dns:// line or a command`
+      : remedy(check, doubt, node);
   return (answer?.doubts ?? []).map(
-    (doubt) => `${head}: ${targetText(check, address)}: ${doubt}; ${remedy(check, doubt, node)}`,
+    (doubt) => `${head}: ${targetText(check, address)}: ${doubt}; ${remedyFor(doubt)}`,
   );
 }
 
@@ -76,6 +91,8 @@ function remedy({ form }: HealthCheck, doubt: string, node: NodeId): string {
     return 'replace the certificate, correct the name, or set `verify: false`';
   if (doubt.startsWith('HTTP status'))
     return 'correct the path or the host name, or expect this `status`';
+  if (doubt.startsWith('the reply comes from'))
+    return 'let the server reply from the address that was asked (Unbound: `interface-automatic: yes`), or listen at that address alone';
   if (doubt.startsWith('no answer')) return 'correct the port, or allow a longer `timeout`';
   if (/connection|unreachable/.test(doubt))
     return `compare the port and the firewall with \`ss -ltunp\` on ${node}`;

@@ -88,6 +88,11 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, `status` and `check` warn of a server that listens, but [not at its floating address](../concepts/watched-ports.md)',
+        remedy: 'let it listen on all addresses, or set `health: off` if that is intended',
+      },
+      {
+        change:
           'A [planned move](../guides/planned-moves.md#a-server-on-both-nodes) resets the clients of an address that has no server in the configuration, or a database or broker on both nodes',
         remedy: 'to keep the handover, set `drain: 30s` on the address',
         concerns: 'addresses',

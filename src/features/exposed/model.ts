@@ -1,8 +1,12 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { PortProtocol } from '../../model/port-protocol.ts';
+import { isBindingAttribute } from './model/binding.ts';
 
 /** Maximum number of ports that are watched of one resource. */
 export const PORTS_MAX = 8;
+
+export const DNS_PORT = 53;
 
 /** A TCP port of a floating address. */
 export interface Place {
@@ -39,9 +43,21 @@ export type PortNews =
 /** The port follows the applied state by itself, so there are no calls. */
 export const exposedProtocol: PortProtocol<never, PortNews> = new PortProtocol('exposed');
 
+/** A new value for the attribute with the binding of a server; undefined: the attribute is removed. */
+export interface BindingNews {
+  readonly attribute: string;
+  readonly value: string | undefined;
+}
+
+export const bindingProtocol: PortProtocol<never, BindingNews> = new PortProtocol('bindings');
+
+export const featureModel: FeatureModel = { isRepeatedAttribute: isBindingAttribute };
+
 export function placeKey({ address, port }: Place): string {
   return `${address} ${port}`;
 }
 
 /** A fault is reported when it has lasted this long. */
 export const LASTING_MS = 5000;
+/** A server that does not listen yet counts as starting for at most this long. */
+export const STARTING_MS = 60_000;

@@ -1,32 +1,63 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { isInterrupted, type NodeContext } from '../../core/node/context.ts';
-import type { FeatureNode } from '../../core/node/feature-node.ts';
-import type { PendingProposals } from '../../core/node/log/pending-proposals.ts';
+import type { FeatureNode, PartAround } from '../../core/node/feature-node.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import { bindingAttribute, isBindingAttribute, isWildcard, readBinding } from './model/binding.ts';
 import { healthLine } from './model/health-line.ts';
 import { watchedServers } from './model/watched-servers.ts';
-import { type ExposedPort, exposedProtocol, LASTING_MS, type PortNews, placeKey } from './model.ts';
+import {
+  bindingProtocol,
+  DNS_PORT,
+  type ExposedPort,
+  exposedProtocol,
+  LASTING_MS,
+  type PortNews,
+  placeKey,
+} from './model.ts';
 import { type Service, servicesIn } from './node/services.ts';
+import type { BindingReport } from './problems/bindings.ts';
 import type { PortReport } from './problems.ts';
 import { exposed, isKnown } from './state.ts';
 
 export const featureNode: FeatureNode = {
-  part: ({ proposals }) => new PortNewsPart(proposals),
+  part: (around) => new PortNewsPart(around),
   report({ state }) {
     const ports = exposed.save(state.sections.of(exposed));
-    if (ports.length === 0) return {};
+    const hasBindings = state
+      .facts()
+      .members.some(({ attributes = {} }) => Object.keys(attributes).some(isBindingAttribute));
+    if (ports.length === 0 && !hasBindings) return {};
+    const services = servicesIn(state);
     const byServer = Map.groupBy(ports, ({ server }) => server);
-    const exposedPorts = servicesIn(state).flatMap((service) =>
+    const exposedPorts = services.flatMap((service) =>
       (byServer.get(service.server.primitive.id) ?? [])
         .filter(({ address }) => service.addresses.includes(address))
         .map((port) => reportOf(port, service)),
     );
-    return { exposedPorts };
+    const bindings = services.flatMap((service) => bindingOf(service, state) ?? []);
+    return { ...(ports.length > 0 && { exposedPorts }), ...(bindings.length > 0 && { bindings }) };
   },
 };
+
+function bindingOf(service: Service, state: ClusterState): BindingReport | undefined {
+  const { server, holder, addresses, run } = service;
+  const { primitive, checkedBy } = server;
+  const binding = readBinding(
+    state.member(holder)?.attributes?.[bindingAttribute(primitive.id)],
+    run,
+  );
+  if (binding === undefined) return undefined;
+  const { kind, sockets } = binding;
+  const dns = kind === 'udp' ? sockets.find(({ port }) => port === DNS_PORT) : undefined;
+  const isOfFamily = (it: string): boolean => it.includes(':') === dns?.address.includes(':');
+  const address =
+    dns && (isWildcard(dns) ? (addresses.find(isOfFamily) ?? addresses[0]) : dns.address);
+  const health = address && healthLine({ address, port: DNS_PORT }, server);
+  return { server: primitive.id, holder, addresses, kind, sockets, health, checkedBy };
+}
 
 /** What the holder finds counts alone. Other nodes must all fail, because the fault may be that of one of them. */
 function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
@@ -46,11 +77,11 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
 
 /** Puts the news of the port into the log. */
 class PortNewsPart implements NodePart {
-  readonly #proposals: PendingProposals;
+  readonly #around: Pick<PartAround, 'proposals' | 'attributes'>;
   #interruptedAt: Instant | undefined;
 
-  constructor(proposals: PendingProposals) {
-    this.#proposals = proposals;
+  constructor(around: PartAround) {
+    this.#around = around;
   }
 
   advance(context: NodeContext): void {
@@ -58,20 +89,27 @@ class PortNewsPart implements NodePart {
   }
 
   answered(input: PortAnswer, context: NodeContext): void {
+    const binding = bindingProtocol.answerIn(input);
+    if (binding !== undefined && (binding.value === undefined || !this.#isEarly(context)))
+      this.#around.attributes.setOwn(binding.attribute, binding.value, context);
     const command = exposedProtocol.answerIn(input);
     if (command === undefined) return;
     const { self, wallMs: atMs, now } = context;
-    this.advance(context);
-    // The port repeats a fault that outlasts an interruption.
-    const isEarly =
-      this.#interruptedAt !== undefined && msBetween(this.#interruptedAt, now) < LASTING_MS;
-    if (command.kind === 'fault' && isEarly) return;
+    if (command.kind === 'fault' && this.#isEarly(context)) return;
     const isDone = (state: ClusterState): boolean =>
       isKnown(state.sections.of(exposed), command) ||
       (command.kind === 'listens' && !watchedServers(state).has(command.server));
     const entry = { kind: 'section', section: exposed.name, command, by: self, atMs } as const;
-    this.#proposals.drop(keyOf(command));
-    this.#proposals.add(keyOf(command), entry, isDone, now);
+    this.#around.proposals.drop(keyOf(command));
+    this.#around.proposals.add(keyOf(command), entry, isDone, now);
+  }
+
+  /** The port repeats a finding that outlasts an interruption. */
+  #isEarly(context: NodeContext): boolean {
+    this.advance(context);
+    return (
+      this.#interruptedAt !== undefined && msBetween(this.#interruptedAt, context.now) < LASTING_MS
+    );
   }
 }
 

@@ -2,18 +2,28 @@ import { Basis } from '../../base/basis.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
-import { unitOf } from '../../model/kinds/kinds.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
+import { BINDING_LEVEL } from '../../model/levels.ts';
 import { isOverloaded } from '../../runtime/is-overloaded.ts';
-import { tcpCounters } from '../../runtime/tcp-counters.ts';
 import { costProtocol } from '../costs/model.ts';
 import { knock, type Reaction, visit } from './host/knock.ts';
-import { ListeningSockets } from './host/listening.ts';
+import { type Listening, ListeningSockets } from './host/listening.ts';
+import { bindingAttribute, isBindingAttribute } from './model/binding.ts';
 import type { WatchedServer } from './model/watched-servers.ts';
-import { type ExposedPort, exposedProtocol, type PortNews, placeKey } from './model.ts';
+import {
+  bindingProtocol,
+  type ExposedPort,
+  exposedProtocol,
+  type PortNews,
+  placeKey,
+} from './model.ts';
+import { companyOf } from './node/company.ts';
 import { type Service, servicesIn } from './node/services.ts';
 import { dueQuestions, isKnock, type Question } from './port/due-questions.ts';
 import { FarPort } from './port/far-port.ts';
-import { OwnPorts } from './port/own-ports.ts';
+import { heldSockets } from './port/held-sockets.ts';
+import { OwnBinding, type Sight } from './port/own-binding.ts';
+import { BUSY_MS, OwnPorts } from './port/own-ports.ts';
 import { exposed, isKnown } from './state.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new ExposedWatch(around) };
@@ -22,7 +32,10 @@ export const featurePort: FeaturePort = { open: (around) => new ExposedWatch(aro
 interface Watch {
   service: Service;
   readonly own: OwnPorts;
+  readonly binding: OwnBinding;
   readonly far: Map<string, FarPort>;
+  /** The last list in which this node has looked for the server. */
+  looked?: { readonly atMs: number; readonly sockets: readonly Listening[] };
 }
 
 /** Watches the ports of resources without `health`: from inside on the holder of their address, from outside on other nodes. */
@@ -32,7 +45,7 @@ class ExposedWatch implements Port {
   readonly #seen = { services: new Basis(), ports: new Basis() };
   #byServer: ReadonlyMap<string, readonly ExposedPort[]> = new Map();
   #watches = new Map<string, Watch>();
-  #listed = { atMs: -Infinity, established: 0 };
+  #listedMs = -Infinity;
   #isListing = false;
   #isAsking = false;
 
@@ -43,6 +56,7 @@ class ExposedWatch implements Port {
   look(): void {
     const nowMs = performance.now();
     this.#follow(this.#around.state(), nowMs);
+    this.#publish();
     if (this.#watches.size === 0) return;
     const watches = [...this.#watches.values()];
     const isOwn = ({ service }: Watch): boolean => service.holder === this.#around.self;
@@ -65,7 +79,12 @@ class ExposedWatch implements Port {
     for (const service of servicesIn(state)) {
       if (service.holder !== self && !service.observers.includes(self)) continue;
       const key = `${service.server.primitive.id} ${service.addresses[0]} ${service.run}`;
-      const watch = before.get(key) ?? { service, own: new OwnPorts(self, nowMs), far: new Map() };
+      const watch = before.get(key) ?? {
+        service,
+        own: new OwnPorts(self, nowMs),
+        binding: new OwnBinding(nowMs),
+        far: new Map(),
+      };
       watch.service = service;
       this.#watches.set(key, watch);
     }
@@ -76,27 +95,59 @@ class ExposedWatch implements Port {
   }
 
   async #list(watches: readonly Watch[], nowMs: number): Promise<void> {
-    if (watches.length === 0) return;
-    const { established } = tcpCounters();
-    const isBusy = established !== this.#listed.established;
-    const ageMs = nowMs - this.#listed.atMs;
-    if (watches.every(({ own }) => ageMs < own.pauseMs(isBusy, nowMs))) return;
-    this.#listed = { atMs: nowMs, established };
+    const isDue = ({ own, binding, looked }: Watch): boolean =>
+      binding.isPending || nowMs - (looked?.atMs ?? -Infinity) >= own.pauseMs(nowMs);
+    // The looks come once a second, a little early or late.
+    const isOld = nowMs - this.#listedMs >= BUSY_MS - 500;
+    if (!watches.some((watch) => isOld || isDue(watch))) return;
+    this.#listedMs = nowMs;
     this.#isListing = true;
     const sockets = await this.#sockets.list();
     this.#isListing = false;
-    if (sockets === undefined) return;
-    for (const { own, service } of watches) {
-      const { hasListened } = own;
-      const unit = unitOf(service.server.primitive.agent);
-      const units = unit === undefined ? [] : this.#around.resources.units.unitsIn(unit);
-      this.#report(own.listed(service, sockets, this.#portsOf(service), performance.now(), units));
-      if (hasListened) continue;
-      const sign = { resource: service.server.primitive.id, isOverloaded: isOverloaded() };
-      this.#around.feed(
-        costProtocol.answer({ ...sign, kind: own.hasListened ? 'answers' : 'silent' }),
-      );
+    const due = watches.filter((watch) => watch.looked?.sockets !== sockets || isDue(watch));
+    if (sockets === undefined || due.length === 0) return;
+    const { state, resources } = this.#around;
+    const socketsOf = heldSockets(sockets, (unit) => resources.units.unitsIn(unit));
+    for (const watch of due) {
+      watch.looked = { atMs: nowMs, sockets };
+      const company: Sight['company'] = () => companyOf(state(), watch.service);
+      this.#judge(watch, { all: sockets, socketsOf, company });
     }
+    this.#publish();
+  }
+
+  #judge({ own, binding, service }: Watch, sight: Sight): void {
+    const { primitive } = service.server;
+    const [{ hasListened }, nowMs] = [own, performance.now()];
+    const held = sight.socketsOf(primitive);
+    this.#report(own.listed(service, sight.all, held, this.#portsOf(service), nowMs));
+    binding.listed(service, sight, nowMs);
+    if (hasListened) return;
+    const sign = { resource: primitive.id, isOverloaded: isOverloaded() };
+    this.#around.feed(
+      costProtocol.answer({ ...sign, kind: own.hasListened ? 'answers' : 'silent' }),
+    );
+  }
+
+  /** Makes the attributes of this node equal to the bindings. That also removes them after a return to a lower feature level. */
+  #publish(): void {
+    const { self, state, feed } = this.#around;
+    const member = state().member(self);
+    if (member?.presence !== 'joined') return;
+    const published = member.attributes ?? {};
+    const names = Object.keys(published).filter(isBindingAttribute);
+    const wanted = new Map<string, string | undefined>(names.map((name) => [name, undefined]));
+    for (const { service, binding } of state().level < BINDING_LEVEL
+      ? []
+      : this.#watches.values()) {
+      const { id, agent } = service.server.primitive;
+      // Such a kind has its own reports about its servers.
+      if (service.holder !== self || kindOf(agent).watchesCopies) continue;
+      const name = bindingAttribute(id);
+      wanted.set(name, binding.decided === undefined ? published[name] : binding.decided.value);
+    }
+    for (const [attribute, value] of wanted)
+      if (published[attribute] !== value) feed(bindingProtocol.answer({ attribute, value }));
   }
 
   async #askDue(watches: readonly Watch[], nowMs: number): Promise<void> {

@@ -1,16 +1,22 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import { healthChecks } from '../../model/health/health-checks.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { addressText } from '../../model/network/address-port.ts';
 import type { Remedy } from '../../model/quorum/survival.ts';
 import { listText } from '../../model/reason-text.ts';
-import type { ExposedPort, PortCause } from './model.ts';
+import { DNS_PORT, type ExposedPort, type PortCause } from './model.ts';
+import { type BindingReport, bindingAdvice, bindingProblems } from './problems/bindings.ts';
+import { setHealth } from './problems/set-health.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
     /** The ports behind floating addresses of the running resources whose `health` asks none. Undefined: none is known. */
     readonly exposedPorts?: readonly PortReport[];
+    /** Those of these resources that serve their address by UDP, or do not listen at it. Undefined: there are none. */
+    readonly bindings?: readonly BindingReport[];
   }
 }
 
@@ -34,16 +40,41 @@ export interface PortReport extends Omit<ExposedPort, 'faults'> {
 type ExposedProblemCode = 'port-fails';
 
 export const featureStatus: FeatureStatus<ExposedProblemCode> = {
-  problems: (status) => byServer(status).flatMap(problemsOf),
-  advice: (status) => byServer(status).flatMap(adviceOf),
+  problems: (status) => [
+    ...(status.bindings ?? []).flatMap(bindingProblems),
+    ...byServer(status, ({ kind }) => kind === 'elsewhere').flatMap(problemsOf),
+  ],
+  advice: (status, config) => [
+    ...(status.bindings ?? []).flatMap(bindingAdvice),
+    ...byServer(status, ({ kind, health }) => kind !== 'udp' || health !== undefined).flatMap(
+      adviceOf,
+    ),
+    ...dnsAdvice(config),
+  ],
   meanings: {
     'port-fails':
-      'a resource runs, but its port behind a floating address does not accept connections, or no longer those of other nodes. Without `health` nothing is restarted or moved.',
+      'a resource runs, but does not listen at its floating address, or its port there does not accept connections, or no longer those of other nodes. Without `health` nothing is restarted or moved.',
   },
 };
 
-function byServer({ exposedPorts = [] }: StatusReport): readonly (readonly PortReport[])[] {
-  return [...Map.groupBy(exposedPorts, ({ server, holder }) => `${server} ${holder}`).values()];
+/** Leaves out the servers about which their binding says more. */
+function byServer(
+  { exposedPorts = [], bindings = [] }: StatusReport,
+  saysMore: (binding: BindingReport) => boolean,
+): readonly (readonly PortReport[])[] {
+  const told = new Set(bindings.filter(saysMore).map(({ server }) => server));
+  const ports = exposedPorts.filter(({ server }) => !told.has(server));
+  return [...Map.groupBy(ports, ({ server, holder }) => `${server} ${holder}`).values()];
+}
+
+function dnsAdvice(config: ClusterConfig): readonly Remedy[] {
+  return healthChecks(config).flatMap(({ subject, form }) => {
+    if (form.kind !== 'port' || form.port !== DNS_PORT) return [];
+    const text = `the health check of ${subject} asks port ${DNS_PORT} by TCP, so it passes even if DNS clients, which use UDP, get no answer`;
+    const at = form.host && addressText({ address: form.host, port: DNS_PORT });
+    const health = at ? `dns://${at}` : 'dns';
+    return [{ text, command: setHealth(subject, health) }];
+  });
 }
 
 /** For a resource without a problem. Other nodes would ask a port that is closed to them in vain. */
@@ -115,10 +146,6 @@ function faultText(report: PortReport, cause: PortCause): string {
     dropped: `connections from ${others} to ${server} at ${place} get no answer: ${firewall}`,
   };
   return texts[cause];
-}
-
-function setHealth(resource: ResourceId, health: string): string {
-  return `holdfast resource set ${resource} health=${/^[\d.:]+$/.test(health) ? health : `'${health}'`}`;
 }
 
 function listRules(holder: NodeId): string {

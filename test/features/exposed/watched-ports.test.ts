@@ -6,6 +6,7 @@ import type { ExposedPort } from '../../../src/features/exposed/model.ts';
 import type { Service } from '../../../src/features/exposed/node/services.ts';
 import { dueQuestions } from '../../../src/features/exposed/port/due-questions.ts';
 import { FarPort } from '../../../src/features/exposed/port/far-port.ts';
+import { heldSockets } from '../../../src/features/exposed/port/held-sockets.ts';
 import { OwnPorts } from '../../../src/features/exposed/port/own-ports.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { DECLARED_LEVEL } from '../../../src/model/levels.ts';
@@ -52,6 +53,8 @@ describe('the watched resources', () => {
   it.each([
     [address, 80, '80'],
     ['192.0.2.11', 443, '192.0.2.11:443'],
+    [address, 53, 'dns'],
+    ['192.0.2.11', 53, 'dns://192.0.2.11:53'],
     [address, 3306, 'mariadb-admin ping || mysqladmin ping'],
   ])('get a line for %s port %i that the configuration accepts', (at, port, line) => {
     expect(healthLine({ address: at, port }, server)).toBe(line);
@@ -77,17 +80,25 @@ farms:
 
 describe('the holder', () => {
   const socket = (port: number, waiting = 0, holder = 'nginx.service'): Listening => {
-    return { host: '0.0.0.0', port, holder, waiting };
+    return { protocol: 'tcp', address: '0.0.0.0', port, holder, waiting };
   };
   /** The news after one list a second. */
   function newsOf(lists: readonly (readonly Listening[])[]): readonly object[] {
     const own = new OwnPorts(alpha, 0);
-    return lists.map((list, at) => own.listed(service, list, [known], at * 1000)).at(-1) ?? [];
+    const held = (list: readonly Listening[]) => heldSockets(list, () => [])(server.primitive);
+    return (
+      lists.map((list, at) => own.listed(service, list, held(list), [known], at * 1000)).at(-1) ??
+      []
+    );
   }
   const queues = (...lengths: number[]) => lengths.map((waiting) => [socket(80, waiting)]);
 
   it('learns a port of the unit that it has seen twice, and none of another program', () => {
-    const list = [socket(80), socket(22, 0, 'ssh.service')];
+    const list = [
+      socket(80),
+      socket(22, 0, 'ssh.service'),
+      { ...socket(443), protocol: 'udp' } as const,
+    ];
     expect(newsOf([list])).toMatchObject([{ kind: 'fine' }]);
     expect(newsOf([list, list])[0]).toEqual({
       kind: 'listens',

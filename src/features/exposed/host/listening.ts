@@ -1,59 +1,85 @@
 import { keyOf } from '../../../model/config-file/checks/check-addresses.ts';
-import { isLoopback } from '../../../model/network/ip-address.ts';
-import { holderOf, portOf, readSockets } from '../../../runtime/readiness/listeners.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
+import { allHoldersOf, listeningSockets, type Socket } from '../../../runtime/kernel/sockets.ts';
+import { holderOf } from '../../../runtime/readiness/listeners.ts';
+import type { BoundSocket } from '../model/binding.ts';
 
-/** A listening socket that other hosts can reach. */
-export interface Listening {
-  /** An address, `0.0.0.0`, `::`, or `*` for both versions of IP. */
-  readonly host: string;
-  readonly port: number;
+/** A TCP socket that listens, or a UDP socket without a peer. */
+export interface Listening extends BoundSocket {
+  /** A socket at `::` that takes no IPv4 clients. */
+  readonly isV6Only?: boolean;
   /** The resource or unit that has it open. */
   readonly holder: string | undefined;
   /** Connections in its accept queue. */
   readonly waiting: number;
 }
 
-/** From here on the kernel chooses ports for a moment, as for FTP and RPC. */
-const EPHEMERAL_PORT = 32_768;
+/** From here on the kernel chooses ports for a moment, as for FTP and RPC, and for the clients of UDP. */
+export const EPHEMERAL_PORT = 32_768;
 
 /** Lists the listening sockets of this host with their accept queues. */
 export class ListeningSockets {
-  #holders: ReadonlyMap<string, string | undefined> = new Map();
+  #holders: ReadonlyMap<number, string | undefined> = new Map();
+  #last: { readonly key: string; readonly list: readonly Listening[] } = { key: '', list: [] };
 
-  /** Undefined: ss(8) does not work. */
-  async list(): Promise<readonly Listening[] | undefined> {
-    const plain = await socketsBy('-Hltne');
-    // For the processes ss reads all open files of the host: only when a socket is new.
-    const isNew = plain?.some(({ inode }) => !this.#holders.has(inode)) === true;
-    const sockets = isNew ? await socketsBy('-Hltnep') : plain;
-    if (sockets === undefined) return undefined;
-    const holders = new Map<string, string | undefined>();
-    for (const socket of sockets) {
-      holders.set(socket.inode, this.#holders.get(socket.inode) ?? (await holderOf(socket)));
-    }
-    this.#holders = holders;
-    return sockets.map(({ inode, host, port, waiting }) => {
-      return { host, port, waiting, holder: holders.get(inode) };
+  /** Returns the same array as before if nothing has changed. Undefined: the kernel does not list its sockets. */
+  list(): Promise<readonly Listening[] | undefined> {
+    return this.#list().catch(() => undefined);
+  }
+
+  async #list(): Promise<readonly Listening[]> {
+    const sockets = await allSockets();
+    const key = sockets.map((socket) => `${socket.inode} ${waitingAt(socket)}`).join();
+    if (key === this.#last.key) return this.#last.list;
+    this.#holders = await this.#holdersOf(sockets);
+    const list = sockets.map((socket): Listening => {
+      const { protocol, address, port, isV6Only, inode } = socket;
+      const holder = this.#holders.get(inode);
+      return { protocol, address, port, isV6Only, holder, waiting: waitingAt(socket) };
     });
+    this.#last = { key, list };
+    return list;
+  }
+
+  /**
+   * The search for a holder reads all open files of the host. Resolvers and FTP servers open sockets all the time, so such a
+   * socket gets the holder of an older one from the same cgroup instead.
+   */
+  async #holdersOf(sockets: readonly Socket[]): Promise<ReadonlyMap<number, string | undefined>> {
+    const holders = new Map<number, string | undefined>();
+    const byGroup = new Map<bigint | undefined, string>();
+    for (const { inode, cgroupId } of sockets.filter((it) => this.#holders.has(it.inode))) {
+      const holder = this.#holders.get(inode);
+      holders.set(inode, holder);
+      if (cgroupId !== undefined && holder !== undefined) byGroup.set(cgroupId, holder);
+    }
+    const fresh = sockets.filter(({ inode }) => !holders.has(inode));
+    const isPassing = ({ protocol, port, cgroupId }: Socket): boolean =>
+      port >= EPHEMERAL_PORT || (protocol === 'udp' && port > 1023 && byGroup.has(cgroupId));
+    for (const { inode, cgroupId } of fresh) holders.set(inode, byGroup.get(cgroupId));
+    if (fresh.every(isPassing)) return holders;
+    const unknown = sockets.filter((it) => !this.#holders.get(it.inode));
+    const pids = await allHoldersOf(unknown);
+    for (const socket of unknown)
+      holders.set(socket.inode, await holderOf(socket, pids.get(socket.inode) ?? []));
+    return holders;
   }
 }
 
-async function socketsBy(options: string) {
-  const { exitCode, stdout } = await runProgram(['ss', options]);
-  if (exitCode !== 0) return undefined;
-  return stdout.split('\n').flatMap((line) =>
-    readSockets(line).flatMap((socket) => {
-      const host = socket.address.replace(/^\[|\]?:\d+$/g, '').replace(/^::ffff:(?=\d+\.)/, '');
-      const port = portOf(socket.address);
-      const waiting = Number(line.trim().split(/\s+/)[1]);
-      return isLoopback(host) || port >= EPHEMERAL_PORT ? [] : [{ ...socket, host, port, waiting }];
-    }),
-  );
+async function allSockets(): Promise<readonly Socket[]> {
+  const tcp = await listeningSockets('tcp');
+  // A kernel may lack the module udp_diag.
+  const udp = await listeningSockets('udp').catch((): readonly Socket[] => []);
+  return [...tcp, ...udp.filter(({ port }) => port < EPHEMERAL_PORT)];
 }
 
-/** Whether a socket gets the connections to an address. */
-export function covers({ host }: Listening, address: string): boolean {
-  const any = address.includes(':') ? '::' : '0.0.0.0';
-  return host === '*' || keyOf(host) === keyOf(address) || host === any;
+function waitingAt({ protocol, receiveQueue }: Socket): number {
+  return protocol === 'tcp' ? receiveQueue : 0;
+}
+
+/** Whether a socket gets the packets to an address. */
+export function covers({ address: bound, isV6Only }: Listening, address: string): boolean {
+  const isIpv6 = address.includes(':');
+  if (bound === '::') return isIpv6 || !isV6Only;
+  if (bound === '0.0.0.0') return !isIpv6;
+  return isIpv6 ? bound.includes(':') && keyOf(bound) === keyOf(address) : bound === address;
 }

@@ -1,5 +1,5 @@
 import { addressText } from '../../../model/network/address-port.ts';
-import type { Place } from '../model.ts';
+import { DNS_PORT, type Place } from '../model.ts';
 import type { WatchedServer } from './watched-servers.ts';
 
 /** MariaDB and MySQL block a host after `max_connect_errors` connections without a login. */
@@ -11,5 +11,8 @@ const MYSQL_PORT = 3306;
  */
 export function healthLine(place: Place, { floating }: WatchedServer): string {
   if (place.port === MYSQL_PORT) return 'mariadb-admin ping || mysqladmin ping';
-  return place.address === floating[0]?.address ? String(place.port) : addressText(place);
+  const isFirst = place.address === floating[0]?.address;
+  // A DNS server may accept TCP connections while its clients, which use UDP, get no answer.
+  if (place.port === DNS_PORT) return isFirst ? 'dns' : `dns://${addressText(place)}`;
+  return isFirst ? String(place.port) : addressText(place);
 }

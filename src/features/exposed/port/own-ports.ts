@@ -1,7 +1,8 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { fullUnitOf, kindOf } from '../../../model/kinds/kinds.ts';
-import { covers, type Listening } from '../host/listening.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import { isLoopback } from '../../../model/network/ip-address.ts';
+import { covers, EPHEMERAL_PORT, type Listening } from '../host/listening.ts';
 import {
   type ExposedPort,
   LASTING_MS,
@@ -9,16 +10,16 @@ import {
   PORTS_MAX,
   type PortNews,
   placeKey,
+  STARTING_MS,
 } from '../model.ts';
 import type { Service } from '../node/services.ts';
 
-/** Between two lists of the sockets while connections come and go, and while a server is new. */
-const BUSY_MS = 3000;
+/** Between two lists of the sockets. */
+export const BUSY_MS = 3000;
+/** Between two looks at a server while the list does not change. */
 const QUIET_MS = 30_000;
 /** A server counts as new for this long after its start. */
 const NEW_MS = 15_000;
-/** The same for one that does not listen yet. */
-const STARTING_MS = 60_000;
 
 /** What the holder of the addresses sees of one server from its listening sockets alone. */
 export class OwnPorts {
@@ -38,32 +39,29 @@ export class OwnPorts {
     return this.#hasListened;
   }
 
-  /** Time between two lists. A connection in an accept queue counts as established, so it makes the host busy. */
-  pauseMs(isBusy: boolean, nowMs: number): number {
+  /** Time between two looks at this server while the list of sockets does not change. */
+  pauseMs(nowMs: number): number {
     const isOpen = [...this.#doubts.values()].some(({ sinceMs }) => nowMs - sinceMs <= BUSY_MS * 3);
     if (isOpen || this.#lastPlaces === undefined) return 0;
     // The time until it listens is part of the cost of a restart.
     const ageMs = nowMs - this.#beganMs;
     if (!this.#hasListened && ageMs < STARTING_MS) return ageMs < NEW_MS ? 0 : BUSY_MS;
-    return isBusy || this.#doubts.size > 0 || ageMs < NEW_MS ? BUSY_MS : QUIET_MS;
+    return this.#doubts.size > 0 || ageMs < NEW_MS ? BUSY_MS : QUIET_MS;
   }
 
   /**
+   * @param sockets all of the host, and `own` those of the server
    * @param known the ports of the server in the log
-   * @param units all systemd units that make up the server
    */
   listed(
     service: Service,
     sockets: readonly Listening[],
+    own: readonly Listening[],
     known: readonly ExposedPort[],
     nowMs: number,
-    units: readonly string[] = [],
   ): readonly PortNews[] {
     const { primitive } = service.server;
-    const own = sockets.filter(
-      ({ holder }) => isOf(primitive, holder) || units.includes(holder ?? ''),
-    );
-    const places = placesOf(own, service.addresses);
+    const places = placesOf(own.filter(isWatched), service.addresses);
     this.#hasListened ||= places.length > 0;
     const isSteady = this.#lastPlaces === places.map(placeKey).join();
     this.#lastPlaces = places.map(placeKey).join();
@@ -72,7 +70,9 @@ export class OwnPorts {
     const before = this.#doubts;
     this.#doubts = new Map();
     const findings = known.flatMap(({ address, port }): readonly PortNews[] => {
-      const at = sockets.filter((socket) => socket.port === port && covers(socket, address));
+      const at = sockets.filter(
+        (socket) => socket.port === port && isWatched(socket) && covers(socket, address),
+      );
       const waiting = at.length === 0 ? undefined : waitingAt(at, primitive);
       const place = { address, port, node: this.#self };
       if (waiting === 0) return [{ kind: 'fine', ...place }];
@@ -90,8 +90,8 @@ export class OwnPorts {
   }
 }
 
-function isOf({ id, agent }: PrimitiveConfig, holder: string | undefined): boolean {
-  return holder === id || (holder !== undefined && holder === fullUnitOf(agent));
+function isWatched({ protocol, address, port }: Listening): boolean {
+  return protocol === 'tcp' && port < EPHEMERAL_PORT && !isLoopback(address);
 }
 
 /** The socket of a published port only reserves it: NAT takes the connections to the container. */

@@ -1,0 +1,73 @@
+import { problem, type StatusProblem } from '../../../api/status-problem.ts';
+import type { NodeId, ResourceId } from '../../../model/ids.ts';
+import { addressText } from '../../../model/network/address-port.ts';
+import type { Remedy } from '../../../model/quorum/survival.ts';
+import { listText } from '../../../model/reason-text.ts';
+import { type Binding, type BoundSocket, isWildcard } from '../model/binding.ts';
+import { DNS_PORT } from '../model.ts';
+import { setHealth } from './set-health.ts';
+
+export interface BindingReport extends Omit<Binding, 'run'> {
+  readonly server: ResourceId;
+  readonly holder: NodeId;
+  /** Its floating addresses on that node. */
+  readonly addresses: readonly string[];
+  /** A value of `health` that asks its DNS port. Undefined: it has none at these addresses. */
+  readonly health?: string | undefined;
+  /** The resource whose `health` checks the server by a command or a socket. */
+  readonly checkedBy?: ResourceId | undefined;
+}
+
+export function bindingProblems(report: BindingReport): readonly StatusProblem[] {
+  const { kind, server, holder, addresses, sockets, checkedBy } = report;
+  if (kind !== 'elsewhere') return [];
+  const instead = sockets.length === 0 ? '' : `, only at ${socketsText(sockets)}`;
+  const text = `${server} runs on ${holder}, but does not listen at ${listText(addresses)}${instead}. Clients get no answer, and nothing is restarted or moved. Let it listen on all addresses: a server that binds single addresses misses one that arrives after its start`;
+  const restart = {
+    text: 'after that change, or to repair it once',
+    command: `holdfast resource restart ${server}`,
+  };
+  const off = {
+    text: 'if that is intended',
+    command: `holdfast resource set ${server} health=off`,
+  };
+  // `health=off` would also remove the check that the resource has.
+  const remedies = checkedBy === undefined ? [restart, off] : [restart];
+  return [{ ...problem('warning', 'port-fails', server, text, restart.command), remedies }];
+}
+
+export function bindingAdvice(report: BindingReport): readonly Remedy[] {
+  const { kind, server, addresses, sockets, health, checkedBy } = report;
+  const floating = listText(addresses);
+  if (kind === 'loopback') {
+    const text = `${server} listens only at ${socketsText(sockets)}, and no resource that is placed with it listens at ${floating}. If clients should reach ${server} there, let it listen on all addresses`;
+    return [{ text, command: `after that change: holdfast resource restart ${server}` }];
+  }
+  if (kind !== 'udp') return [];
+  const open = sockets.filter(isWildcard);
+  const risk = `may reply from the node's own address instead of ${floating}, and clients discard such replies`;
+  if (health !== undefined && checkedBy === undefined) {
+    const more = open.length === 0 ? '' : `. It listens on all addresses, so it ${risk}`;
+    const text = `${server} listens at UDP port ${DNS_PORT} and has no health check: if it hangs, it is not restarted or moved${more}`;
+    return [{ text, command: setHealth(server, health) }];
+  }
+  if (open.length === 0) return [];
+  const ports = listText([...new Set(open.map(({ port }) => String(port)))]);
+  return [
+    {
+      text: `${server} listens on all addresses at UDP port ${ports}, so it ${risk}`,
+      command:
+        'check it with a client on another host. OpenVPN needs "multihome", and Unbound "interface-automatic"; other servers can listen at the floating address alone',
+    },
+  ];
+}
+
+/** `192.0.2.1:53 (TCP, UDP)` */
+function socketsText(sockets: readonly BoundSocket[]): string {
+  const places = [...Map.groupBy(sockets, addressText)].map(
+    ([place, same]) => `${place} (${same.map((it) => it.protocol.toUpperCase()).join(', ')})`,
+  );
+  return places.length > 2
+    ? `${places[0]} and ${places.length - 1} other places`
+    : listText(places);
+}
