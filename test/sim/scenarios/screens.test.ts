@@ -330,7 +330,7 @@ describe('the status', () => {
       const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
       const { simulation } = cluster;
       const host = cluster.otherThan(cluster.leader());
-      const [copy] = simulation.world.running(host.index);
+      const copy = simulation.world.running(host.index)[0] ?? expect.fail('no copy');
       cluster.faults.isolate(host.index);
       cluster.run(3000);
       host.quality = { ...host.quality, slowness: 20 };
@@ -338,7 +338,8 @@ describe('the status', () => {
       if (!runs) simulation.world.kill(host.index, copy, false);
       const shown = () => {
         const status = statusOf(cluster, host);
-        const { runningOn } = resourceViews(status).find(({ name }) => name === primitiveOf(copy));
+        const { runningOn } =
+          resourceViews(status).find(({ name }) => name === primitiveOf(copy)) ?? expect.fail();
         return [sightsOf(status).get(host.id), runningOn.includes(host.id)];
       };
       expect(simulation.waitFor(5000, () => cluster.status(host.index) !== undefined, 1)).toBe(
