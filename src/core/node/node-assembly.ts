@@ -194,7 +194,7 @@ export class NodeAssembly {
       disk.unreported ?? [],
       this.interim,
       this.reports,
-      this.history,
+      (what) => this.history.add(what, context()),
     );
     this.work = new OwnWork(
       start,

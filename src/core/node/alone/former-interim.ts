@@ -6,7 +6,6 @@ import type { HeartToAgent } from '../../membership/heart-protocol.ts';
 import type { NodeContext } from '../context.ts';
 import type { StoredEvent } from '../node-io.ts';
 import type { NodePart } from '../node-part.ts';
-import type { LocalHistory } from '../observe/local-history.ts';
 import type { Reports } from '../work/reports.ts';
 import type { InterimWork } from './interim-work.ts';
 
@@ -18,7 +17,7 @@ import type { InterimWork } from './interim-work.ts';
 export class FormerInterim implements NodePart {
   readonly #interim: Pick<InterimWork, 'state' | 'takes'>;
   readonly #reports: Pick<Reports, 'appeared'>;
-  readonly #history: Pick<LocalHistory, 'add'>;
+  readonly #record: (what: LocalHappening) => void;
   /** What runs according to the stored events, until an executor of this agent watches it. */
   readonly #inherited: Set<InstanceId>;
   /** The probes of those instances, by the id of the operation. */
@@ -31,10 +30,10 @@ export class FormerInterim implements NodePart {
     stored: readonly StoredEvent[],
     interim: Pick<InterimWork, 'state' | 'takes'>,
     reports: Pick<Reports, 'appeared'>,
-    history: Pick<LocalHistory, 'add'>,
+    record: (what: LocalHappening) => void,
   ) {
     this.#inherited = runningAfter(stored.map(({ what }) => what));
-    this.#history = history;
+    this.#record = record;
     this.#wasAlone = stored.some(({ what }) => what.kind === 'alone-begun');
     this.#interim = interim;
     this.#reports = reports;
@@ -61,7 +60,7 @@ export class FormerInterim implements NodePart {
     if (!isDead && !this.#interim.takes(instance)) return;
     if (!this.#inherited.delete(instance) || !isDead) return;
     const failure = { instance, action: 'monitor', exitCode, text: 'it is not running' } as const;
-    this.#history.add({ kind: 'alone-failed', node: context.self, ...failure }, context);
+    this.#record({ kind: 'alone-failed', node: context.self, ...failure });
   }
 
   advance(context: NodeContext): void {
