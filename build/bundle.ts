@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { type BuildOptions, build, type Metafile, type Plugin } from 'esbuild';
 import { completionTable } from '../src/cli/completion-table.ts';
+import { addKoffi, ownArchitecture } from './package/node-files.ts';
 import { buildVersion, withVersion } from './version.ts';
 
 const root: string = join(import.meta.dirname, '..');
@@ -30,7 +31,7 @@ const entries: Readonly<Record<string, string>> = {
 export async function bundle(outdir: string = join(root, 'dist')): Promise<Metafile> {
   mkdirSync(outdir, { recursive: true });
   // Chunks of former builds; packages may stay.
-  for (const name of readdirSync(outdir).filter((it) => /\.(?:js|ts|json)$/.test(it))) {
+  for (const name of readdirSync(outdir).filter((it) => /\.(?:js|ts|json|node)$/.test(it))) {
     rmSync(join(outdir, name));
   }
   const common: BuildOptions = {
@@ -74,6 +75,7 @@ export async function bundle(outdir: string = join(root, 'dist')): Promise<Metaf
   // Otherwise Node takes each file for CommonJS first: 12 ms of a short command.
   writeFileSync(join(outdir, 'package.json'), '{"type":"module"}\n');
   writeFileSync(join(outdir, 'completion.json'), JSON.stringify(await completionTable()));
+  await addKoffi(outdir, ownArchitecture());
   cpSync(join(root, 'packaging/completion'), join(outdir, 'completion'), { recursive: true });
   return metafile;
 }

@@ -5,12 +5,7 @@ import { parseArgs } from 'node:util';
 import { quotedWord } from '../src/import/quoted-word.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 import { makeDeb, makeTarball } from './package/archives.ts';
-import {
-  type Architecture,
-  architectures,
-  nodeFiles,
-  ownArchitecture,
-} from './package/node-files.ts';
+import { type Architecture, architectures, ownArchitecture } from './package/node-files.ts';
 import { makeRpm } from './package/rpm.ts';
 import { addNode, makeTree } from './package/tree.ts';
 import { type DebianPackage, packagePackages, prepare } from './prepare.ts';
@@ -69,7 +64,7 @@ export async function makePackages(options: PackageOptions): Promise<readonly st
     const epoch = await sourceDate();
     await makeTree({ directory: tree, version: { upstream, debian }, maintainer, epoch });
     for (const architecture of options.architectures ?? [ownArchitecture()]) {
-      await addNode(tree, await nodeFiles(architecture));
+      await addNode(tree, architecture);
       const { machine } = architectures[architecture];
       const names = {
         deb: `holdfast_${debian}_${architecture}.deb`,

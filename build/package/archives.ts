@@ -105,7 +105,7 @@ function controlFile(options: DebOptions, installed: number): string {
     ['Installed-Size', String(installed)],
     ['Depends', 'libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9), iproute2, systemd (>= 247)'],
     ['Provides', `holdfast-feature-level (= ${FEATURE_LEVEL})`],
-    ['Recommends', 'iputils-arping, iputils-ping, ndisc6, nftables'],
+    ['Recommends', 'iputils-ping, nftables'],
     // The agents bring dozens of packages, so they are installed only for a configuration that uses them. As suggestions
     // they survive `apt-get autoremove` where an earlier version has recommended them. Ubuntu has split them in two.
     [

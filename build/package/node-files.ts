@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
 import { runProgram } from '../../src/programs/run-program.ts';
@@ -40,14 +48,28 @@ export interface NodeFiles {
 export async function nodeFiles(architecture: Architecture): Promise<NodeFiles> {
   const { node, machine } = architectures[architecture];
   const isOwn = architecture === ownArchitecture();
-  const name = `node-linux-${node}`;
-  const directory = isOwn ? join(root, 'node_modules', name) : await fetched(name);
-  if (!existsSync(directory)) throw new Error(`${directory} is missing: npm ci`);
+  const directory = await packageFor(architecture, `node-linux-${node}`);
   return {
     program: join(directory, 'bin/node'),
     license: join(directory, 'LICENSE'),
     strip: isOwn ? 'strip' : `${machine}-linux-gnu-strip`,
   };
+}
+
+/** Puts koffi's binary for one architecture beside a bundle, instead of any other (`src/runtime/kernel/libc.ts`). */
+export async function addKoffi(dist: string, architecture: Architecture): Promise<void> {
+  const { node } = architectures[architecture];
+  const directory = await packageFor(architecture, `@koromix/koffi-linux-${node}`);
+  for (const other of Object.values(architectures))
+    rmSync(join(dist, `koffi-${other.node}.node`), { force: true });
+  copyFileSync(join(directory, `linux_${node}/koffi.node`), join(dist, `koffi-${node}.node`));
+}
+
+async function packageFor(architecture: Architecture, name: string): Promise<string> {
+  const isOwn = architecture === ownArchitecture();
+  const directory = isOwn ? join(root, 'node_modules', name) : await fetched(name);
+  if (!existsSync(directory)) throw new Error(`${directory} is missing: npm ci`);
+  return directory;
 }
 
 /** `npm ci` leaves out the packages of other architectures. This fetches one once, and checks it against the lock file. */
@@ -57,18 +79,18 @@ async function fetched(name: string): Promise<string> {
   };
   const locked = lock.packages[`node_modules/${name}`];
   if (locked === undefined) throw new Error(`package-lock.json has no ${name}`);
-  const directory = join(root, '.cache', `${name}-${locked.version}`);
+  const fileName = `${name.replace('@', '').replace('/', '-')}-${locked.version}`;
+  const directory = join(root, '.cache', fileName);
   if (existsSync(directory)) return directory;
   mkdirSync(join(root, '.cache'), { recursive: true });
   const work = mkdtempSync(`${directory}.`);
   try {
     const pack = ['npm', 'pack', '--ignore-scripts', '--pack-destination', work];
     outputOf(await runProgram([...pack, `${name}@${locked.version}`]));
-    const file = join(work, `${name}-${locked.version}.tgz`);
+    const file = join(work, `${fileName}.tgz`);
     const sum = `sha512-${createHash('sha512').update(readFileSync(file)).digest('base64')}`;
     if (sum !== locked.integrity) throw new Error(`${name} differs from package-lock.json`);
-    const wanted = ['package/bin/node', 'package/LICENSE'];
-    outputOf(await runProgram(['tar', '-C', work, '-xzf', file, ...wanted]));
+    outputOf(await runProgram(['tar', '-C', work, '-xzf', file]));
     renameSync(join(work, 'package'), directory);
   } finally {
     rmSync(work, { recursive: true, force: true });

@@ -19,7 +19,7 @@ import { debianChangelog } from './changelog.ts';
 import { copyrightFile } from './copyright.ts';
 import { installedPage, manualPages } from './installed-page.ts';
 import { manPages } from './man-pages.ts';
-import type { NodeFiles } from './node-files.ts';
+import { type Architecture, addKoffi, nodeFiles } from './node-files.ts';
 
 const root: string = join(import.meta.dirname, '../..');
 const library = 'usr/lib/holdfast';
@@ -58,13 +58,15 @@ export async function makeTree(options: TreeOptions): Promise<void> {
   writePages(at);
   writeFileSync(
     at(`${documentation}/copyright`),
-    copyrightFile(root, Object.keys(metafile.inputs)),
+    copyrightFile(root, [...Object.keys(metafile.inputs), 'node_modules/koffi']),
   );
   await writeCompressed(at, options);
 }
 
-/** Puts Node.js into a tree, or replaces it: nothing else depends on the architecture. */
-export async function addNode(directory: string, node: NodeFiles): Promise<void> {
+/** Puts Node.js and koffi into a tree, or replaces them: nothing else depends on the architecture. */
+export async function addNode(directory: string, architecture: Architecture): Promise<void> {
+  const node = await nodeFiles(architecture);
+  await addKoffi(join(directory, library, 'dist'), architecture);
   const program = madeFor(join(directory, library, 'node/bin/node'));
   outputOf(await runProgram([node.strip, '-o', program, node.program]));
   chmodSync(program, 0o755);

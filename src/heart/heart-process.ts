@@ -9,11 +9,11 @@ import { linkNumber } from '../model/network/member-links.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
 import { ControlGroupGate } from '../runtime/gate/control-group-gate.ts';
-import { IpBatch } from '../runtime/gate/ip-batch.ts';
 import { MacAddresses } from '../runtime/gate/mac-addresses.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import type { NodeFile } from '../runtime/identity/node-file.ts';
 import { journal } from '../runtime/journal.ts';
+import { Network } from '../runtime/kernel/network.ts';
 import type { LocalLink } from '../runtime/net/datagram-link.ts';
 import type { DatagramKey } from '../runtime/net/datagram-seal.ts';
 import { Datagrams } from '../runtime/net/datagrams.ts';
@@ -36,7 +36,6 @@ import { NetworkMemory } from './network-memory.ts';
 import type { NodeWatchdog } from './node-watchdog.ts';
 import { OutageNotices } from './outage-notices.ts';
 import { PacketBatches } from './packet-batches.ts';
-import { inRealTime } from './real-time.ts';
 import type { ResetRecord } from './reset-record.ts';
 import { takeRestartMark } from './restart-mark.ts';
 import { endRun, raiseRun } from './run-number.ts';
@@ -117,11 +116,8 @@ export class HeartProcess {
   constructor(options: HeartProcessOptions) {
     const { directories, node, run, agentCommand } = options;
     this.#options = options;
-    // Renewals and removals cannot wait for a turn on a busy processor.
-    this.#addresses = new MacAddresses(
-      new IpBatch(inRealTime(['ip'])),
-      new RouteFiles(directories.run),
-    );
+    // The thread pool has the heart's priority. The heart gives it no work on a disk, which could fill it.
+    this.#addresses = new MacAddresses(new Network(), new RouteFiles(directories.run));
     this.#memory = new HeartMemoryFile(directories.run);
     this.#network = new NetworkMemory(directories.run, node.clusterId);
     this.#formerAgent = new FormerAgent(directories.run);

@@ -7,6 +7,7 @@ import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import { nodeDirectories } from '../model/nodes/node-directories.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
+import { UnitNotices } from '../runtime/service/unit-notices.ts';
 import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
 import { HeartMemoryFile } from './heart-memory.ts';
@@ -19,7 +20,6 @@ import { becomeRealTime, inOrdinaryTime } from './real-time.ts';
 import { ResetNoteFile } from './reset-note-file.ts';
 import { ResetRecord } from './reset-record.ts';
 import { nextRun } from './run-number.ts';
-import { ServiceManager } from './service-manager.ts';
 import { holdAlone } from './sole-heart.ts';
 import { isShortage, startProblem } from './start-problem.ts';
 import { WatchdogMeasure } from './watchdog-measure.ts';
@@ -76,7 +76,7 @@ async function begin(
   measure: WatchdogMeasure,
   disk: DiskLink,
 ): Promise<void> {
-  const manager = new ServiceManager(process.env);
+  const manager = new UnitNotices(process.env);
   const node = loadNodeFile(directories);
   const setting = process.env[watchdogVariable];
   if (new HeartMemoryFile(directories.run).load()?.isDisarmed) watchdog.beginPaused(setting);

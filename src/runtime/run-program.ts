@@ -16,8 +16,6 @@ export interface ProgramOptions {
   readonly endsWithParent?: boolean;
   /** Gets each piece of both outputs as it arrives. */
   readonly onOutput?: (piece: string) => void;
-  /** An open file descriptor that the program gets as its number 3. */
-  readonly descriptor?: number;
 }
 
 /**
@@ -102,7 +100,7 @@ export function runProgramSync(
 }
 
 function started(argv: readonly string[], options: ProgramOptions): ChildProcess {
-  const { input = '', env, endsWithParent = false, descriptor } = options;
+  const { input = '', env, endsWithParent = false } = options;
   const words = endsWithParent ? ['setpriv', '--pdeathsig', 'KILL', ...argv] : argv;
   const [program = ''] = words;
   // `spawn` returns only when it has found the program, which may be on a mount that hangs.
@@ -114,7 +112,7 @@ function started(argv: readonly string[], options: ProgramOptions): ChildProcess
     cwd: '/',
     detached: true,
     env: { ...environment, ...env },
-    stdio: ['pipe', 'pipe', 'pipe', ...(descriptor === undefined ? [] : [descriptor])],
+    stdio: ['pipe', 'pipe', 'pipe'],
   });
   child.stdin?.on('error', () => {}); // A program need not read all.
   child.stdin?.end(input);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { ownPathTrouble } from '../../src/daemon/own-addresses.ts';
 import { Refusals } from '../../src/daemon/refusals.ts';
 import { linkId, nodeId } from '../../src/model/ids.ts';
-import { readDevices } from '../../src/runtime/gate/devices.ts';
+import { readDevices } from '../runtime/ip-json.ts';
 
 const [beta, gamma] = ['beta', 'gamma'].map(nodeId) as [
   ReturnType<typeof nodeId>,

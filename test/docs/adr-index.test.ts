@@ -22,7 +22,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Coordination, services and tasks': [57, 58, 59, 62, 64, 80, 81, 124],
   'Several clusters': [82, 85, 86, 98],
   'Pacemaker and keepalived': [36, 91, 126, 127],
-  'Structure of the code, and tests': [50, 72, 114, 117, 133, 162, 163],
+  'Structure of the code, and tests': [50, 72, 114, 117, 133, 162, 163, 164],
 };
 
 const folder = new URL('../../docs/dev/adr/', import.meta.url);

@@ -28,8 +28,6 @@ it('no script or command line has one', () => {
     .filter((path) => /^(?:bin|packaging|examples|src)\//.test(path))
     // Without its stamp, the files are scanned each time.
     .filter((path) => path !== 'src/features/files/host/stamp.ts')
-    // It continues without the attributes.
-    .filter((path) => path !== 'src/features/files/host/process/attributes.ts')
     .flatMap((path) =>
       read(path)
         .split('\n')

@@ -4,7 +4,7 @@ import type { SourceFile } from './source-tree.ts';
 const ofNode = /^src\/(?:runtime|daemon|heart|host|features)\//;
 /** Other processes, and folders that get no path from a configuration. */
 const exempt =
-  /\/(?:cli|provision|process|arbiter|udp)\/|\/cli\.ts$|^src\/runtime\/(?:decisions|disk|gate|pki|user-paths)\//;
+  /\/(?:cli|provision|process|arbiter|udp)\/|\/cli\.ts$|^src\/runtime\/(?:decisions|disk|gate|kernel|pki|user-paths)\//;
 const fileModules =
   /^node:fs(?:\/promises)?$|\/replace-file\.ts$|\/gate\/proc\.ts$|\/pki\/secure-files\.ts$/;
 
@@ -65,9 +65,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/gateways/host/purge.ts': 1,
   'src/features/gateways/port/connection-keeper.ts': 3,
   'src/features/handover/host/duty-rules.ts': 2,
+  'src/features/handover/host/host-troubles.ts': 1,
   'src/features/handover/host/leftovers.ts': 3,
-  'src/features/handover/host/mac-filter.ts': 1,
-  'src/features/handover/port.ts': 1,
   'src/features/needs/host/firewalld.ts': 1,
   'src/features/needs/host/settings.ts': 4,
   'src/features/needs/host/ufw.ts': 3,
@@ -92,7 +91,6 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/tasks/host/run-files.ts': 21,
   'src/features/tasks/host/task-places.ts': 2,
   'src/features/tasks/host/task-runner.ts': 2,
-  'src/features/wake/host/connection-list.ts': 1,
   'src/heart/copied-node.ts': 2,
   'src/heart/disk-link.ts': 1,
   'src/heart/disk-watch.ts': 5,
@@ -145,19 +143,18 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/load-meter.ts': 1,
   'src/runtime/net/known-peers-file.ts': 2,
   'src/runtime/program-version.ts': 1,
-  'src/runtime/readiness/listeners.ts': 1,
+  'src/runtime/readiness/listeners.ts': 3,
   'src/runtime/readiness/unit-trouble.ts': 2,
   'src/runtime/remove-if-empty.ts': 1,
   'src/runtime/replace-file.ts': 13,
   'src/runtime/resources/address-agent.ts': 1,
   'src/runtime/resources/check.ts': 4,
   'src/runtime/resources/command.ts': 12,
+  'src/runtime/resources/announcer.ts': 1,
   'src/runtime/resources/find-agents.ts': 1,
-  'src/runtime/resources/frame-helper.ts': 1,
   'src/runtime/resources/life-watch.ts': 4,
   'src/runtime/resources/ocf.ts': 1,
   'src/runtime/resources/processes.ts': 12,
-  'src/runtime/resources/program-announcer.ts': 3,
   'src/runtime/resources/resources.ts': 3,
   'src/runtime/resources/service-command.ts': 2,
   'src/runtime/routes/route-files.ts': 7,

@@ -99,6 +99,13 @@ export const floors: readonly Floor[] = [
   },
   { folder: 'driver', imports: [...ground, 'core/node', 'api'], isPure: true },
   {
+    folder: 'runtime/kernel',
+    imports: [...ground, 'runtime/routes/route.ts'],
+    types: ['runtime/gate/devices.ts'],
+    packages: ['koffi'],
+    isPure: false,
+  },
+  {
     folder: 'runtime',
     imports: [...ground, 'driver'],
     types: ['core'],

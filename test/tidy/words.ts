@@ -26,6 +26,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /zabbix-template\.yml$/, text: /master_item/ },
   // ip(8): how a port is put into a bridge.
   { file: /^test\/(?:lab|e2e\/handover)\//, text: /link set \S+ master / },
+  // ip-route(8): the share of a next hop.
+  { file: /\/kernel(?:\/|\.test)/, text: /weight/ },
   // Linux: the ports of a bond.
   { file: /^test\/kernels\//, text: / master bond0|bonding\/active_slave/ },
   // mount_namespaces(7): a kind of propagation.

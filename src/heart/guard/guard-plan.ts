@@ -6,6 +6,7 @@ import { addressIdentity } from '../../model/network/address-identity.ts';
 import { quoted } from '../../model/text/shell-words.ts';
 import type { ControlGroupGate } from '../../runtime/gate/control-group-gate.ts';
 import { timerSlackNs } from '../../runtime/gate/timer-slack.ts';
+import { bootClockMs } from '../../runtime/kernel/process-calls.ts';
 import { unattendedEnd, unattendedStops } from '../unattended-stops.ts';
 
 /** The grain of /proc/uptime. */
@@ -39,13 +40,23 @@ function assignment(name: string, items: readonly string[]): string {
   return `${name}=${quoted(items.join('\n'))}`;
 }
 
+/** /proc/uptime minus the boot clock, rounded up. In LXC a FUSE daemon serves that file, so the heart does not read it at each renewal. */
+let uptimeLeadMs: number | undefined;
+
+/** Each sample is at least the true value, so the least one is the best. */
+function measureUptimeLead(): number {
+  const sample = (): number => -bootClockMs() + uptime() * 1000 + GRAIN_MS;
+  return Math.min(sample(), sample(), sample());
+}
+
 /**
  * When the guard shuts the normal and the kept gate, by /proc/uptime; -1: never. They are rounded up, so a heart that comes after the
  * guard has begun always finds that the time is over.
  * @param passes how often the heart has worked on a stop, by which the guard sees that it is not stuck
  */
 export function guardTimes(memory: HeartMemory, now: Instant, passes: number): string {
-  const offsetMs = uptime() * 1000 + GRAIN_MS - now;
+  uptimeLeadMs ??= measureUptimeLead();
+  const offsetMs = bootClockMs() + uptimeLeadMs - now;
   const times = [false, true]
     .map((keeps) => unattendedEnd(memory, keeps, now))
     .map((at) => (at === never ? -1 : Math.max(0, Math.ceil(at + offsetMs))));

@@ -4,7 +4,7 @@ import type { PackageManager, Repository } from '../../model/package-manager/pac
 import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
 import type { HostFacts } from './host-facts.ts';
 import { mustInstall, type PackageSource } from './package-source.ts';
-import { neighbourProgram, programPrefix } from './probe-script.ts';
+import { programPrefix } from './probe-script.ts';
 
 /**
  * Which packages of services are installed. `known`: those of well-known programs and units. `all`: for other units also
@@ -75,7 +75,7 @@ export function sourceName({ version }: PackageSource): string {
 
 /** Whether a thing is needed by an agent itself, and not by the service that it runs. */
 function isForAgents(thing: string): boolean {
-  return thing.startsWith('ocf:heartbeat:') || thing === neighbourProgram;
+  return thing.startsWith('ocf:heartbeat:');
 }
 
 function unitOf(thing: string): readonly string[] {
@@ -90,7 +90,6 @@ export function packagesOf(
   { id, version }: HostFacts['distribution'],
   mayGuess: boolean,
 ): readonly string[] {
-  if (thing === neighbourProgram) return ['perl-base'];
   if (thing.startsWith('ocf:heartbeat:')) {
     // Ubuntu has split it, and has no package of the former name since 24.04.
     const isSplit = id === 'ubuntu' && Number.parseInt(version, 10) >= 24;

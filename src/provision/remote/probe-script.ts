@@ -6,7 +6,6 @@ import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { needsOf } from '../../model/readiness/needs.ts';
 import { packageOf } from '../../model/readiness/packages.ts';
 import { quoted } from '../../model/text/shell-words.ts';
-import { perlProgram } from '../../runtime/resources/frame-helper.ts';
 
 export interface ProbeQuestion {
   /** Names of the other nodes. */
@@ -17,21 +16,16 @@ export interface ProbeQuestion {
   readonly fenceAgents: readonly string[];
   /** Programs of known packages that resources run. */
   readonly programs?: readonly string[];
-  /** A floating address is one of IPv6. */
-  readonly hasIpv6?: boolean;
 }
 
 /** The prefix in front of a program among the missing things of a host. */
 export const programPrefix = 'program:';
 
-/** Announces IPv6 addresses. */
-export const neighbourProgram: string = `${programPrefix}perl`;
-
 /** What to look for on a host that is to run these resources of a configuration. */
 export function neededBy(
   primitives: readonly PrimitiveConfig[],
   { fencing }: Pick<ClusterConfig, 'fencing'>,
-): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs' | 'hasIpv6'> {
+): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs'> {
   const needs = primitives.flatMap(needsOf);
   const programs = needs.filter(
     ({ kind, what }) => kind === 'program' && packageOf(what) !== undefined,
@@ -44,7 +38,6 @@ export function neededBy(
       ),
     ],
     programs: [...new Set(programs.map(({ what }) => what))],
-    hasIpv6: needs.some(({ kind, what }) => kind === 'address' && what.includes(':')),
   };
 }
 
@@ -60,9 +53,6 @@ export function probeScript(question: ProbeQuestion): string {
   );
   const needs = [
     ...agents.flatMap(agentCheck),
-    ...(question.hasIpv6 === true
-      ? [`[ -x ${perlProgram} ] || say missing ${neighbourProgram}`]
-      : []),
     ...programs.map(
       (name) =>
         `command -v ${quoted(name)} >/dev/null || say missing ${quoted(`${programPrefix}${name}`)}`,

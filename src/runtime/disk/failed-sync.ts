@@ -1,11 +1,17 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fdatasyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
-import { endText } from '../../base/program-end.ts';
-import { findGnuDd } from '../gnu-dd.ts';
-import { runProgramSync } from '../run-program.ts';
+import { dropCachedPages } from '../kernel/process-calls.ts';
 import { explained } from './disk-error.ts';
-
-const patienceMs = 30_000;
 
 /**
  * After a failed sync the kernel takes the pages for written (fsync(2)): who reads them gets what was never on the disk,
@@ -28,21 +34,17 @@ export function distrustCache(directory: string, mark: string | undefined): void
   rmSync(mark);
 }
 
-/** The number of fadvise64(2), which Node lacks. */
-const fadvise = process.arch === 'arm64' ? 223 : 221;
-
-/** dd(1): "Ensure drop cache for the whole file". Only that of GNU can; Perl does the same with POSIX_FADV_DONTNEED. */
-const dropScript = `${findGnuDd}
-[ -z "$dd" ] || exec "$dd" of="$0" oflag=nocache conv=notrunc,fdatasync count=0 status=none
-sync "$0" && exec perl -e 'open(my $file, "<", $ARGV[0]) or die "$!\\n";
-  syscall(${fadvise}, fileno($file), 0, 0, 4) == 0 or die "$!\\n"' "$0"`;
-
 function dropCache(path: string): void {
-  const end = runProgramSync(['/bin/sh', '-c', dropScript, path], patienceMs);
-  if (end.exitCode === 0) return;
-  throw explained(
-    'device',
-    path,
-    `after a failed write it cannot be read from the disk again (${endText(end)})`,
-  );
+  try {
+    const descriptor = openSync(path, 'r');
+    try {
+      fdatasyncSync(descriptor); // The kernel drops only clean pages.
+      dropCachedPages(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch (error) {
+    const text = `after a failed write it cannot be read from the disk again (${(error as Error).message})`;
+    throw explained('device', path, text);
+  }
 }

@@ -1,6 +1,10 @@
 import { isIPv6 } from 'node:net';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import { networkOf } from '../../model/network/networks.ts';
+import { broadcastOf } from '../kernel/address-bytes.ts';
+import type { DeviceChange, SetAddress } from '../kernel/device-messages.ts';
+import type { NetworkChange } from '../kernel/network.ts';
+import { ownProtocol, type RouteChange } from '../routes/route.ts';
 import { type Device, type DeviceAddress, findDevice, isFloating } from './devices.ts';
 
 /*
@@ -26,16 +30,16 @@ export interface Place {
 
 export interface Holding {
   /** One for each address, in order. */
-  readonly commands: readonly string[];
+  readonly commands: readonly SetAddress[];
   /**
-   * The routes by network, as ip-route(8) names it: the route of ours without which floating addresses that are alone there
+   * The routes by network and device: the route of ours without which floating addresses that are alone there
    * would reach no neighbour.
    */
-  readonly routes: ReadonlyMap<string, string>;
+  readonly routes: ReadonlyMap<string, RouteChange>;
 }
 
-/** Marks our routes, so that no other is removed with them; no program has this number in iproute2's rt_protos. */
-const protocol = 'proto 77';
+/** Our routes stand behind every route that the host has itself. */
+const [ROUTE_METRIC, ADDRESS_METRIC] = [1_000_000, 1_000_001];
 
 /**
  * Gives floating addresses a new second to live, or as many as `forMs` needs, each in the form that suits the host as it
@@ -49,28 +53,23 @@ export function holdCommands(
   const seconds = Math.max(1, Math.ceil(forMs / 1000));
   const own = new Set(devices.flatMap(networksOfHost));
   const expiring = new Set(devices.filter(hasExpiringIpv6).map(({ name }) => name));
-  const routes = new Map<string, string>();
+  const routes = new Map<string, RouteChange>();
   const seen = new Set<string>();
-  const commands = held.map(({ address, prefix, device: asked, label }) => {
+  const commands = held.map(({ address, prefix, device: asked, label }): SetAddress => {
     const device = findDevice(asked, devices)?.name ?? asked;
-    if (isIPv6(address)) {
-      // A route of the host with a lifetime (SLAAC) would get that of this address, unless their metrics differ.
-      const metric = expiring.has(device) ? 'metric 1000001 ' : '';
-      return `addr replace ${address}/${prefix} dev ${device} ${metric}nodad valid_lft ${seconds} preferred_lft 0`;
-    }
+    const form = { ...expiringForm({ address, prefix, device }, seconds), label };
+    // A route of the host with a lifetime (SLAAC) would get that of this address, unless their metrics differ.
+    if (isIPv6(address))
+      return { ...form, metric: expiring.has(device) ? ADDRESS_METRIC : undefined };
     const network = networkOn(device, address, prefix);
-    if (own.has(network)) {
-      const broadcast = prefix < 31 ? 'brd + ' : '';
-      return `addr replace ${address}/${prefix} dev ${device} ${broadcast}${labelled(label)}${lifetime(seconds)}`;
-    }
+    if (own.has(network))
+      return { ...form, broadcast: prefix < 31 ? broadcastOf(address, prefix) : undefined };
     if (prefix < 32 && !seen.has(network)) {
       seen.add(network);
       const source = routeSource({ address, prefix, device }, devices);
-      // Behind every route that the host has itself.
-      const route = `route replace ${network} src ${source} metric 1000000 ${protocol}`;
-      if (source !== undefined) routes.set(network, route);
+      if (source !== undefined) routes.set(network, ownRoute('replace', network, source));
     }
-    return `addr replace ${address}/32 dev ${device} ${labelled(label)}${lifetime(seconds)}`;
+    return { ...form, prefix: 32 };
   });
   return { commands, routes };
 }
@@ -113,17 +112,32 @@ export function networksOf(held: readonly Place[]): readonly string[] {
 }
 
 /** With its prefix, an address on a macvlan gets a route to the network. The metric 0 would win over the route of the host. */
-function metricOf(place: Place): string {
-  return place.virtualMac !== undefined && hasNetwork(place) ? 'metric 1000001 ' : '';
+function metricOf(place: Place): number | undefined {
+  return place.virtualMac !== undefined && hasNetwork(place) ? ADDRESS_METRIC : undefined;
 }
 
-function labelled(label: string | undefined): string {
-  return label === undefined ? '' : `label ${label} `;
+/** It is preferred for a second at most, which shows who has set it (`isFloating`). */
+function expiringForm({ address, prefix, device }: Place, lifetimeS: number = 1): SetAddress {
+  const preferredS = isIPv6(address) ? 0 : 1;
+  return { kind: 'set-address', address, prefix, device, lifetimeS, preferredS };
 }
 
-/** Preferred for a second at most, which shows who has set an address (`isFloating`). */
-function lifetime(seconds: number): string {
-  return `valid_lft ${seconds} preferred_lft 1`;
+/** The form that other programs set. An IPv6 address still is no source of what the host sends. */
+export function permanentForm({ address, prefix, device }: Place): SetAddress {
+  const preferredS = isIPv6(address) ? 0 : undefined;
+  return { kind: 'set-address', address, prefix, device, preferredS };
+}
+
+export function deletionOf({ address, prefix, device }: Place): DeviceChange {
+  return { kind: 'delete-address', address, prefix, device };
+}
+
+/** `network`: as `networkOn` names it. */
+function ownRoute(verb: RouteChange['verb'], network: string, source?: string): RouteChange {
+  const [destination = '', device] = network.split(' dev ');
+  const slot = { isIpv6: false, table: 'main', destination, metric: String(ROUTE_METRIC) };
+  const path = `dev ${device} scope link`;
+  return { kind: 'route', verb, route: { ...slot, protocol: ownProtocol, source, device, path } };
 }
 
 /**
@@ -134,7 +148,7 @@ export function settleCommands(
   renewed: readonly Place[],
   before: readonly Device[],
   now: readonly Device[],
-): readonly string[] {
+): readonly DeviceChange[] {
   const former = new Set(before.flatMap(networksOfHost));
   const own = new Set(now.flatMap(networksOfHost).filter((network) => former.has(network)));
   const behind = renewed.filter(hasNetwork).filter(({ address, prefix, device }) => {
@@ -144,7 +158,7 @@ export function settleCommands(
   const settled = new Set(behind.map(({ address }) => address));
   return now.flatMap(({ name, addresses }) => {
     const alone = addresses.filter((it) => it.prefix === 32 && settled.has(it.address));
-    return alone.map(({ address }) => `addr del ${address}/32 dev ${name}`);
+    return alone.map(({ address }) => deletionOf({ address, prefix: 32, device: name }));
   });
 }
 
@@ -155,28 +169,22 @@ export function settleCommands(
 export function detachCommands(
   places: readonly Place[],
   devices: readonly Device[],
-): readonly string[] {
+): readonly DeviceChange[] {
   return places
     .flatMap((place) => (isIPv6(place.address) ? formsOf(place, devices) : []))
     .filter(({ lifetimeS }) => lifetimeS === undefined)
-    .map(
-      ({ address, prefix, device }) =>
-        `addr replace ${address}/${prefix} dev ${device} nodad noprefixroute valid_lft 1 preferred_lft 0`,
-    );
+    .map((form) => ({ ...expiringForm(form), isWithoutRoute: true }));
 }
 
 /** Gives a lifetime to the permanent forms of addresses that another program has set, so that none outlasts the lease. */
 export function takeCommands(
   taken: readonly Place[],
   devices: readonly Device[],
-): readonly string[] {
+): readonly DeviceChange[] {
   return taken.flatMap((place) =>
     formsOf(place, devices)
       .filter((form) => !isFloating(form))
-      .map(({ address, prefix, device }) => {
-        const life = isIPv6(address) ? 'nodad valid_lft 1 preferred_lft 0' : lifetime(1);
-        return `addr replace ${address}/${prefix} dev ${device} ${metricOf(place)}${life}`;
-      }),
+      .map((form) => ({ ...expiringForm(form), metric: metricOf(place) })),
   );
 }
 
@@ -187,21 +195,15 @@ export function takeCommands(
 export function releaseCommands(
   held: readonly Place[],
   devices: readonly Device[],
-): { readonly commands: readonly string[]; readonly cleanups: readonly string[] } {
+): { readonly commands: readonly SetAddress[]; readonly cleanups: readonly NetworkChange[] } {
   const present = held.flatMap((place) => {
     const forms = formsOf(place, devices);
     const [first] = forms;
     return first === undefined ? [] : [{ ...place, device: first.device, forms }];
   });
-  const commands = present.map((place) => {
-    const { address, prefix, device } = place;
-    const life = `valid_lft forever preferred_lft ${isIPv6(address) ? '0 nodad' : 'forever'}`;
-    return `addr replace ${address}/${prefix} dev ${device} ${metricOf(place)}${life}`;
-  });
-  const others = present.flatMap(({ address, prefix, forms }) =>
-    forms
-      .filter((form) => form.prefix !== prefix)
-      .map((form) => `addr del ${address}/${form.prefix} dev ${form.device}`),
+  const commands = present.map((place) => ({ ...permanentForm(place), metric: metricOf(place) }));
+  const others = present.flatMap(({ prefix, forms }) =>
+    forms.filter((form) => form.prefix !== prefix).map(deletionOf),
   );
   return { commands, cleanups: [...others, ...networksOf(present).map(forgetRoute)] };
 }
@@ -224,8 +226,8 @@ export function formsOf(place: Place, devices: readonly Device[]): readonly Form
 }
 
 /** Removes the route of a network in which floating addresses were alone. */
-export function forgetRoute(network: string): string {
-  return `route flush to exact ${network} ${protocol}`;
+export function forgetRoute(network: string): RouteChange {
+  return ownRoute('del', network);
 }
 
 /** Whether a floating address is the primary one of its network: its removal may take others with it. */
@@ -241,21 +243,21 @@ export function isDisordered({ addresses }: Device): boolean {
 export function reorderCommands(
   { name, addresses }: Device,
   leaving: ReadonlySet<string> = new Set(),
-): readonly string[] {
+): readonly DeviceChange[] {
   const older = addresses.filter(({ address }) => !isIPv6(address));
   const key = ({ address, prefix }: DeviceAddress): string => networkOn(name, address, prefix);
   const disordered = new Set(older.filter(isFloatingPrimary).map(key));
   const found = older.filter((it) => disordered.has(key(it)));
   const floating = found.filter(isFloating);
   return [
-    ...floating.flatMap(({ address, label }) => {
-      const own = labelled(label === name ? undefined : label);
-      return leaving.has(address)
-        ? []
-        : [`addr replace ${address}/32 dev ${name} ${own}${lifetime(1)}`];
-    }),
-    ...floating.map(({ address, prefix }) => `addr del ${address}/${prefix} dev ${name}`),
-    ...found.filter((it) => !isFloating(it)).map((own) => addCommand(name, own)),
+    ...floating
+      .filter(({ address }) => !leaving.has(address))
+      .map(({ address, label }) => ({
+        ...expiringForm({ address, prefix: 32, device: name }),
+        label,
+      })),
+    ...floating.map((it) => deletionOf({ ...it, device: name })),
+    ...found.filter((it) => !isFloating(it)).map((own) => additionOf(name, own)),
   ];
 }
 
@@ -279,12 +281,8 @@ function networkOn(device: string, address: string, prefix: number): string {
   return `${networkOf(address, prefix)} dev ${device}`;
 }
 
-function addCommand(device: string, own: DeviceAddress): string {
+function additionOf(device: string, own: DeviceAddress): SetAddress {
   const { address, prefix, broadcast, scope, label, lifetimeS } = own;
-  return [
-    `addr add ${address}/${prefix} dev ${device} scope ${scope}`,
-    ...(broadcast === undefined ? [] : [`brd ${broadcast}`]),
-    ...(label === undefined ? [] : [`label ${label}`]),
-    ...(lifetimeS === undefined ? [] : [`valid_lft ${lifetimeS} preferred_lft ${lifetimeS}`]),
-  ].join(' ');
+  const settings = { broadcast, scope, label, lifetimeS, preferredS: lifetimeS };
+  return { kind: 'add-address', device, address, prefix, ...settings };
 }

@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import type { InstanceId } from '../../model/ids.ts';
 import { addressIdentity } from '../../model/network/address-identity.ts';
+import { Network } from '../kernel/network.ts';
 import type { RouteFiles } from '../routes/route-files.ts';
 import {
   allForms,
+  deletionOf,
   detachCommands,
   type Form,
   forgetRoute,
@@ -17,8 +19,7 @@ import {
   settleCommands,
   takeCommands,
 } from './address-forms.ts';
-import { type Device, findDevice, isFloating, readDevices } from './devices.ts';
-import { type IpAnswer, IpBatch } from './ip-batch.ts';
+import { type Device, findDevice, isFloating } from './devices.ts';
 import { readText } from './proc.ts';
 
 /** A floating IP as it is on a device; the same fields as the heart's own type. */
@@ -47,8 +48,6 @@ export type AddressDone = (error: string | undefined) => void;
 interface Setting {
   readonly held: HeldAddress;
   readonly done: AddressDone;
-  /** The address was tried before, by another `ip` process. */
-  readonly isRetry: boolean;
 }
 
 interface Removal {
@@ -72,11 +71,13 @@ const RENEWALS_PER_LOOK = 4;
  * Each change begins with a look at the addresses of the host; what is asked meanwhile waits for its end.
  */
 export class Addresses {
-  readonly #ip: IpBatch;
+  readonly #network: Network;
   readonly #routeFiles: RouteFiles | undefined;
   #settings: Setting[] = [];
   #removals: Removal[] = [];
   #releases: { readonly held: readonly HeldAddress[]; readonly done: AddressDone }[] = [];
+  /** The renewal that waits for the kernel. A newer one replaces it, and a removal takes its addresses out. */
+  #renewal: { readonly held: readonly HeldAddress[]; readonly forMs: number } | undefined;
   /** Addresses of the last renewal, until the host was looked at after it. */
   #renewed: readonly HeldAddress[] = [];
   /** The devices that this renewal went by. */
@@ -86,6 +87,7 @@ export class Addresses {
   /** The result of the last looks after renewals, how often in a row, and the renewals since the last one. */
   #steady = { shown: '', looks: 0, renewals: 0 };
   #isAtWork = false;
+  #isClosed = false;
   /** Addresses that were set here and not removed since, by `addressIdentity` like all sets here. */
   readonly #held = new Map<string, HeldAddress>();
   /** Addresses that are to be set: one may turn out to be the host's own. */
@@ -93,14 +95,14 @@ export class Addresses {
   /** Networks that have a route of ours; undefined: the heart before this one may have left some. */
   #routed: Set<string> | undefined;
 
-  constructor(ip: IpBatch = new IpBatch(), routeFiles?: RouteFiles) {
+  constructor(network: Network = new Network(), routeFiles?: RouteFiles) {
     this.#routeFiles = routeFiles;
-    this.#ip = ip;
+    this.#network = network;
   }
 
   /** Makes ready, so that the first address is set without delay. */
   start(): void {
-    this.#ip.start();
+    this.#network.devices().catch(() => {});
   }
 
   /**
@@ -109,7 +111,7 @@ export class Addresses {
    */
   set(held: HeldAddress, done: AddressDone): void {
     this.#asked.add(addressIdentity(held));
-    this.#settings.push({ held, done, isRetry: false });
+    this.#settings.push({ held, done });
     this.#work();
   }
 
@@ -123,6 +125,11 @@ export class Addresses {
     this.#removals.push({ held, done });
     // Removals go first: what was asked for before one must not be set after it, when the lease may have ended.
     this.#settings = this.#withoutLeaving(this.#settings);
+    const leaving = new Set(held.map(addressIdentity));
+    this.#renewal &&= {
+      ...this.#renewal,
+      held: this.#renewal.held.filter((it) => !leaving.has(addressIdentity(it))),
+    };
     this.#work();
   }
 
@@ -134,8 +141,7 @@ export class Addresses {
   renew(held: readonly HeldAddress[], forMs: number = 0): void {
     const known = held.filter((item) => this.#held.has(addressIdentity(item)));
     if (known.length > 0) {
-      const { commands, routes } = holdCommands(known, this.#devices, forMs);
-      this.#ip.post([...commands, ...routes.values()]);
+      this.#postRenewal(known, forMs);
       this.#steady.renewals += 1;
       const isSteady =
         this.#steady.looks >= STEADY_LOOKS && this.#steady.renewals < RENEWALS_PER_LOOK;
@@ -154,93 +160,108 @@ export class Addresses {
     this.#work();
   }
 
+  /** What was asked for before is still carried out. */
   close(): void {
-    this.#ip.close();
+    this.#isClosed = true;
+    void this.#network.close();
+  }
+
+  #postRenewal(held: readonly HeldAddress[], forMs: number): void {
+    const isPosted = this.#renewal !== undefined;
+    const renewal = { held, forMs };
+    this.#renewal = renewal;
+    if (isPosted) return;
+    let hasBegun = false;
+    this.#network
+      .change(() => {
+        const newest = this.#renewal ?? renewal;
+        [this.#renewal, hasBegun] = [undefined, true];
+        const { commands, routes } = holdCommands(newest.held, this.#devices, newest.forMs);
+        return [...commands, ...routes.values()];
+      })
+      .catch(() => {
+        if (!hasBegun) this.#renewal = undefined; // No socket could be opened, so the next renewal tries again.
+      });
   }
 
   #work(): void {
     if (this.#isAtWork) return;
     if (this.#removals.length + this.#settings.length > 0) this.#steady.looks = 0;
-    if (this.#removals.length > 0) this.#remove(this.#removals.splice(0));
-    else if (this.#settings.length > 0) this.#set(this.#settings.splice(0));
-    else if (this.#releases.length > 0) this.#release();
-    else this.#look();
-  }
-
-  #release(): void {
-    const releases = this.#releases.splice(0);
-    const held = releases.flatMap((release) => release.held);
-    for (const item of held) this.#held.delete(addressIdentity(item));
-    this.#renewed = [];
-    this.#run(['addr show'], (look) => {
-      const { commands, cleanups } = releaseCommands(held, readDevices(look.shown));
-      this.#run([...commands, ...cleanups, 'addr show'], ({ errors, isCutOff }) => {
-        const [words] = [...errors].flatMap(([at, error]) => (at < commands.length ? error : []));
-        const error = look.isCutOff || isCutOff ? 'ip ended' : words && plain(words);
-        for (const { done } of releases) done(error);
-      });
-    });
-  }
-
-  /** Runs commands; queued requests follow after `done`. */
-  #run(commands: readonly string[], done: (answer: IpAnswer) => void): void {
+    const job = this.#nextJob();
+    if (job === undefined) return;
     this.#isAtWork = true;
-    this.#ip.run(commands, (answer) => {
+    void job().then(() => {
       this.#isAtWork = false;
-      done(answer);
       this.#work();
     });
   }
 
-  #set(settings: readonly Setting[]): void {
-    for (const device of new Set(settings.map(({ held }) => held.device))) keepSecondaries(device);
-    this.#run(['addr show'], (look) => {
-      if (look.isCutOff) {
-        for (const setting of settings) this.#answer(setting, look, 0);
-        return;
-      }
-      const devices = readDevices(look.shown);
-      this.#devices = devices;
-      const wanted = this.#withoutLeaving(settings).filter(({ held, done }) => {
-        const isOurs = held.takes === true || this.#held.has(addressIdentity(held));
-        const device = isOurs ? undefined : ownDevice(held, devices);
-        if (device === undefined) this.#held.set(addressIdentity(held), held);
-        else done(`${held.address} is a static address of this host (${device})`);
-        this.#asked.delete(addressIdentity(held));
-        return device === undefined;
-      });
-      const places = wanted.map(({ held }) => held);
-      const { commands } = holdCommands(places, devices);
-      const { routes } = holdCommands([...this.#held.values()], devices);
-      for (const network of routes.keys()) this.#routed?.add(network);
-      const order = devices.filter(isDisordered).flatMap((device) => reorderCommands(device));
-      const taken = takeCommands(
-        places.filter(({ takes }) => takes),
-        devices,
-      );
-      this.#ip.post(detachCommands(places, devices));
-      const there = new Set(allForms(devices).map(({ address }) => address));
-      const returning = wanted.flatMap(({ held, isRetry }) =>
-        isRetry || there.has(held.address) ? [] : held,
-      );
-      // The routes have their source again before a paused service continues.
-      const sources = this.#routeFiles?.commands('with', returning) ?? [];
-      this.#run([...commands, ...taken, ...routes.values(), ...order, ...sources], (answer) => {
-        for (const [at, setting] of wanted.entries()) this.#answer(setting, answer, at);
-      });
-    });
+  /** A job answers its requests itself, also if the kernel cannot be asked. */
+  #nextJob(): (() => Promise<void>) | undefined {
+    if (this.#removals.length > 0) return () => this.#remove(this.#removals.splice(0));
+    if (this.#settings.length > 0) return () => this.#set(this.#settings.splice(0));
+    if (this.#releases.length > 0) return () => this.#release();
+    if (this.#renewed.length === 0 || this.#isClosed) return undefined;
+    return () => this.#look().catch(() => {});
   }
 
-  #answer({ held, done, isRetry }: Setting, { errors, isCutOff }: IpAnswer, at: number): void {
-    const error = isCutOff ? (errors.get(0) ?? 'ip ended') : errors.get(at);
-    if (error !== undefined && !isRetry && (isCutOff || /device|interface/i.test(error))) {
-      this.#ip.restart(); // It may remember the number that the device had before it was made again.
-      this.#settings.push(...this.#withoutLeaving([{ held, done, isRetry: true }]));
+  async #release(): Promise<void> {
+    const releases = this.#releases.splice(0);
+    const held = releases.flatMap((release) => release.held);
+    for (const item of held) this.#held.delete(addressIdentity(item));
+    this.#renewed = [];
+    const error = await this.#network
+      .devices()
+      .then(async (devices) => {
+        const { commands, cleanups } = releaseCommands(held, devices);
+        const errors = await this.#network.change([...commands, ...cleanups]);
+        return errors.entries().find(([at]) => at < commands.length)?.[1];
+      })
+      .catch(reasonOf);
+    for (const { done } of releases) done(error);
+  }
+
+  async #set(settings: readonly Setting[]): Promise<void> {
+    for (const device of new Set(settings.map(({ held }) => held.device))) keepSecondaries(device);
+    const devices = await this.#network.devices().catch(reasonOf);
+    if (typeof devices === 'string') {
+      for (const setting of settings) this.#answer(setting, devices);
       return;
     }
+    this.#devices = devices;
+    const wanted = this.#withoutLeaving(settings).filter(({ held, done }) => {
+      const isOurs = held.takes === true || this.#held.has(addressIdentity(held));
+      const device = isOurs ? undefined : ownDevice(held, devices);
+      if (device === undefined) this.#held.set(addressIdentity(held), held);
+      else done(`${held.address} is a static address of this host (${device})`);
+      this.#asked.delete(addressIdentity(held));
+      return device === undefined;
+    });
+    const places = wanted.map(({ held }) => held);
+    const { commands } = holdCommands(places, devices);
+    const { routes } = holdCommands([...this.#held.values()], devices);
+    for (const network of routes.keys()) this.#routed?.add(network);
+    const order = devices.filter(isDisordered).flatMap((device) => reorderCommands(device));
+    const taken = takeCommands(
+      places.filter(({ takes }) => takes),
+      devices,
+    );
+    this.#network.post(detachCommands(places, devices));
+    const there = new Set(allForms(devices).map(({ address }) => address));
+    const returning = places.filter(({ address }) => !there.has(address));
+    // The routes have their source again before a paused service continues.
+    const sources = this.#routeFiles?.commands('with', returning) ?? [];
+    const errors = await this.#network
+      .change([...commands, ...taken, ...routes.values(), ...order, ...sources])
+      .catch(reasonOf);
+    for (const [at, setting] of wanted.entries())
+      this.#answer(setting, typeof errors === 'string' ? errors : errors.get(at));
+  }
+
+  #answer({ held, done }: Setting, error: string | undefined): void {
     this.#asked.delete(addressIdentity(held));
     if (error !== undefined) this.#held.delete(addressIdentity(held));
-    done(error === undefined ? undefined : plain(error));
+    done(error);
   }
 
   /** Answers those whose address is to be taken away, and leaves them out. */
@@ -254,41 +275,45 @@ export class Addresses {
     });
   }
 
-  #remove(removals: readonly Removal[]): void {
+  async #remove(removals: readonly Removal[]): Promise<void> {
     const all = removals.flatMap(({ held }) => held);
     const leaving = new Set(all.map(addressIdentity));
     for (const held of all) if (held.takes) this.#held.set(addressIdentity(held), held);
-    this.#run(['addr show'], (look) => {
-      const devices = readDevices(look.shown);
-      const order = devices
-        .filter(isDisordered)
-        .flatMap((device) => reorderCommands(device, leaving));
-      const forms = allForms(devices).filter((it) => this.#isOurs(it));
-      const renamed = this.#renamed(all, forms, devices);
-      const deleted = forms.filter(
-        (it) => leaving.has(addressIdentity(it)) || renamed.includes(it),
-      );
-      const deletions = deleted.map(
-        ({ address, prefix, device }) => `addr del ${address}/${prefix} dev ${device}`,
-      );
-      const staying = [...this.#held.values()].filter((it) => !leaving.has(addressIdentity(it)));
-      const { routes } = holdCommands(staying, devices);
-      this.#run([...routes.values(), ...order, ...deletions, 'addr show'], (answer) => {
-        const isUnknown = look.isCutOff || answer.isCutOff;
-        const there = allForms(readDevices(answer.shown))
-          .filter((it) => this.#isOurs(it))
-          .map(addressIdentity);
-        const left = new Set(isUnknown ? leaving : there);
-        const [words = 'still there'] = answer.errors.values();
-        for (const address of leaving) if (!left.has(address)) this.#held.delete(address);
-        for (const { held, done } of removals) {
-          const standing = held.filter((item) => left.has(addressIdentity(item)));
-          done(standing.map((item) => ({ held: item, error: plain(words) })));
-        }
-      });
-      // These commands come after the answer to the removal, so the end of a lease does not wait for them.
-      this.#ip.post(this.#routeFiles?.commands('without', deleted) ?? []);
-    });
+    const { left, error } = await this.#delete(all, leaving).catch((failure: unknown) => ({
+      left: leaving,
+      error: reasonOf(failure),
+    }));
+    for (const address of leaving) if (!left.has(address)) this.#held.delete(address);
+    for (const { held, done } of removals) {
+      const standing = held.filter((item) => left.has(addressIdentity(item)));
+      done(standing.map((item) => ({ held: item, error })));
+    }
+  }
+
+  /** Returns all our addresses that the host has afterwards, and the first error. */
+  async #delete(
+    all: readonly HeldAddress[],
+    leaving: ReadonlySet<string>,
+  ): Promise<{ readonly left: ReadonlySet<string>; readonly error: string }> {
+    const devices = await this.#network.devices();
+    const order = devices
+      .filter(isDisordered)
+      .flatMap((device) => reorderCommands(device, leaving));
+    const forms = allForms(devices).filter((it) => this.#isOurs(it));
+    const renamed = this.#renamed(all, forms, devices);
+    const deleted = forms.filter((it) => leaving.has(addressIdentity(it)) || renamed.includes(it));
+    const staying = [...this.#held.values()].filter((it) => !leaving.has(addressIdentity(it)));
+    const { routes } = holdCommands(staying, devices);
+    const outcome = Promise.all([
+      this.#network.change([...routes.values(), ...order, ...deleted.map(deletionOf)]),
+      this.#network.devices(),
+    ]);
+    // These changes come after the answer to the removal, so the end of a lease does not wait for them.
+    this.#network.post(this.#routeFiles?.commands('without', deleted) ?? []);
+    const [errors, after] = await outcome;
+    const [error = 'still there'] = errors.values();
+    const there = allForms(after).filter((it) => this.#isOurs(it));
+    return { left: new Set(there.map(addressIdentity)), error };
   }
 
   /** The forms of leaving addresses whose device has another name now, which gives a link-local one another identity. */
@@ -303,25 +328,21 @@ export class Addresses {
   }
 
   /** After a renewal: the host may have lost its own address, or have one again. */
-  #look(): void {
+  async #look(): Promise<void> {
     const [renewed, renewedFor] = [this.#renewed, this.#renewedFor];
     const networks = networksOf(renewed);
     const names = new Set(renewed.filter(hasNetwork).map(({ device }) => device));
     this.#renewed = [];
     if (names.size === 0) return;
-    const questions = [...names].map((name) => `addr show dev ${name} primary to 0.0.0.0/0`);
-    this.#run(questions, ({ shown, errors }) => {
-      if (errors.size > 0) this.#ip.restart(); // A device may have another number now.
-      this.#devices = readDevices(shown);
-      this.#noteLook(errors.size > 0);
-      if (this.#devices.some(isDisordered)) return this.#reorder();
-      const { routes } = holdCommands([...this.#held.values()], this.#devices);
-      const former = [...(this.#routed ?? networks)].filter((network) => !routes.has(network));
-      this.#routed = new Set(routes.keys());
-      // Only of those that the renewal has set behind an address of the host: nothing is extended here.
-      const settled = settleCommands(renewed, renewedFor, this.#devices);
-      this.#ip.post([...settled, ...former.map(forgetRoute)]);
-    });
+    this.#devices = await this.#network.someDevices(names);
+    this.#noteLook(this.#devices.length < names.size);
+    if (this.#devices.some(isDisordered)) return await this.#reorder();
+    const { routes } = holdCommands([...this.#held.values()], this.#devices);
+    const former = [...(this.#routed ?? networks)].filter((network) => !routes.has(network));
+    this.#routed = new Set(routes.keys());
+    // Only of those that the renewal has set behind an address of the host: nothing is extended here.
+    const settled = settleCommands(renewed, renewedFor, this.#devices);
+    this.#network.post([...settled, ...former.map(forgetRoute)]);
   }
 
   /** Lifetimes are left out, because those of DHCP count down. */
@@ -336,16 +357,13 @@ export class Addresses {
   }
 
   /** Puts the host's own addresses first again. */
-  #reorder(): void {
-    this.#run(['addr show'], ({ shown }) => {
-      const order = readDevices(shown).flatMap((device) => reorderCommands(device));
-      // The host may have no address there: so neighbours are reached all the while.
-      const { routes } = holdCommands([...this.#held.values()], []);
-      for (const network of routes.keys()) this.#routed?.add(network);
-      this.#run([...routes.values(), ...order, 'addr show'], (answer) => {
-        this.#devices = readDevices(answer.shown);
-      });
-    });
+  async #reorder(): Promise<void> {
+    const order = (await this.#network.devices()).flatMap((device) => reorderCommands(device));
+    // The host may have no address there: so neighbours are reached all the while.
+    const { routes } = holdCommands([...this.#held.values()], []);
+    for (const network of routes.keys()) this.#routed?.add(network);
+    await this.#network.change([...routes.values(), ...order]);
+    this.#devices = await this.#network.devices();
   }
 
   #isOurs(it: Form): boolean {
@@ -358,9 +376,9 @@ function ownDevice(held: HeldAddress, devices: readonly Device[]): string | unde
   return formsOf(held, devices).find((it) => !isFloating(it))?.device;
 }
 
-/** The kernel's words without their usual beginning. */
-function plain(words: string): string {
-  return words.replace(/^(RTNETLINK answers|Error): /, '');
+/** For a request that has not reached the kernel, or whose answer is incomplete. */
+export function reasonOf(failure: unknown): string {
+  return `the kernel cannot be asked: ${(failure as Error).message}`;
 }
 
 /**

@@ -1,11 +1,17 @@
 import { isIPv6 } from 'node:net';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import { macSettings } from '../../model/readiness/kernel-settings.ts';
+import type { Network, NetworkChange } from '../kernel/network.ts';
 import { ensureSetting } from '../kernel-settings.ts';
 import type { RouteFiles } from '../routes/route-files.ts';
-import { type AddressDone, Addresses, type HeldAddress, type LeftAddress } from './addresses.ts';
-import { type Device, readDevices } from './devices.ts';
-import type { IpAnswer, IpBatch } from './ip-batch.ts';
+import {
+  type AddressDone,
+  Addresses,
+  type HeldAddress,
+  type LeftAddress,
+  reasonOf,
+} from './addresses.ts';
+import type { Device } from './devices.ts';
 
 /**
  * Floating addresses, also those with a virtual MAC. Its macvlan device is made before the first of its addresses is set, and
@@ -15,16 +21,16 @@ import type { IpAnswer, IpBatch } from './ip-batch.ts';
  * switches learn the new place from the next owner.
  */
 export class MacAddresses extends Addresses {
-  readonly #ip: IpBatch;
+  readonly #network: Network;
   /** The addresses with a virtual MAC that are set, or are about to be. */
   readonly #users = new Map<string, HeldAddress>();
   /** The devices that are being made, by name and family: hundreds of addresses may wait for one. */
   readonly #making = new Map<string, Promise<string | undefined>>();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(ip: IpBatch, routeFiles?: RouteFiles) {
-    super(ip, routeFiles);
-    this.#ip = ip;
+  constructor(network: Network, routeFiles?: RouteFiles) {
+    super(network, routeFiles);
+    this.#network = network;
   }
 
   override set(held: HeldAddress, done: AddressDone): void {
@@ -74,8 +80,7 @@ export class MacAddresses extends Addresses {
     const { device, virtualMac: { mac, parent } = { mac: '', parent: '' } } = held;
     const found = (await this.#macvlans())?.find(({ name }) => name === device);
     if (found === undefined) {
-      const add = `link add ${device} link ${parent} address ${mac} type macvlan mode private`;
-      const error = errorOf(await this.#run([add]));
+      const error = await this.#errorOf([{ kind: 'add-macvlan', device, parent, mac }]);
       if (error !== undefined) return `the macvlan device cannot be made on ${parent}: ${error}`;
       // With IPv6 it would send reports of multicast groups, from which switches learn.
       ensureSetting({ path: `net/ipv6/conf/${device}/disable_ipv6`, value: '1' });
@@ -84,10 +89,7 @@ export class MacAddresses extends Addresses {
     }
     // The agent reports a setting that stays wrong.
     for (const setting of macSettings(device, parent, isIPv6(held.address))) ensureSetting(setting);
-    const up = [`link set dev ${device} up`];
-    if (errorOf(await this.#run(up)) === undefined) return undefined;
-    this.#ip.restart(); // It remembers the number of a device that another program has deleted.
-    return errorOf(await this.#run(up));
+    return await this.#errorOf([{ kind: 'link-up', device }]);
   }
 
   /** The result has the addresses whose MAC may still be in use. */
@@ -101,21 +103,22 @@ export class MacAddresses extends Addresses {
           device === name && own?.mac === mac && own?.parent === parent,
       );
     const names = (await this.#macvlans())?.filter(isMeant).map(({ name }) => name);
-    const answer = names && (await this.#run(names.map((name) => `link set dev ${name} down`)));
-    const error = answer === undefined ? 'ip ended' : errorOf(answer);
+    const each = (kind: 'link-down' | 'delete-link'): readonly NetworkChange[] =>
+      (names ?? []).map((device) => ({ kind, device }));
+    const error = names ? await this.#errorOf(each('link-down')) : 'the kernel lists no devices';
     // The kernel needs tens of milliseconds to delete a device. One that is down does no harm meanwhile.
-    this.#ip.post((names ?? []).map((name) => `link del dev ${name}`));
+    this.#network.post(each('delete-link'));
     return error === undefined ? [] : unused.map((item) => ({ held: item, error }));
   }
 
-  /** Undefined: ip(8) has ended before its answer. */
+  /** Undefined: the kernel cannot be asked. */
   async #macvlans(): Promise<readonly Device[] | undefined> {
-    const { shown, isCutOff } = await this.#run(['addr show type macvlan']);
-    return isCutOff ? undefined : readDevices(shown);
+    const devices = await this.#network.devices().catch(() => undefined);
+    return devices?.filter(({ kind }) => kind === 'macvlan');
   }
 
-  #run(commands: readonly string[]): Promise<IpAnswer> {
-    return new Promise((resolve) => this.#ip.run(commands, resolve));
+  #errorOf(changes: readonly NetworkChange[]): Promise<string | undefined> {
+    return this.#network.change(changes).then((errors) => [...errors.values()][0], reasonOf);
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -123,8 +126,4 @@ export class MacAddresses extends Addresses {
     this.#last = turn;
     return turn;
   }
-}
-
-function errorOf({ errors }: IpAnswer): string | undefined {
-  return [...errors.values()][0]?.replace(/^(?:RTNETLINK answers|Error): /, '');
 }

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
-import { uptime } from 'node:os';
+import { bootClockMs } from '../kernel/process-calls.ts';
 
 /** The fields of `/proc/PID/stat` (proc(5)). */
 export interface ProcessStat {
@@ -62,7 +62,7 @@ const tickMs = 10;
 
 /** The time since the start of a process, which may have ended. */
 export function ageMs({ startTime }: Pick<ProcessStat, 'startTime'>): number {
-  return uptime() * 1000 - startTime * tickMs;
+  return bootClockMs() - startTime * tickMs;
 }
 
 /**

@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { primitiveOf } from '../../model/ids.ts';
 import { instanceOfGroup } from '../gate/group-instance.ts';
-import { runProgram } from '../run-program.ts';
+import { allHoldersOf, listeningSockets, type Socket } from '../kernel/sockets.ts';
 
 /** A TCP socket of this host that accepts connections. */
 export interface Listener {
@@ -14,62 +14,56 @@ export interface Listener {
 /** The listening sockets of this host. The kernel is asked for these only, so connections cost nothing. */
 export class HostListeners {
   /** The listeners by inode. */
-  #known: ReadonlyMap<string, Listener> = new Map();
+  #known: ReadonlyMap<number, Listener> = new Map();
 
-  /** Undefined: ss(8) does not work. */
+  /** Undefined: the kernel does not list its sockets. */
   async look(): Promise<readonly Listener[] | undefined> {
-    const plain = await socketsBy('-Hltne');
-    // For the processes ss reads all open files of the host: only when a socket is new.
-    const sockets =
-      plain?.every(({ inode }) => this.#known.has(inode)) === false
-        ? await socketsBy('-Hltnep')
-        : plain;
+    const sockets = await listeningSockets('tcp').catch(() => undefined);
     if (sockets === undefined) return undefined;
-    const found = new Map<string, Listener>();
+    // That reads all open files of the host, so it is done only for new sockets.
+    const pids = await allHoldersOf(sockets.filter(({ inode }) => !this.#known.has(inode)));
+    const found = new Map<number, Listener>();
     for (const socket of sockets) {
-      const { inode, address } = socket;
-      found.set(inode, this.#known.get(inode) ?? { address, holder: await holderOf(socket) });
+      const { inode } = socket;
+      const known = this.#known.get(inode);
+      const holder = known ? known.holder : await holderOf(socket, pids.get(inode) ?? []);
+      found.set(inode, { address: listenerText(socket), holder });
     }
     this.#known = found;
     return [...found.values()];
   }
 }
 
-export interface ListedSocket {
-  readonly address: string;
-  readonly inode: string;
-  readonly pids: readonly number[];
-  /** The control group in which it was made; ss cannot name it inside a container. */
-  readonly group: string;
+/** As `Listener.address` has it. */
+export function listenerText({ address, port, isV6Only }: Socket): string {
+  if (address === '::' && !isV6Only) return `*:${port}`;
+  return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`;
 }
 
-async function socketsBy(options: string): Promise<readonly ListedSocket[] | undefined> {
-  const { exitCode, stdout } = await runProgram(['ss', options]);
-  return exitCode === 0 ? readSockets(stdout) : undefined;
-}
-
-export function readSockets(text: string): readonly ListedSocket[] {
-  return text.split('\n').flatMap((line) => {
-    const local = line.trim().split(/\s+/)[3];
-    const inode = / ino:(\d+)/.exec(line)?.[1];
-    if (local === undefined || inode === undefined) return [];
-    const pids = [...line.matchAll(/,pid=(\d+),/g)].map(([, pid]) => Number(pid));
-    // A socket that is bound to a device has its name after the address.
-    const address = local.replace(/%[^:\]]*/, '');
-    return [{ address, inode, pids, group: / cgroup:(\S+)/.exec(line)?.[1] ?? '' }];
-  });
-}
-
-/** A socket unit has no process but systemd. */
-export async function holderOf({ pids, group }: ListedSocket): Promise<string | undefined> {
+/** The resource or unit of the processes that have a socket open. A socket unit has no process but systemd. */
+export async function holderOf(
+  { cgroupId }: Pick<Socket, 'cgroupId'>,
+  pids: readonly number[],
+): Promise<string | undefined> {
   const pid = pids.find((item) => item !== 1);
-  const groups =
-    pid === undefined ? '' : await readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '');
-  const path = /^0::(.*)$/m.exec(groups)?.[1] ?? group;
+  if (pid === undefined) return await socketUnitOf(cgroupId);
+  const groups = await readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '');
+  const path = /^0::(.*)$/m.exec(groups)?.[1] ?? '';
   const instance = instanceOfGroup(path);
   return instance === undefined
     ? /\/([^/]+\.(?:service|socket))$/.exec(path)?.[1]
     : primitiveOf(instance);
+}
+
+/** systemd makes the socket of a unit in that unit's cgroup. */
+async function socketUnitOf(cgroupId: bigint | undefined): Promise<string | undefined> {
+  const slice = '/sys/fs/cgroup/system.slice';
+  for (const name of cgroupId === undefined ? [] : await readdir(slice).catch(() => [])) {
+    if (!name.endsWith('.socket')) continue;
+    const found = await stat(`${slice}/${name}`, { bigint: true }).catch(() => undefined);
+    if (found?.ino === cgroupId) return name;
+  }
+  return undefined;
 }
 
 export function portOf(address: string): number {

@@ -10,7 +10,7 @@ import { deviceOfAddresses, virtualMacOf } from '../../model/network/virtual-mac
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
 import { type Device, findDevice, isFloating } from '../gate/devices.ts';
-import { IpBatch } from '../gate/ip-batch.ts';
+import { Network } from '../kernel/network.ts';
 import { RouteFiles } from '../routes/route-files.ts';
 import {
   type AddressParameters,
@@ -30,7 +30,6 @@ import { ConflictWatch } from './conflict-watch.ts';
 import { ConnectionWatch } from './connection-watch.ts';
 import { HolderCheck } from './holder-check.ts';
 import { HostDevices } from './host-devices.ts';
-import type { Launcher } from './launcher.ts';
 import { type OutsideAddresses, outsideAddresses } from './outside-addresses.ts';
 import { PreparedLooks } from './prepared-looks.ts';
 import { ocf, result } from './result.ts';
@@ -47,7 +46,6 @@ export interface HeartAddresses {
 export interface AddressAgentOptions {
   readonly node: string;
   readonly heart: HeartAddresses;
-  readonly launcher: Launcher;
   /** Where the heart, the guard and the next agent find the routes that use floating addresses. */
   readonly runDirectory?: string;
   readonly onGone: (instance: InstanceId, detail: string) => void;
@@ -61,8 +59,8 @@ export interface AddressAgentOptions {
   readonly onConnections?: (facts: ConnectionFacts) => void;
   /** How often it is asked whether another host has an address of this one. Default: 10 s. */
   readonly conflictIntervalMs?: number;
-  /** Put before each command, for tests in a network namespace. */
-  readonly prefixCommand?: readonly string[];
+  /** As in `Network`. */
+  readonly namespace?: string;
 }
 
 /**
@@ -75,14 +73,18 @@ const retryMs = 30;
 /** The class `address`: floating IPs. */
 export class AddressAgent {
   readonly #options: AddressAgentOptions;
-  readonly #ip: IpBatch;
+  readonly #network: Network;
+  /** A list of a million routes must not delay the start of an address. */
+  readonly #routing: Network;
   readonly #devices: HostDevices;
   readonly #looks: PreparedLooks;
   readonly #holders: HolderCheck;
   readonly #routes: AddressRoutes;
   readonly #watch: AddressWatch;
   readonly #announcements: Announcements;
-  readonly #rounds = new AnnouncementRounds(() => this.#announcements.remind(this.#watch.present));
+  readonly #rounds = new AnnouncementRounds(() =>
+    this.#announcements.announceOnce(this.#watch.present),
+  );
   readonly #conflicts: ConflictWatch;
   readonly #connections: ConnectionWatch;
   /** Announcements that come again and again, by instance. */
@@ -92,16 +94,15 @@ export class AddressAgent {
 
   constructor(options: AddressAgentOptions) {
     this.#options = options;
-    const { heart, launcher, prefixCommand = [], conflictIntervalMs: intervalMs } = options;
+    const { heart, namespace, conflictIntervalMs: intervalMs } = options;
     const doubt = options.onDoubt ?? (() => {});
-    const ip = [...prefixCommand, 'ip'];
-    this.#ip = new IpBatch(ip);
-    this.#devices = new HostDevices(this.#ip);
+    const network = new Network(namespace);
+    [this.#network, this.#routing] = [network, new Network(namespace)];
+    this.#devices = new HostDevices(network);
     this.#looks = new PreparedLooks(this.#devices);
-    this.#holders = new HolderCheck(this.#ip);
+    this.#holders = new HolderCheck(network);
     this.#announcements = new Announcements({
-      launcher,
-      prefixCommand,
+      network,
       onChange: ({ instance, address }, trouble) =>
         doubt(instance, trouble ?? `${address} is announced again`),
     });
@@ -112,23 +113,23 @@ export class AddressAgent {
       },
       // The next ARP request should find this host.
       onConflict: (held) => this.#announceIfPresent([held]),
-      prefixCommand,
+      network,
       ...(intervalMs === undefined ? {} : { intervalMs }),
     });
     this.#connections = new ConnectionWatch({
       devices: this.#devices,
       held: () => this.#watch.held,
       onChange: options.onConnections ?? (() => {}),
-      prefixCommand,
+      prefixCommand: namespace === undefined ? [] : ['nsenter', `--net=${namespace}`],
     });
     const files = options.runDirectory ? new RouteFiles(options.runDirectory) : undefined;
-    this.#routes = new AddressRoutes(ip, this.#devices, files);
+    this.#routes = new AddressRoutes(this.#routing, this.#devices, files);
     this.#watch = new AddressWatch({
       routes: this.#routes,
       heart,
       devices: this.#devices,
       announcements: this.#announcements,
-      ip,
+      namespace,
       onGone: (held, detail) => {
         this.#conflicts.forget(held);
         options.onGone(held.instance, detail);
@@ -162,7 +163,6 @@ export class AddressAgent {
         const read = this.#readParameters(operation, devices);
         if (!('held' in read)) return;
         this.#holders.prepare(read.held.filter(isOnLink).map(onParent), operation);
-        this.#announcements.prepare(read.held);
       },
       () => {}, // The start itself reports what is wrong.
     );
@@ -170,10 +170,7 @@ export class AddressAgent {
 
   /** Reports from now on whether this host has the connections that floating addresses need. */
   followConnections(needs: ConnectionNeeds): void {
-    if (needs.addresses.length > 0) {
-      this.#watch.start();
-      this.#announcements.start();
-    }
+    if (needs.addresses.length > 0) this.#watch.start();
     this.#connections.follow(needs);
   }
 
@@ -211,11 +208,11 @@ export class AddressAgent {
     this.#conflicts.close();
     this.#connections.close();
     for (const timer of this.#periodic.values()) clearInterval(timer);
-    this.#ip.close();
+    for (const network of [this.#network, this.#routing]) void network.close();
   }
 
   async #answer(operation: Operation, signal: AbortSignal | undefined): Promise<Answer> {
-    // Without it nothing could be seen, and no address outlives its kernel lifetime either.
+    // The guard needs it to remove an address while the heart does not work.
     if (!isInstalled('ip')) {
       return [ocf.notInstalled, 'the command ip is missing: install iproute2', 'not-installed'];
     }
@@ -284,7 +281,6 @@ export class AddressAgent {
     const { instance } = operation;
     this.#waiting.delete(instance);
     this.#watch.start();
-    this.#announcements.prepare(held);
     const own = this.#ownOfHost(
       held.map(({ address }) => address),
       devices,

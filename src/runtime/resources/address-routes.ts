@@ -1,9 +1,9 @@
 import type { HeldAddress } from '../gate/addresses.ts';
 import type { Device } from '../gate/devices.ts';
+import type { Network } from '../kernel/network.ts';
 import type { Route } from '../routes/route.ts';
 import type { RouteFiles } from '../routes/route-files.ts';
 import { RouteLedger } from '../routes/route-ledger.ts';
-import { changeRoutes, listRoutes } from '../routes/route-table.ts';
 import { RareJournal } from '../service/rare-journal.ts';
 import type { HostDevices } from './host-devices.ts';
 import type { KernelEvent } from './kernel-events.ts';
@@ -16,7 +16,7 @@ const RETRY_MS = 1000;
 
 /** Keeps the routes of the host when a floating address goes, and gives them their source back when it returns (docs/dev/adr/0160). */
 export class AddressRoutes {
-  readonly #ip: readonly string[];
+  readonly #network: Network;
   readonly #devices: HostDevices;
   readonly #files: RouteFiles | undefined;
   readonly #ledger: RouteLedger;
@@ -30,9 +30,8 @@ export class AddressRoutes {
   #listMs = 0;
   #isClosed = false;
 
-  /** @param ip the program ip(8) with its first arguments */
-  constructor(ip: readonly string[], devices: HostDevices, files: RouteFiles | undefined) {
-    this.#ip = ip;
+  constructor(network: Network, devices: HostDevices, files: RouteFiles | undefined) {
+    this.#network = network;
     this.#devices = devices;
     this.#files = files;
     this.#ledger = new RouteLedger(files?.load() ?? []);
@@ -119,7 +118,7 @@ export class AddressRoutes {
   async #compareAndChange(): Promise<void> {
     for (let lists = 0; lists < LISTS_MAX && !this.#isClosed; lists++) {
       const [changes, begun] = [this.#changes, performance.now()];
-      const routes = await listRoutes(this.#ip);
+      const routes = await this.#network.routes();
       this.#listMs = performance.now() - begun;
       // The addresses are read second: a route that went with its address must not seem deleted on purpose.
       const devices = await this.#devices.look();
@@ -128,7 +127,7 @@ export class AddressRoutes {
       try {
         this.#files?.save(this.#ledger.dependents);
       } finally {
-        await changeRoutes(this.#ip, commands);
+        await this.#network.change(commands);
       }
       return;
     }

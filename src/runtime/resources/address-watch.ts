@@ -15,8 +15,8 @@ export interface AddressWatchOptions {
   readonly devices: HostDevices;
   readonly announcements: Announcements;
   readonly routes: AddressRoutes;
-  /** The program ip(8) with its first arguments. */
-  readonly ip: readonly string[];
+  /** As in `Network`. */
+  readonly namespace: string | undefined;
   /** The address was removed and cannot be set again. */
   readonly onGone: (held: HeldAddress, detail: string) => void;
   readonly onRestored: (instance: InstanceId, detail: string) => void;
@@ -71,7 +71,7 @@ export class AddressWatch {
     this.#reports = new RestoreReports(options.onRestored);
     this.#events = new KernelEvents(
       (event) => this.#take(event),
-      options.ip,
+      options.namespace,
       (route, isDeleted) => options.routes.takeRoute(route, isDeleted),
     );
   }

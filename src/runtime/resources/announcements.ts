@@ -1,10 +1,8 @@
 import { isIPv6 } from 'node:net';
 import type { InstanceId } from '../../model/ids.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
-import { FrameAnnouncer } from './frame-announcer.ts';
-import { FrameHelper } from './frame-helper.ts';
-import type { Launcher } from './launcher.ts';
-import { type AnnouncementFailure, ProgramAnnouncer } from './program-announcer.ts';
+import type { Network } from '../kernel/network.ts';
+import { Announcer } from './announcer.ts';
 
 /**
  * When an address is announced again after the first time: some packets may be lost, some switches learn
@@ -16,21 +14,15 @@ const repeatsMs = [150, 1_000, 5_000] as const;
 const toleratedMs = 900;
 
 export interface AnnouncementsOptions {
-  readonly launcher: Launcher;
+  readonly network: Network;
   /** An address could not be announced (`trouble`: why), or could again. */
   readonly onChange: (held: HeldAddress, trouble: string | undefined) => void;
-  /** Put before each command, for tests in a network namespace. */
-  readonly prefixCommand?: readonly string[];
-  /** The path of Perl, for tests of a host without it. */
-  readonly perl?: string;
 }
 
 /** Announces the new place of an address to the neighbours, in the background, and knows which announcements fail. */
 export class Announcements {
   readonly #options: AnnouncementsOptions;
-  readonly #helper: FrameHelper;
-  readonly #frames: FrameAnnouncer;
-  readonly #programs: ProgramAnnouncer;
+  readonly #announcer: Announcer;
   /** The addresses by instance and address: those of one moment, which are announced together and again together. */
   readonly #together = new Map<string, readonly HeldAddress[]>();
   readonly #troubles = new Map<string, string>();
@@ -41,24 +33,7 @@ export class Announcements {
 
   constructor(options: AnnouncementsOptions) {
     this.#options = options;
-    const { launcher, prefixCommand = [], perl } = options;
-    this.#helper = new FrameHelper(prefixCommand, perl);
-    this.#frames = new FrameAnnouncer(this.#helper);
-    this.#programs = new ProgramAnnouncer({
-      launcher,
-      prefixCommand,
-      onEnd: (held, failure) => this.#judge(held, failure),
-    });
-  }
-
-  /** This host may get an address: the process that sends the announcements runs from now on. */
-  start(): void {
-    this.#helper.start();
-  }
-
-  /** These addresses may be announced soon. */
-  prepare(held: readonly HeldAddress[]): void {
-    for (const device of byDevice(held).keys()) this.#frames.prepare(device);
+    this.#announcer = new Announcer(options.network);
   }
 
   /** Announces immediately and a few times more. What is asked for in one moment goes together. */
@@ -82,12 +57,15 @@ export class Announcements {
   }
 
   announceOnce(held: readonly HeldAddress[]): void {
-    this.#send(held, false);
-  }
-
-  /** Announces once more, in one of many rounds. */
-  remind(held: readonly HeldAddress[]): void {
-    this.#send(held, true);
+    for (const [device, items] of this.#isClosed ? [] : byDevice(held)) {
+      for (const item of items) {
+        if (!this.#together.has(keyOf(item))) this.#together.set(keyOf(item), held);
+      }
+      const addresses = items.map(({ address }) => address);
+      void this.#announcer.announce(device, addresses).then((causes) => {
+        for (const item of items) this.#judge(item, causes.get(item.address));
+      });
+    }
   }
 
   /** Why the newest announcement of an address failed. */
@@ -97,7 +75,6 @@ export class Announcements {
 
   /** Sends no more for an instance: its addresses are about to go. */
   cancel(instance: InstanceId): void {
-    this.#programs.cancel(instance);
     this.#fresh = this.#fresh.filter((item) => item.instance !== instance);
     for (const key of [...this.#together.keys()]) {
       if (!key.startsWith(`${instance} `)) continue;
@@ -110,31 +87,13 @@ export class Announcements {
   close(): void {
     this.#isClosed = true;
     this.#together.clear();
-    this.#helper.close();
-    this.#programs.close();
+    this.#announcer.close();
   }
 
-  #send(held: readonly HeldAddress[], isReminder: boolean): void {
-    for (const [device, items] of byDevice(held)) {
-      for (const item of items) {
-        if (!this.#together.has(keyOf(item))) this.#together.set(keyOf(item), held);
-      }
-      const addresses = items.map(({ address }) => address);
-      void this.#frames.announce(device, addresses).then((causes) => {
-        const left = items.filter((item) => this.#together.has(keyOf(item)));
-        if (causes === undefined) return this.#programs.announce(left, isReminder);
-        for (const item of left) {
-          const cause = causes.get(item.address);
-          this.#judge(item, cause === undefined ? undefined : { cause, isLasting: false });
-        }
-      });
-    }
-  }
-
-  #judge(item: HeldAddress, failure: AnnouncementFailure | undefined): void {
+  #judge(item: HeldAddress, cause: string | undefined): void {
     const key = keyOf(item);
     if (!this.#together.has(key)) return;
-    const trouble = this.#lasting(item, failure);
+    const trouble = this.#lasting(item, cause);
     if (this.#troubles.get(key) === trouble) return;
     if (trouble === undefined) this.#troubles.delete(key);
     else this.#troubles.set(key, trouble);
@@ -142,18 +101,18 @@ export class Announcements {
   }
 
   /** The trouble with an announcement. One that has only begun changes nothing. */
-  #lasting(item: HeldAddress, failure: AnnouncementFailure | undefined): string | undefined {
+  #lasting(item: HeldAddress, cause: string | undefined): string | undefined {
     const key = keyOf(item);
-    if (failure === undefined) {
+    if (cause === undefined) {
       this.#failingSince.delete(key);
       return undefined;
     }
     const now = performance.now();
     const since = this.#failingSince.get(key) ?? now;
     this.#failingSince.set(key, since);
-    if (!failure.isLasting && now - since < toleratedMs) return this.#troubles.get(key);
+    if (now - since < toleratedMs) return this.#troubles.get(key);
     const packet = isIPv6(item.address) ? 'neighbour advertisement' : 'gratuitous ARP';
-    return `no ${packet} for ${item.address}, so other hosts may still use the old node for it: ${failure.cause}`;
+    return `no ${packet} for ${item.address}, so other hosts may still use the old node for it: ${cause}`;
   }
 }
 

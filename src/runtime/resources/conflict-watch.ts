@@ -1,14 +1,14 @@
 import { addressIdentity, type PlacedAddress } from '../../model/network/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
-import { HolderQuestions } from './holder-questions.ts';
+import type { Network } from '../kernel/network.ts';
+import { otherHolders } from './holder-questions.ts';
 
 export interface ConflictWatchOptions {
   /** Another host answers for an address that this one has (`mac`: who), or no more. */
   readonly onChange: (held: HeldAddress, mac: string | undefined) => void;
   /** Asked whether it still answers, each time that it does. */
   readonly onConflict: (held: HeldAddress) => void;
-  /** Put before each command, for tests in a network namespace. */
-  readonly prefixCommand?: readonly string[];
+  readonly network: Network;
   readonly intervalMs?: number;
 }
 
@@ -34,13 +34,11 @@ export class ConflictWatch {
   readonly #timer: NodeJS.Timeout;
   readonly #held = new Map<string, HeldAddress>();
   readonly #conflicts = new Map<string, Conflict>();
-  readonly #questions: HolderQuestions;
   #isAsking = false;
 
   constructor(options: ConflictWatchOptions) {
     this.#options = options;
-    const { intervalMs = intervalDefaultMs, prefixCommand } = options;
-    this.#questions = new HolderQuestions(prefixCommand);
+    const { intervalMs = intervalDefaultMs } = options;
     this.#timer = setInterval(() => void this.#ask(), intervalMs).unref();
   }
 
@@ -61,7 +59,7 @@ export class ConflictWatch {
 
   close(): void {
     clearInterval(this.#timer);
-    this.#questions.close();
+    this.#held.clear();
   }
 
   /** The next few; who was asked about goes to the end of the line. */
@@ -74,7 +72,7 @@ export class ConflictWatch {
       this.#held.set(addressIdentity(item), item);
     }
     this.#isAsking = true;
-    const holders = await this.#questions.ask(asked);
+    const holders = await otherHolders(this.#options.network, asked);
     this.#isAsking = false;
     if (holders !== undefined) this.#judge(asked, holders);
   }

@@ -2,8 +2,7 @@ import { isIPv6 } from 'node:net';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { Operation } from '../../model/operation.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
-import { readDevices } from '../gate/devices.ts';
-import type { IpAnswer, IpBatch } from '../gate/ip-batch.ts';
+import type { Network, NetworkChange } from '../kernel/network.ts';
 import { pause } from './command.ts';
 
 /** How long the network may take to answer who has an address; each half begins with a question. */
@@ -18,16 +17,6 @@ const linkLocalMs = 2_500;
 /** How long the result of a question in advance counts. */
 const preparedMs = 3_000;
 
-/** A neighbour, as `ip -json neighbour show` prints one. */
-interface Neighbour {
-  readonly dst: string;
-  readonly lladdr?: string;
-  readonly state?: readonly string[];
-}
-
-/** The states of a neighbour that has answered; one that an administrator wrote down (`PERMANENT`) has not. */
-const answeredStates: readonly string[] = ['REACHABLE', 'STALE', 'DELAY', 'PROBE'];
-
 /** Hardware addresses of the hosts that answer, by `addressIdentity`. */
 type Holders = ReadonlyMap<string, string>;
 
@@ -41,14 +30,14 @@ interface Prepared {
 
 /** Finds out whether another host has an address, before it is set on this one. */
 export class HolderCheck {
-  readonly #ip: IpBatch;
+  readonly #network: Network;
   /** Questions that were asked in advance, by device and address. */
   readonly #prepared = new Map<string, Prepared>();
   /** Addresses to be asked for in advance with the next question, by how long that may take. */
   readonly #waiting = new Map<number, HeldAddress[]>();
 
-  constructor(ip: IpBatch) {
-    this.#ip = ip;
+  constructor(network: Network) {
+    this.#network = network;
   }
 
   /**
@@ -93,37 +82,37 @@ export class HolderCheck {
    * By the kernel's own resolution (ARP, or neighbour solicitation for IPv6): asked twice, for one question may be lost.
    * It neither claims nor announces an address.
    */
-  async #ask(asked: readonly HeldAddress[], patienceMs: number): Promise<Holders> {
+  #ask(asked: readonly HeldAddress[], patienceMs: number): Promise<Holders> {
+    // The lease is what prevents two owners, so a question that fails keeps no address from starting.
+    return this.#resolve(asked, patienceMs).catch(() => new Map());
+  }
+
+  async #resolve(asked: readonly HeldAddress[], patienceMs: number): Promise<Holders> {
     const devices = [...new Set(asked.map(({ device }) => device))];
     for (const device of devices) {
       const isSix = asked.some((item) => item.device === device && isIPv6(item.address));
       if (isSix) await this.#waitLinkLocal(device);
     }
-    // Not `neigh del`: a failure of that ends `ip -batch`.
-    const forget = asked.map(({ address, device }) => `neigh flush to ${address} dev ${device}`);
-    const ask = asked.map(({ address, device }) => `neigh replace ${address} dev ${device} use`);
+    const each = (kind: 'forget' | 'resolve'): readonly NetworkChange[] =>
+      asked.map(({ address, device }) => ({ kind, address, device }));
+    const [forget, ask, keys] = [each('forget'), each('resolve'), new Set(asked.map(keyOf))];
     const begun = performance.now();
     const holders = new Map<string, string>();
-    await this.#run([...forget, ...ask]);
+    await this.#network.change([...forget, ...ask]);
     for (let round = 1; ; ) {
-      // The list of one device does not name it.
-      for (const device of devices) {
-        const { shown } = await this.#run([`neigh show dev ${device}`]);
-        for (const { dst: address, lladdr, state = [] } of shown as readonly Neighbour[]) {
-          const hasAnswered = state.some((item) => answeredStates.includes(item));
-          if (lladdr !== undefined && hasAnswered)
-            holders.set(addressIdentity({ address, device }), lladdr);
-        }
+      for (const it of await this.#network.neighbours()) {
+        if (it.mac !== undefined && it.state === 'answered' && keys.has(keyOf(it)))
+          holders.set(addressIdentity(it), it.mac);
       }
       const isKnown = asked.every((item) => holders.has(addressIdentity(item)));
       const elapsedMs = performance.now() - begun;
       if (isKnown || elapsedMs >= patienceMs) {
-        this.#ip.post(forget);
+        this.#network.post(forget);
         return holders;
       }
       if (round === 1 && elapsedMs >= patienceMs / 2) {
         round = 2;
-        await this.#run([...forget, ...ask]);
+        await this.#network.change([...forget, ...ask]);
       }
       await pause(Math.max(1, Math.min(askPollMs, begun + patienceMs - performance.now())));
     }
@@ -133,17 +122,12 @@ export class HolderCheck {
   async #waitLinkLocal(device: string): Promise<void> {
     const until = performance.now() + linkLocalMs;
     while (performance.now() < until) {
-      const { shown } = await this.#run([`addr show dev ${device} scope link`]);
-      const isChecked = readDevices(shown).every(({ addresses }) =>
-        addresses.every(({ isTentative }) => !isTentative),
+      const isChecked = (await this.#network.someDevices([device])).every(({ addresses }) =>
+        addresses.every(({ scope, isTentative }) => scope !== 'link' || !isTentative),
       );
       if (isChecked) return;
       await pause(retryMs);
     }
-  }
-
-  #run(commands: readonly string[]): Promise<IpAnswer> {
-    return new Promise((resolve) => this.#ip.run(commands, resolve));
   }
 }
 
@@ -153,6 +137,6 @@ function patienceFor({ mayOverlap, isHandedOver, detectMinMs = Infinity }: Start
   return mayOverlap ? Math.min(briefAskMs, detectMinMs / 2) : askMs;
 }
 
-function keyOf({ device, address }: HeldAddress): string {
+function keyOf({ device, address }: Pick<HeldAddress, 'device' | 'address'>): string {
   return `${device} ${address}`;
 }

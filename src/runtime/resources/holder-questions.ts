@@ -1,119 +1,60 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { isIPv6 } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { HeldAddress } from '../gate/addresses.ts';
-import { programPath } from '../run-program.ts';
-import { arpFunctions } from './arping.ts';
+import { findDevice, isFloating } from '../gate/devices.ts';
+import { macBytes } from '../kernel/address-bytes.ts';
+import type { Link } from '../kernel/device-messages.ts';
+import type { Network } from '../kernel/network.ts';
+import { PacketSocket } from '../kernel/packet-socket.ts';
+import { answerTests, claimIn, questionAbout } from './neighbour-packets.ts';
 
-/** The questions take a second, and more on a busy host. */
-const answerMs = 30_000;
-
-/**
- * Questions that claim nothing, for one second, and that this host does not answer itself: by arping(8), for IPv6 by
- * ndisc6. That one also hears what this host announces meanwhile, so its own hardware address is left out.
- *
- * Reads lines `ADDRESS DEVICE …`. Prints `ADDRESS DEVICE HARDWARE-ADDRESS` for each answer, and `done` after the last one. Ends
- * after an hour, because the other program called arping may have been installed.
- */
-const script = `set -f
-${arpFunctions}
-ask() {
-  case $1 in
-    *:*) ndisc6 -q -m -r 2 -w 500 "$1" "$2" | grep -ivxf "/sys/class/net/$2/address" ;;
-    *) ask_arp "$2" "$1" ;;
-  esac | while read -r mac; do echo "$1 $2 $mac"; done
-}
-left=360
-while [ $left -gt 0 ] && read -r line; do
-  left=$((left - 1))
-  set -- $line
-  while [ $# -gt 0 ]; do ask "$1" "$2" & shift 2; done
-  wait
-  echo 'done'
-done`;
-const answerPattern = /^(\S+) (\S+) ([0-9A-Fa-f:]+)$/;
-
-interface Asked {
-  readonly holders: Map<string, string>;
-  readonly done: (holders: ReadonlyMap<string, string> | undefined) => void;
-}
+/** A question may be lost, so it is asked twice, and each gets this time for its answers. */
+const [QUESTIONS, ANSWER_MS] = [2, 500];
 
 /**
- * Asks the network which other hosts have addresses that this one has, too. One long-lived shell does it: to start a
- * process, the kernel copies the tables of the memory of this one, which costs as much as minutes of idling.
+ * Asks the network which other hosts have addresses that this one has too. The questions claim nothing. Returns their hardware
+ * addresses by `addressIdentity`; undefined: the questions could not be sent.
  */
-export class HolderQuestions {
-  readonly #prefixCommand: readonly string[];
-  #shell: ChildProcess | undefined;
-  #asked: Asked | undefined;
-
-  /** @param prefixCommand put before the shell, for tests in a network namespace */
-  constructor(prefixCommand: readonly string[] = []) {
-    this.#prefixCommand = prefixCommand;
-  }
-
-  /**
-   * Hardware addresses of the other holders, by `addressIdentity`; undefined: nothing is known, such as without memory for a
-   * process. One question at a time.
-   */
-  ask(held: readonly HeldAddress[]): Promise<ReadonlyMap<string, string> | undefined> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(() => this.close(), answerMs).unref();
-      const done = (holders: ReadonlyMap<string, string> | undefined): void => {
-        clearTimeout(timer);
-        this.#asked = undefined;
-        resolve(holders);
-      };
-      this.#asked = { holders: new Map(), done };
-      this.#shell ??= this.#start();
-      const places = held.map(({ address, device }) => `${address} ${device}`);
-      if (this.#shell === undefined) done(undefined);
-      else this.#shell.stdin?.write(`${places.join(' ')}\n`);
+export async function otherHolders(
+  network: Network,
+  held: readonly HeldAddress[],
+): Promise<ReadonlyMap<string, string> | undefined> {
+  const holders = new Map<string, string>();
+  const sockets: PacketSocket[] = [];
+  try {
+    const links = await network.devices();
+    // Another device of this host in the same network answers too.
+    const own = new Set(links.map(({ mac }) => mac));
+    const alike = Map.groupBy(held, ({ address, device }) => `${device} ${isIPv6(address)}`);
+    const senders = [...alike.values()].flatMap((some) => {
+      const link = findDevice(some[0]?.device ?? '', links) as Link | undefined;
+      if (!link?.hasNeighbours || !link.isUp || link.mac === undefined) return [];
+      const packets = some.flatMap(({ address }) => questionAbout(address, link, ownIpv6Of(link)));
+      const type = packets[0]?.type;
+      if (type === undefined) return [];
+      const [socket, macLength] = [new PacketSocket(network.namespace), macBytes(link.mac).length];
+      sockets.push(socket);
+      socket.listen(link.index, type, answerTests(type), (packet) => {
+        const claim = claimIn(type, packet, macLength);
+        const asked = some.find(({ address }) => address === claim?.address);
+        if (asked && claim && !own.has(claim.mac)) holders.set(addressIdentity(asked), claim.mac);
+      });
+      return packets.map((packet) => (): void => socket.send(link.index, packet));
     });
-  }
-
-  /** Ends the shell and what it has started; the next question begins another one. */
-  close(): void {
-    const { pid } = this.#shell ?? {};
-    if (pid === undefined) return;
-    try {
-      process.kill(-pid, 'SIGKILL');
-    } catch {
-      // It has just ended.
+    for (let round = 0; round < QUESTIONS && senders.length > 0; round += 1) {
+      for (const send of senders) send();
+      await pause(ANSWER_MS, undefined, { ref: false });
     }
+    return holders;
+  } catch {
+    return undefined;
+  } finally {
+    for (const socket of sockets) socket.close();
   }
+}
 
-  #start(): ChildProcess | undefined {
-    const [file = 'sh', ...argv] = [...this.#prefixCommand, 'sh', '-c', script];
-    let shell: ChildProcess;
-    try {
-      const env = { PATH: programPath, LANG: 'C.UTF-8' };
-      shell = spawn(file, argv, { stdio: ['pipe', 'pipe', 'ignore'], detached: true, env });
-    } catch {
-      return undefined; // No memory for it now (ENOMEM).
-    }
-    shell.unref();
-    let partial = '';
-    shell.stdout?.setEncoding('latin1').on('data', (text: string) => {
-      const lines = (partial + text).split('\n');
-      partial = lines.pop() ?? '';
-      for (const line of lines) this.#read(line);
-    });
-    shell.stdin?.on('error', () => {}); // It has ended: 'close' follows.
-    const ended = (): void => {
-      if (this.#shell !== shell) return;
-      this.#shell = undefined;
-      this.#asked?.done(undefined);
-    };
-    shell.once('error', ended);
-    shell.once('close', ended);
-    return shell;
-  }
-
-  #read(line: string): void {
-    if (line === 'done') return this.#asked?.done(this.#asked.holders);
-    const [, address, device, mac] = answerPattern.exec(line) ?? [];
-    if (address !== undefined && mac !== undefined) {
-      this.#asked?.holders.set(addressIdentity({ address, device }), mac.toLowerCase());
-    }
-  }
+function ownIpv6Of({ addresses }: Link): string | undefined {
+  const own = addresses.filter((it) => isIPv6(it.address) && !isFloating(it) && !it.isTentative);
+  return (own.find(({ scope }) => scope === 'link') ?? own[0])?.address;
 }

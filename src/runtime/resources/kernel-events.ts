@@ -1,5 +1,5 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { ignoredRoutes, type Route, readRoute } from '../routes/route.ts';
+import { type NetworkReport, NetworkReports } from '../kernel/network-reports.ts';
+import type { Route } from '../routes/route.ts';
 
 /** A change of the addresses or devices of this host, reported by the kernel. */
 export type KernelEvent =
@@ -17,156 +17,87 @@ export type KernelEvent =
   /** A device has a carrier again, or has lost it. */
   | { readonly kind: 'carrier'; readonly device: string; readonly isThere: boolean }
   | { readonly kind: 'renamed'; readonly device: string; readonly to: string }
-  /** Events may have been missed, because the connection was opened again or was too slow: check the state. */
+  /** Events may have been missed, because this is the start or the agent was too slow: check the state. */
   | { readonly kind: 'missed' };
 
 type RouteListener = (route: Route, isDeleted: boolean) => void;
 
-/** Without lines that pass, nothing else would end it after a crash of the agent. */
-const endsWithParent: readonly string[] = ['--pdeathsig', 'KILL'];
-const restartMs = 100;
-/** `ip` does not say when it has begun to listen, and on a busy host that is late: the state is checked at these times after its start. */
-const checksMs: readonly number[] = [100, 1000, 5000];
+const RETRY_MS = 1000;
 
-/**
- * Runs its arguments, and drops the lines about floating addresses that only repeat an earlier one: each renewal would wake the
- * agent. Any other line makes all of them new again. It also drops the `ignoredRoutes`. Without Perl all lines pass.
- */
-const withoutRenewals = `[ -x /usr/bin/perl ] || exec "$@"
-exec /usr/bin/perl -e '
-  if (open(my $lines, "|-") // die) { open(STDOUT, ">&", $lines); exec @ARGV; die }
-  $| = 1; my %seen;
-  while (<STDIN>) {
-    next if /${ignoredRoutes}/;
-    if (/^\\d.* valid_lft 1sec /) { next if $seen{$_}++ } else { %seen = () }
-    print;
-  }
-' -- "$@"`;
-
-/** Follows `ip monitor`: one long-lived process for everything that is watched on this host. */
+/** Makes events of the kernel's reports, for everything that is watched on this host. */
 export class KernelEvents {
   readonly #on: (event: KernelEvent) => void;
-  readonly #command: readonly string[];
+  readonly #namespace: string | undefined;
   readonly #onRoute: RouteListener | undefined;
   readonly #up = new Map<string, boolean>();
-  /** The names of devices by their index: in lines about addresses, `ip monitor` keeps the name that it has seen first. */
-  readonly #names = new Map<string, string>();
-  /** The prefix lengths with which an address is on a device, as far as events have shown. */
-  readonly #prefixes = new Map<string, Set<string>>();
-  #child: ChildProcess | undefined;
+  /** The prefix lengths with which an address is on a device, as far as reports have shown. */
+  readonly #prefixes = new Map<string, Set<number>>();
+  /** The floating addresses that were reported since the last other report. A further renewal is no event. */
+  readonly #renewed = new Set<string>();
+  #reports: NetworkReports | undefined;
   #closed = false;
 
   /**
-   * @param command what runs `ip`, for tests in a network namespace
+   * @param namespace as in `Network`
    * @param onRoute gets the changes of routes, in the kernel's order with the other events
    */
-  constructor(
-    on: (event: KernelEvent) => void,
-    command: readonly string[] = ['ip'],
-    onRoute?: RouteListener,
-  ) {
+  constructor(on: (event: KernelEvent) => void, namespace?: string, onRoute?: RouteListener) {
     this.#onRoute = onRoute;
     this.#on = on;
-    this.#command = command;
+    this.#namespace = namespace;
   }
 
   start(): void {
-    if (this.#child !== undefined || this.#closed) return;
-    const argv = [
-      '-c',
-      withoutRenewals,
-      'sh',
-      ...this.#command,
-      '-o',
-      'monitor',
-      'address',
-      'link',
-      ...(this.#onRoute === undefined ? [] : ['route']),
-    ];
-    let child: ChildProcess;
+    if (this.#reports !== undefined || this.#closed) return;
     try {
-      child = spawn('setpriv', [...endsWithParent, '/bin/sh', ...argv], {
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
+      this.#reports = new NetworkReports((report) => this.#take(report), this.#namespace);
+      setImmediate(() => this.#closed || this.#on({ kind: 'missed' }));
     } catch {
-      this.#startLater(); // No memory for it now (ENOMEM).
-      return;
+      setTimeout(() => this.start(), RETRY_MS).unref(); // No descriptor or memory is left now.
     }
-    this.#child = child;
-    child.unref();
-    let partial = '';
-    child.stdout?.setEncoding('latin1');
-    child.stdout?.on('data', (text: string) => {
-      const lines = (partial + text).split('\n');
-      partial = lines.pop() ?? '';
-      for (const line of lines) this.#read(line);
-    });
-    // `ip monitor` reports here that the kernel dropped events, and continues (`rtnl_listen` of iproute2).
-    child.stderr?.on('data', () => this.#missed());
-    this.#prefixes.clear();
-    this.#names.clear();
-    for (const ms of checksMs) {
-      setTimeout(() => this.#closed || this.#on({ kind: 'missed' }), ms).unref();
-    }
-    child.once('error', () => this.#ended());
-    child.once('close', () => this.#ended());
   }
 
   close(): void {
     this.#closed = true;
-    this.#child?.kill();
+    this.#reports?.close();
   }
 
-  #ended(): void {
-    if (this.#child === undefined || this.#closed) return;
-    this.#child = undefined;
-    this.#startLater();
-  }
-
-  #startLater(): void {
-    setTimeout(() => this.start(), restartMs).unref();
-  }
-
-  #read(line: string): void {
-    const found = addressPattern.exec(line)?.groups;
-    if (found !== undefined) {
-      const { deleted, index = '', address = '', prefix = '' } = found;
-      const device = this.#names.get(index) ?? found.device ?? '';
-      this.#names.set(index, device);
-      if (deleted === undefined) this.#readAddress(device, address, prefix, line);
-      else this.#readDeleted(device, address, prefix);
-      return;
+  #take(report: NetworkReport): void {
+    if (report.kind === 'address' && !report.isDeleted) return this.#addressSet(report);
+    this.#renewed.clear();
+    if (report.kind === 'address') this.#addressDeleted(report);
+    else if (report.kind === 'route') this.#onRoute?.(report.route, report.isDeleted);
+    else if (report.kind === 'link') this.#linkChanged(report);
+    else {
+      this.#prefixes.clear();
+      this.#on({ kind: 'missed' });
     }
-    const link = readLink(line);
-    if (link === undefined) return this.#readRoute(line);
-    const { index, device, hasCarrier } = link;
-    const former = this.#names.get(index) ?? device;
-    this.#names.set(index, device);
-    if (former !== device) this.#on({ kind: 'renamed', device: former, to: device });
+  }
+
+  #linkChanged({ device, before, hasCarrier }: NetworkReport & { kind: 'link' }): void {
+    if (before !== device) this.#on({ kind: 'renamed', device: before, to: device });
     const hadCarrier = this.#up.get(device) ?? true;
     this.#up.set(device, hasCarrier);
     if (hasCarrier !== hadCarrier) this.#on({ kind: 'carrier', device, isThere: hasCarrier });
   }
 
-  #readRoute(line: string): void {
-    if (ignoredRoutePattern.test(line)) return;
-    const route = readRoute(line.replace(/^(?:Deleted|Replaced) /, ''));
-    if (route !== undefined) this.#onRoute?.(route, line.startsWith('Deleted '));
-  }
-
-  /** An address came, or was renewed. */
-  #readAddress(device: string, address: string, prefix: string, line: string): void {
+  #addressSet({ device, address: form }: NetworkReport & { kind: 'address' }): void {
+    const { address, prefix, isSecondary, lifetimeS } = form;
     const key = `${device} ${address}`;
+    const renewal = `${key}/${prefix} ${isSecondary}`;
+    if (lifetimeS !== 1) this.#renewed.clear();
+    else if (this.#renewed.has(renewal)) return;
+    else this.#renewed.add(renewal);
     const known = this.#prefixes.get(key);
     if (known === undefined) {
       this.#prefixes.set(key, new Set([prefix]));
       this.#on({ kind: 'address-new', device, address });
     } else known.add(prefix);
-    const isSecondary = !address.includes(':') && / secondary /.test(line);
     if (isSecondary) this.#on({ kind: 'address-second', device, address });
   }
 
-  #readDeleted(device: string, address: string, prefix: string): void {
+  #addressDeleted({ device, address: form }: NetworkReport & { kind: 'address' }): void {
+    const { address, prefix } = form;
     const key = `${device} ${address}`;
     const known = this.#prefixes.get(key);
     known?.delete(prefix);
@@ -174,25 +105,4 @@ export class KernelEvents {
     this.#prefixes.delete(key);
     this.#on({ kind: 'address-gone', device, address, isCertain: known !== undefined });
   }
-
-  #missed(): void {
-    this.#prefixes.clear();
-    this.#on({ kind: 'missed' });
-  }
-}
-
-const ignoredRoutePattern = new RegExp(ignoredRoutes);
-
-/** The form in which `ip -o monitor` prints an address. */
-const addressPattern =
-  /^(?<deleted>Deleted )?(?<index>\d+): (?<device>\S+)\s+inet6? (?<address>[^\s/]+)(?: peer [^\s/]+)?\/(?<prefix>\d+)/;
-
-/** A device, as `ip -o link` has it; undefined: the line is about something else. */
-function readLink(
-  line: string,
-): { readonly index: string; readonly device: string; readonly hasCarrier: boolean } | undefined {
-  const [, index = '', device, flags] =
-    /^(\d+): ([^\s:@]+)(?:@[^\s:]+)?: <([^>]*)>/.exec(line) ?? [];
-  if (device === undefined || flags === undefined) return undefined;
-  return { index, device, hasCarrier: flags.split(',').includes('LOWER_UP') };
 }

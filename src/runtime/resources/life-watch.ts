@@ -10,7 +10,7 @@ import {
   processStat,
   readText,
 } from '../gate/proc.ts';
-import { ExitWatch } from './exit-watch.ts';
+import { whenExited } from '../kernel/process-calls.ts';
 
 /** The meaning of the end of a process for its instance. */
 export type LifeEvent =
@@ -36,6 +36,7 @@ interface Watched {
   readonly description: string;
   /** The end of the main process is not reported. */
   isPolled: boolean;
+  endWait?: (() => void) | undefined;
 }
 
 const pollMs = 50;
@@ -43,12 +44,11 @@ const pollMs = 50;
 /**
  * Reports within milliseconds that the processes of an instance have ended. The kernel reports an empty control group, and
  * the end of a process that this agent has started. Other main processes may leave others behind: those that a resource agent
- * has started, or an earlier process of this agent. They are polled every 50 ms unless `ExitWatch` covers them.
+ * has started, or an earlier process of this agent. Those are polled every 50 ms if the kernel gives no pidfd for them.
  */
 export class LifeWatch {
   readonly #on: (event: LifeEvent, ageMs: number) => void;
   readonly #watched = new Map<InstanceId, Watched>();
-  readonly #exits = new ExitWatch((pid, isCovered) => this.#covered(pid, isCovered));
   #timer: NodeJS.Timeout | undefined;
 
   /** @param on gets the age of the main process, too */
@@ -86,7 +86,7 @@ export class LifeWatch {
     const isPolled = mainEnded === undefined || main.pid !== mainPid;
     const watched = { cells: populated, main, onlyRoot, watchers, description, isPolled };
     this.#watched.set(instance, watched);
-    if (isPolled) this.#exits.follow(main.pid);
+    if (isPolled) this.#followExit(instance, watched);
     void mainEnded?.then(() => {
       if (this.#watched.get(instance) !== watched) return;
       // If it has not ended, the thread that waits for it has.
@@ -101,18 +101,20 @@ export class LifeWatch {
   unwatch(instance: InstanceId): void {
     const watched = this.#watched.get(instance);
     for (const watcher of watched?.watchers ?? []) watcher.close();
+    watched?.endWait?.();
     this.#watched.delete(instance);
     this.#setTimer();
   }
 
-  #covered(pid: number, isCovered: boolean): void {
-    for (const [instance, watched] of [...this.#watched]) {
-      if (watched.main.pid !== pid) continue;
-      watched.isPolled = !isCovered;
-      // Also if it is covered now: the process id may be that of another process already.
-      if (!isAlive(pid, watched.main.startTime)) this.#look(instance);
-    }
-    this.#setTimer();
+  #followExit(instance: InstanceId, watched: Watched): void {
+    const { pid, startTime } = watched.main;
+    watched.endWait = whenExited(pid, () => {
+      watched.isPolled = true;
+      this.#look(instance);
+      this.#setTimer();
+    });
+    // The process id may be that of another process already.
+    watched.isPolled = watched.endWait === undefined || !isAlive(pid, startTime);
   }
 
   #setTimer(): void {
@@ -130,7 +132,6 @@ export class LifeWatch {
 
   close(): void {
     for (const instance of [...this.#watched.keys()]) this.unwatch(instance);
-    this.#exits.close();
   }
 
   #watchFile(instance: InstanceId, file: string): FSWatcher[] {

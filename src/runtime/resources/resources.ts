@@ -62,8 +62,6 @@ export interface ResourcesOptions {
   /** Directory of stand-ins for Pacemaker's commands, in front of the agents' PATH. */
   readonly commandDirectory?: string;
   readonly onVerdict?: CheckOptions['onVerdict'];
-  /** Put before each command of the network, for tests in a network namespace. */
-  readonly networkCommand?: readonly string[];
   /** The longest life of a process that a start leaves running and that is not its service; for tests. */
   readonly helperMs?: number;
 }
@@ -129,7 +127,6 @@ export class Resources {
       onEvent({ kind: 'finished', instance, detail: 'it has finished' });
     this.#addresses = new AddressAgent({
       node,
-      launcher,
       runDirectory,
       heart: options.heart,
       onGone: (instance, detail) => onEvent({ kind: 'address-gone', instance, detail }),
@@ -137,7 +134,6 @@ export class Resources {
       onDoubt: (instance, detail) => onEvent({ kind: 'address-doubt', instance, detail }),
       onPossible: (instance, detail) => onEvent({ kind: 'address-possible', instance, detail }),
       onConnections: (facts) => onEvent({ kind: 'connections', facts }),
-      ...(options.networkCommand === undefined ? {} : { prefixCommand: options.networkCommand }),
     });
     this.#systemd = new SystemdUnits({
       gate,

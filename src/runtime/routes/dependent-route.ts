@@ -1,4 +1,4 @@
-import { ownProtocol, type Route, routeArguments, slotOf } from './route.ts';
+import { ownProtocol, type Route, type RouteChange, slotOf } from './route.ts';
 
 /** A route that the kernel deletes, changes or makes useless when a floating address goes (docs/dev/adr/0160). */
 export interface DependentRoute {
@@ -40,12 +40,15 @@ export function isSpare({ table, protocol }: Route): boolean {
   return table === 'default' && protocol === ownProtocol;
 }
 
-export function routeCommand(verb: string, route: Route | undefined): readonly string[] {
-  return route === undefined ? [] : [`route ${verb} ${routeArguments(route)}`];
+export function routeCommand(
+  verb: RouteChange['verb'],
+  route: Route | undefined,
+): readonly RouteChange[] {
+  return route === undefined ? [] : [{ kind: 'route', verb, route }];
 }
 
 /** The commands for after the removal of the address. Some fail even if all is well, and a repetition changes nothing. */
-export function commandsWithout(dependent: DependentRoute): readonly string[] {
+export function commandsWithout(dependent: DependentRoute): readonly RouteChange[] {
   const { route, address, previous } = dependent;
   const substitute = substituteOf(dependent);
   if (route.isIpv6) return routeCommand('replace', substitute);
@@ -60,6 +63,6 @@ export function commandsWithout(dependent: DependentRoute): readonly string[] {
 }
 
 /** The commands for after the return of the address. */
-export function commandsWith({ route, origin }: DependentRoute): readonly string[] {
+export function commandsWith({ route, origin }: DependentRoute): readonly RouteChange[] {
   return routeCommand(origin === 'host' || origin === 'added' ? 'replace' : origin, route);
 }

@@ -9,9 +9,15 @@ import {
   routeCommand,
   spareOf,
 } from './dependent-route.ts';
-import { directFirst, isBatchable } from './route.ts';
+import {
+  directFirst,
+  isBatchable,
+  type RouteChange,
+  readRouteCommand,
+  routeCommandText,
+} from './route.ts';
 
-/** The heart's `ip` runs at most this many commands for one change, so that no renewal or removal waits. The agent runs the rest. */
+/** The heart changes at most this many routes at a time, so that no renewal or removal waits. The agent changes the rest. */
 const COMMANDS_MAX = 200;
 const recordName = 'routes.json';
 
@@ -39,12 +45,13 @@ export class RouteFiles {
   commands(
     state: 'with' | 'without',
     addresses: readonly { readonly address: string }[],
-  ): readonly string[] {
+  ): readonly RouteChange[] {
     const wanted = new Set(addresses.map(({ address }) => `${address}.${state}`));
     return this.#names()
       .filter((name) => wanted.has(name))
       .flatMap((name) => readText(join(this.#directory, name))?.match(/.+/g) ?? [])
-      .slice(0, COMMANDS_MAX);
+      .slice(0, COMMANDS_MAX)
+      .flatMap((line) => readRouteCommand(line) ?? []);
   }
 
   /** The routes that the previous agent has saved. */
@@ -90,10 +97,15 @@ function filesOf(dependents: readonly DependentRoute[]): ReadonlyMap<string, str
     .filter(({ route, previous = route }) => isBatchable(route) && isBatchable(previous))
     .toSorted((a, b) => directFirst(a.route, b.route));
   for (const [address, own] of Map.groupBy(plain, (it) => it.address)) {
-    const spares = (verb: string): string[] => own.flatMap((it) => routeCommand(verb, spareOf(it)));
-    const without = [...own.flatMap(commandsWithout), ...spares('del'), ''];
-    const back = [...own.flatMap(commandsWith), ...spares('append'), ''];
-    files.set(`${address}.without`, without.join('\n')).set(`${address}.with`, back.join('\n'));
+    const spares = (verb: RouteChange['verb']): readonly RouteChange[] =>
+      own.flatMap((it) => routeCommand(verb, spareOf(it)));
+    const without = [...own.flatMap(commandsWithout), ...spares('del')];
+    const back = [...own.flatMap(commandsWith), ...spares('append')];
+    files.set(`${address}.without`, textOf(without)).set(`${address}.with`, textOf(back));
   }
   return files;
+}
+
+function textOf(changes: readonly RouteChange[]): string {
+  return changes.map((change) => `${routeCommandText(change)}\n`).join('');
 }

@@ -11,7 +11,15 @@ import {
   substituteOf,
 } from './dependent-route.ts';
 import { OwnRoutes } from './own-routes.ts';
-import { directFirst, ownProtocol, type Route, routeText, slotOf, targetOf } from './route.ts';
+import {
+  directFirst,
+  ownProtocol,
+  type Route,
+  type RouteChange,
+  routeText,
+  slotOf,
+  targetOf,
+} from './route.ts';
 
 interface Entry {
   dependent: DependentRoute;
@@ -26,6 +34,8 @@ interface Entry {
 /** Knows which routes depend on floating addresses, and which commands repair them. It changes nothing itself. */
 export class RouteLedger {
   readonly #entries = new Map<string, Entry>();
+  /** The same by `targetOf`, so that a report costs no more with thousands of routes. */
+  readonly #byTarget = new Map<string, Set<Entry>>();
   readonly #own = new OwnRoutes();
   /** A stopped address stays here, because the report of a route can arrive after the stop. */
   readonly #addresses = new Map<string, 'held' | 'stopped'>();
@@ -35,7 +45,7 @@ export class RouteLedger {
 
   constructor(saved: readonly DependentRoute[]) {
     for (const dependent of saved) {
-      this.#entries.set(routeText(dependent.route), { dependent, isSettled: true });
+      this.#add({ dependent, isSettled: true });
       this.#addresses.set(dependent.address, 'held');
     }
   }
@@ -77,9 +87,7 @@ export class RouteLedger {
   /** Takes a report of the kernel, and returns whether it concerns a dependent route. */
   routeChanged(route: Route, isDeleted: boolean): boolean {
     if (route.protocol === ownProtocol) return false;
-    const near = [...this.#entries.values()].filter(
-      ({ dependent }) => targetOf(dependent.route) === targetOf(route),
-    );
+    const near = this.#near(route);
     const same = this.#entries.get(routeText(route));
     if (isDeleted) {
       this.#own.remove(route);
@@ -106,8 +114,8 @@ export class RouteLedger {
     return isConcerned;
   }
 
-  /** Takes the complete state of the host, and returns the commands for ip(8) that it needs. */
-  compare(all: readonly Route[], devices: readonly Device[]): readonly string[] {
+  /** Takes the complete state of the host, and returns the changes that it needs. */
+  compare(all: readonly Route[], devices: readonly Device[]): readonly RouteChange[] {
     const routes = all.filter(({ protocol }) => protocol !== ownProtocol);
     const forms = devices.flatMap((it) => it.addresses);
     for (const it of forms)
@@ -135,13 +143,23 @@ export class RouteLedger {
     ];
   }
 
+  #near(route: Route): readonly Entry[] {
+    return [...(this.#byTarget.get(targetOf(route)) ?? [])];
+  }
+
+  #add(entry: Entry): void {
+    const { route } = entry.dependent;
+    this.#entries.set(routeText(route), entry);
+    this.#byTarget.set(targetOf(route), new Set([...this.#near(route), entry]));
+  }
+
   /** Records a route if it depends on a floating address, and returns whether it does. */
   #note(route: Route): boolean {
     if (this.#entries.has(routeText(route))) return true;
     const address = this.#addressOf(route);
     if (address === undefined) return false;
     const dependent = { route, address, origin: 'host' } as const;
-    this.#entries.set(routeText(route), { dependent, isSettled: false });
+    this.#add({ dependent, isSettled: false });
     return true;
   }
 
@@ -171,7 +189,7 @@ export class RouteLedger {
     const inNetwork = own.find((it) => networkOf(it.address, it.prefix) === route.destination);
     // The kernel itself adds and deletes the route to a network in which the host has only the floating address.
     if (isNetworkRoute(dependent) && inNetwork === undefined) return this.#forget(entry);
-    const replaced = [...this.#entries.values()].find(
+    const replaced = this.#near(route).find(
       ({ dependent: it, isSettled }) =>
         isSettled && it.origin === 'host' && slotOf(it.route) === slotOf(route),
     );
@@ -181,7 +199,7 @@ export class RouteLedger {
     entry.isSettled = true;
   }
 
-  #repair(entry: Entry, listed: readonly Route[], isThere: boolean): readonly string[] {
+  #repair(entry: Entry, listed: readonly Route[], isThere: boolean): readonly RouteChange[] {
     const { dependent } = entry;
     const { route, address, origin } = dependent;
     const substitute = substituteOf(dependent);
@@ -212,11 +230,14 @@ export class RouteLedger {
   }
 
   /** The next route to the same destination may replace this one, and is then the host's too. */
-  #forget({ dependent, isSettled }: Entry): void {
+  #forget(entry: Entry): void {
+    const { dependent, isSettled } = entry;
     this.#entries.delete(routeText(dependent.route));
+    const near = this.#byTarget.get(targetOf(dependent.route));
+    if (near?.delete(entry) && near.size === 0) this.#byTarget.delete(targetOf(dependent.route));
     const substitute = isSettled && dependent.origin === 'host' && substituteOf(dependent);
-    const isTaken = this.#own.present.some((it) => slotOf(it) === slotOf(dependent.route));
-    if (substitute && !isTaken) this.#own.add(substitute);
+    const isTaken = (it: Route): boolean => slotOf(it) === slotOf(dependent.route);
+    if (substitute && !this.#own.present.some(isTaken)) this.#own.add(substitute);
   }
 }
 

@@ -15,70 +15,52 @@ export interface Route {
 /** Marks the routes that holdfast adds for its own use. */
 export const ownProtocol = '77';
 
-/**
- * Matches the lines of `ip route` that are of no interest, in grep -E and Perl: the kernel's local routes, and those of
- * routing daemons, which look after their own routes and may have a million.
- */
-export const ignoredRoutes =
-  ' table local proto kernel | proto (bird|zebra|bgp|ospf|isis|rip|babel|eigrp) | expires ';
-
-const types = /^(?:local|broadcast|anycast|multicast|blackhole|unreachable|prohibit|throw)$/;
-/** `ip` prints these words, but the kernel or `ip` refuses them in a command. */
-const states = / (?:linkdown|dead|(?:rt_)?(?:offload|trap)|rt_offload_failed|error -?\d+)(?= |$)/g;
-
-/** Reads a line of `ip -o route`. Undefined: the line is about something else. */
-export function readRoute(line: string): Route | undefined {
-  const words = line.replaceAll('\\', ' ').trim().split(/\s+/);
-  const type = types.test(words[0] ?? '') ? words.splice(0, 1) : [];
-  const [network = '', ...others] = words;
-  if (!/^(?:default|[\d.]+(?:\/\d+)?|[\da-f]*:[\da-f]*:[\da-f:./]*)$/.test(network))
-    return undefined;
-  // The attributes of a tunnel have a `src` and a `tos` of their own.
-  const [, head = '', tunnel = '', tail = ''] =
-    /^(.*?)(?:( encap .*?)( (?:via|dev) .*))?$/.exec(` ${others.join(' ')}`) ?? [];
-  let rest = `${head}${tunnel && ' encap'}${tail}`.replaceAll(states, '');
-  const take = (name: string): string | undefined => {
-    const [found = '', value] = new RegExp(` ${name} (\\S+)`).exec(rest) ?? [];
-    rest = rest.replace(found, '');
-    return value;
-  };
-  const isIpv6 = network.includes(':') || rest.includes(' pref ');
-  const everything = isIpv6 ? '::/0' : '0.0.0.0/0';
-  const selectors = ['from', 'tos'].flatMap((name) => {
-    const value = take(name);
-    return value === undefined ? [] : [name, value];
-  });
-  const destination = [...type, network === 'default' ? everything : network, ...selectors];
-  const [table = 'main', metric = '0', protocol = 'boot', source] = [
-    'table',
-    'metric',
-    'proto',
-    'src',
-  ].map(take);
-  const device = / dev (\S+)/.exec(rest)?.[1];
-  // The gateways of a next hop object are printed, but a command must name only the object.
-  const path = rest.includes(' nhid ')
-    ? rest.replaceAll(/ nexthop .*| (?:via(?: inet6?)?|dev) \S+| onlink| encap/g, '')
-    : rest.replace(' encap', tunnel);
-  const place = { isIpv6, table, destination: destination.join(' '), metric };
-  return { ...place, protocol, source, device, path: path.trim() };
+/** `replace` takes the place of a route with the same slot, and `prepend` and `append` stand beside it. */
+export interface RouteChange {
+  readonly kind: 'route';
+  readonly verb: 'add' | 'replace' | 'prepend' | 'append' | 'del';
+  readonly route: Route;
 }
 
-const tableNumbers: Readonly<Record<string, string>> = {
-  default: '253',
-  main: '254',
-  local: '255',
-};
+/** Routing daemons look after their own routes, and may have a million: Zebra, BIRD, Babel, and FRR's BGP, IS-IS, OSPF, RIP and EIGRP. */
+export const ignoredProtocols: readonly number[] = [11, 12, 42, 186, 187, 188, 189, 192];
 
-/**
- * The arguments of `ip route add`. `ip -batch` caches the last name of a table or protocol, and overwrites its value with
- * the next number that it reads (lib/rt_names.c of iproute2). Another name in front of each name clears that cache.
- */
-export function routeArguments(route: Route): string {
-  const fresh = (other: string, value: string): string =>
-    /^\d+$/.test(value) ? value : `${other} ${value}`;
-  const table = fresh('local table', tableNumbers[route.table] ?? route.table);
-  return routeText({ ...route, table, protocol: fresh('redirect proto', route.protocol) });
+/** The names that are the same on every host. Other tables and protocols go by their numbers. */
+export const routeTables: ReadonlyMap<number, string> = new Map([
+  [253, 'default'],
+  [254, 'main'],
+  [255, 'local'],
+]);
+export const routeProtocols: ReadonlyMap<number, string> = new Map([
+  [1, 'redirect'],
+  [2, 'kernel'],
+  [3, 'boot'],
+  [4, 'static'],
+  [9, 'ra'],
+  [16, 'dhcp'],
+]);
+
+/** A line for `ip -batch`. It has numbers instead of names, because `ip` confuses the two after it has read both (lib/rt_names.c). */
+export function routeCommandText({ verb, route }: RouteChange): string {
+  const numbered = (name: string, names: ReadonlyMap<number, string>): string =>
+    String(names.entries().find(([, known]) => known === name)?.[0] ?? name);
+  const table = numbered(route.table, routeTables);
+  const protocol = numbered(route.protocol, routeProtocols);
+  return `route ${verb} ${routeText({ ...route, table, protocol })}`;
+}
+
+/** Agents before feature level 28 wrote `local table` and `redirect proto` in front of names. */
+const commandPattern =
+  /^route (add|replace|prepend|append|del) (.+?) table (?:local table )?(\S+) metric (\d+) proto (?:redirect proto )?(\S+)(?: src (\S+))? (.*)$/;
+
+/** The reverse of `routeCommandText`. Undefined: the line is something else. */
+export function readRouteCommand(line: string): RouteChange | undefined {
+  const [, verb, destination = '', table = '', metric = '', protocol = '', source, path = ''] =
+    commandPattern.exec(line) ?? [];
+  if (verb === undefined) return undefined;
+  const place = { isIpv6: destination.includes(':'), table, destination, metric };
+  const route = { ...place, protocol, source, device: /\bdev (\S+)/.exec(path)?.[1], path };
+  return { kind: 'route', verb: verb as RouteChange['verb'], route };
 }
 
 /** Two routes are the same if this text is. */

@@ -1,11 +1,11 @@
-import { uptime } from 'node:os';
 import { type Instant, instant } from '../../base/instant.ts';
+import { bootClockMs } from '../kernel/process-calls.ts';
 
 /** The sources of the clock; a test gives its own. */
 export interface TimeSources {
   /** CLOCK_MONOTONIC in ms: stands still while the host is suspended. */
   readonly monotonicMs: () => number;
-  /** CLOCK_BOOTTIME in ms, cut to its grain of 10 ms: counts suspended time. Costs 6 µs. */
+  /** CLOCK_BOOTTIME in ms: counts suspended time. */
   readonly bootMs: () => number;
   /** CLOCK_REALTIME in ms: counts suspended time too, and jumps when it is set. Costs next to nothing. */
   readonly wallMs: () => number;
@@ -80,6 +80,6 @@ export class Clock {
 
 const systemSources: TimeSources = {
   monotonicMs: () => Number(process.hrtime.bigint()) / 1e6,
-  bootMs: () => uptime() * 1000,
+  bootMs: bootClockMs,
   wallMs: () => Date.now(),
 };

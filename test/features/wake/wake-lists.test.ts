@@ -12,14 +12,17 @@ import { nodeId } from '../../../src/model/ids.ts';
 const ip = '192.0.2.100';
 
 describe('the connections of floating addresses', () => {
-  it('are read from ss and from connection tracking, without those of the host to itself', () => {
-    const sockets = `ESTAB      0 0           192.0.2.100:80            192.0.2.7:40001
-CLOSE-WAIT 1 0  [::ffff:192.0.2.100]:80   [::ffff:192.0.2.7]:40002
-ESTAB      0 0      192.0.2.100%eth0:53            192.0.2.7:40003
-ESTAB      0 0       [2001:db8::100]:80        [2001:db8::7]:40004
-ESTAB      0 0           192.0.2.100:80          192.0.2.100:40005
-ESTAB      0 0             192.0.2.1:22            192.0.2.7:40006
-ESTAB      0 0           192.0.2.100:80            192.0.2.7:400`;
+  it('are read from the sockets and from connection tracking, without those of the host to itself', () => {
+    const sockets = [
+      [ip, 80, '192.0.2.7', 40001],
+      [ip, 80, '192.0.2.7', 40002],
+      [ip, 53, '192.0.2.7', 40003, 1],
+      ['2001:db8::100', 80, '2001:db8::7', 40004],
+      [ip, 80, ip, 40005],
+      ['192.0.2.1', 22, '192.0.2.7', 40006],
+    ].map(([address, port, peer, peerPort, deviceIndex = 0]) => {
+      return { address, port, peer, peerPort, deviceIndex };
+    });
     const long = (end: string): string => `2001:0db8:0000:0000:0000:0000:0000:${end}`;
     const tracked = `ipv4 2 tcp 6 431999 ESTABLISHED src=192.0.2.7 dst=192.0.2.100 sport=40007 dport=8080 src=10.88.0.2 dst=192.0.2.7 sport=80 dport=40007 [ASSURED]
 ipv4 2 tcp 6 431999 ESTABLISHED src=192.0.2.7 dst=192.0.2.100 sport=40008 dport=80 src=192.0.2.100 dst=192.0.2.7 sport=80 dport=40008 [ASSURED]

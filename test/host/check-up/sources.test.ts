@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { floatingSources } from '../../../src/host/check-up/check-up.ts';
-import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
+import { readDevices } from '../../runtime/ip-json.ts';
 
 const config = configOf(`cluster: demo
 resources: { ip: { agent: "ocf:heartbeat:IPaddr2", with: { ip: 10.0.0.100 } } }

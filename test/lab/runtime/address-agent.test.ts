@@ -1,12 +1,11 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
 import { Addresses, type HeldAddress } from '../../../src/runtime/gate/addresses.ts';
-import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { Network } from '../../../src/runtime/kernel/network.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
-import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import { byFamily, inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
 import { promptMs, until } from './support.ts';
@@ -17,7 +16,6 @@ describe('floating IPs between two hosts', () => {
   let networks: TwoNetworks;
   let heart: Addresses;
   let agent: AddressAgent;
-  let launcher: Launcher;
   let gone: string[];
   let mended: string[];
   let doubts: string[];
@@ -48,11 +46,9 @@ describe('floating IPs between two hosts', () => {
     renews = true;
     renewed = [];
     renewal = setInterval(() => heart.renew(renewed), 200);
-    heart = new Addresses(new IpBatch([...networks.in(networks.left), 'ip']));
-    launcher = new Launcher();
+    heart = new Addresses(new Network(networks.path(networks.left)));
     agent = new AddressAgent({
       node: 'left',
-      launcher,
       heart: {
         setAddress: async (held) => {
           setCalls += 1;
@@ -71,14 +67,13 @@ describe('floating IPs between two hosts', () => {
       onDoubt: (_instance, detail) => doubts.push(detail),
       onPossible: (_instance, detail) => possible.push(detail),
       conflictIntervalMs: 200,
-      prefixCommand: networks.in(networks.left),
+      namespace: networks.path(networks.left),
     });
   });
   afterEach(async () => {
     clearInterval(renewal);
     await perform('stop', { ip: inFamily('10.99.0.50') });
     agent.close();
-    launcher.close();
     heart.close();
   });
 
@@ -322,13 +317,19 @@ describe('floating IPs between two hosts', () => {
     networks.ip(networks.left, 'addr', 'del', inFamily('10.50.0.1/24'), 'dev', 'net0');
   });
 
-  test('events go on after the process that follows them was killed', async () => {
+  test('an address is restored although the kernel has dropped the report of its deletion', async () => {
     const ip = inFamily('10.99.0.50');
     renews = false;
     await perform('start', { ip });
-    const follower = childrenOf(process.pid).find((pid) => commandOf(pid).includes('monitor'));
-    process.kill(Number(follower), 'SIGKILL');
-    networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
+    // This process reads nothing until all of these are done.
+    const flood = Array.from(
+      { length: 9000 },
+      (_, at) => `route add 10.6.${at >> 8}.${at & 255} dev net0 table 66`,
+    );
+    const deletion = `addr del ${ip}/${byFamily(24, 64)} dev net0`;
+    const input = [...flood, deletion, 'route flush table 66', ''].join('\n');
+    // On a busy machine the address has expired by then, and that report is lost too.
+    spawnSync('ip', ['-n', networks.left, '-force', '-batch', '-'], { input });
     await until(() => mended.length > 0);
   });
 
@@ -438,13 +439,3 @@ describe('floating IPs between two hosts', () => {
     expect(await perform('stop', { ip: inFamily('10.1.1.1') })).toMatchObject({ exitCode: 0 });
   });
 });
-
-function childrenOf(pid: number): string[] {
-  return readdirSync(`/proc/${pid}/task`).flatMap((task) =>
-    readFileSync(`/proc/${pid}/task/${task}/children`, 'utf8').trim().split(' '),
-  );
-}
-
-function commandOf(pid: string): string {
-  return pid === '' ? '' : readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-}

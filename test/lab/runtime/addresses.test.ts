@@ -14,7 +14,7 @@ import {
   type HeldAddress,
   type LeftAddress,
 } from '../../../src/runtime/gate/addresses.ts';
-import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import { Network } from '../../../src/runtime/kernel/network.ts';
 import { type KernelEvent, KernelEvents } from '../../../src/runtime/resources/kernel-events.ts';
 import { byFamily, inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
@@ -38,7 +38,7 @@ describe('addresses that the heart holds', () => {
   });
   afterAll(() => networks.remove());
   beforeEach(() => {
-    addresses = new Addresses(new IpBatch([...networks.in(networks.left), 'ip']));
+    addresses = new Addresses(new Network(networks.path(networks.left)));
   });
   afterEach(() => addresses.close());
 
@@ -51,10 +51,7 @@ describe('addresses that the heart holds', () => {
 
   test("renewals do not reach the agent, and the loss of the host's own address is still repaired", async () => {
     const events: KernelEvent[] = [];
-    const monitor = new KernelEvents(
-      (event) => events.push(event),
-      [...networks.in(networks.left), 'ip'],
-    );
+    const monitor = new KernelEvents((event) => events.push(event), networks.path(networks.left));
     const own = ['10.99.0.1/24', 'dev', 'net0'];
     onTestFinished(async () => {
       monitor.close();
@@ -125,7 +122,7 @@ describe('addresses that the heart holds', () => {
     expect(await remove({ ...vip, address: inFamily('10.99.0.60') })).toBeUndefined();
   });
 
-  test('a hundred are taken away in one go, also after `ip` was killed', async () => {
+  test('a hundred are taken away in one go', async () => {
     const many = Array.from({ length: 100 }, (_, at) => ({
       ...vip,
       address: inFamily(`10.99.0.${100 + at}`),
@@ -133,9 +130,6 @@ describe('addresses that the heart holds', () => {
     expect(await Promise.all(many.map(set))).toEqual(many.map(() => undefined));
     const removeAll = (): Promise<readonly LeftAddress[]> =>
       new Promise((resolve) => addresses.removeAll(many, resolve));
-    networks.killIp(networks.left);
-    // Nobody knows what became of them: so they count as there.
-    expect(await removeAll()).toHaveLength(many.length);
     expect(await removeAll()).toEqual([]);
     expect(many.some(isThere)).toBe(false);
   });
@@ -151,24 +145,9 @@ describe('addresses that the heart holds', () => {
     await Promise.all(many.map(remove));
   });
 
-  test('they are set and taken away also where `ip` prints everything at its end', async () => {
-    const late = 'printed=$("$@"); printf "%s\\n" "$printed"';
-    addresses.close();
-    addresses = new Addresses(
-      new IpBatch(['sh', '-c', late, 'sh', ...networks.in(networks.left), 'ip']),
-    );
-    for (const held of [v4, v6]) {
-      expect(await set(held)).toBeUndefined();
-      expect(isThere(held)).toBe(true);
-      expect(await set({ ...held, device: 'nope' })).toBe('Cannot find device "nope"');
-      expect(await remove(held)).toBeUndefined();
-      expect(isThere(held)).toBe(false);
-    }
-  });
-
   test('one that is taken away before it was set is not set afterwards', async () => {
     const other = { ...vip, address: inFamily('10.99.0.61') };
-    // The first one keeps `ip` busy: what follows has to wait for its turn.
+    // The first one keeps the kernel busy: what follows has to wait for its turn.
     const answers = [set(other), set(vip), remove(vip)];
     expect(await Promise.all(answers)).toEqual([undefined, 'it was taken away again', undefined]);
     expect(isThere(vip)).toBe(false);
@@ -178,13 +157,20 @@ describe('addresses that the heart holds', () => {
     await Promise.all([remove(vip), remove(other)]);
   });
 
-  test('a new ip process takes over when the old one was killed', async () => {
+  test('a renewal that still waits when its address is taken away does not set it again', async () => {
     await set(vip);
-    await remove(vip);
-    networks.killIp(networks.left);
-    expect(await set(vip)).toBeUndefined();
-    expect(isThere(vip)).toBe(true);
-    await remove(vip);
+    networks.ip(networks.left, 'addr', 'del', `${vip.address}/${vip.prefix}`, 'dev', 'net0');
+    const events: KernelEvent[] = [];
+    const monitor = new KernelEvents((event) => events.push(event), networks.path(networks.left));
+    onTestFinished(() => monitor.close());
+    monitor.start();
+    addresses.renew([vip]);
+    expect(await remove(vip)).toBeUndefined();
+    const last = { ...vip, address: inFamily('10.99.0.62') };
+    await set(last);
+    const added = () => events.flatMap((it) => (it.kind === 'address-new' ? it.address : []));
+    await expect.poll(added).toEqual([last.address]);
+    await remove(last);
   });
 
   test('a device that was made again under its old name is found', async () => {

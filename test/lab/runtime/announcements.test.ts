@@ -1,9 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { HeldAddress } from '../../../src/runtime/gate/addresses.ts';
+import { Network } from '../../../src/runtime/kernel/network.ts';
 import { Announcements } from '../../../src/runtime/resources/announcements.ts';
-import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
 
@@ -12,7 +11,7 @@ const patience = { timeout: 10_000 };
 const bothFamilies = ['10.99.0.50', 'fe80::1'];
 
 let networks: TwoNetworks;
-let launcher: Launcher;
+let network: Network;
 let announcements: Announcements;
 let troubles: (string | undefined)[];
 
@@ -21,15 +20,6 @@ const client = (command: string): string => networks.ip(networks.right, ...comma
 const macOf = (device: string): string =>
   /link\/ether (\S+)/.exec(node(`link show ${device}`))?.[1] ?? 'no MAC';
 const entryOf = (address: string): string => client(`neigh show ${address}`);
-
-function open(perl?: string): void {
-  announcements = new Announcements({
-    launcher,
-    onChange: (_held, trouble) => troubles.push(trouble),
-    prefixCommand: networks.in(networks.left),
-    ...(perl === undefined ? {} : { perl }),
-  });
-}
 
 function setting(text: string): void {
   networks.run(networks.left, 'sysctl', '-qw', text);
@@ -56,39 +46,25 @@ async function corrects(held: HeldAddress, more = ''): Promise<void> {
   await expect.poll(() => entryOf(held.address), patience).toContain(macOf(held.device));
 }
 
-function helpers(): readonly number[] {
-  const pids = node(`netns pids ${networks.left}`).split('\n').filter(Boolean).map(Number);
-  return pids.filter((pid) => {
-    try {
-      return readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('holdfast-announce');
-    } catch {
-      return false; // It has ended.
-    }
-  });
-}
-
 beforeEach(async () => {
   networks = new TwoNetworks();
   // IPv6 ignores multicast until the kernel has noticed the carrier.
   await until(() => [node, client].every((ip) => ip('addr show net0').includes('fe80::')));
-  launcher = new Launcher();
-  vi.spyOn(launcher, 'launch');
   troubles = [];
+  network = new Network(networks.path(networks.left));
+  announcements = new Announcements({ network, onChange: (_held, it) => troubles.push(it) });
 });
-afterEach(() => {
+afterEach(async () => {
   announcements.close();
-  launcher.close();
+  await network.close();
   networks.remove();
 });
 
 describe('an announcement', () => {
-  beforeEach(() => open());
-
   test.each([...bothFamilies, 'fd99::', 'fd99:0:1:2:3:4:5:abcd', 'fd99::10.1.2.3'])(
-    'of %s corrects a client, and starts no program',
+    'of %s corrects a client',
     async (address) => {
       await corrects(set('net0', address));
-      expect(launcher.launch).not.toHaveBeenCalled();
     },
   );
 
@@ -138,7 +114,9 @@ describe('an announcement', () => {
     for (const family of ['ipv4', 'ipv6']) setting(`net.${family}.ip_nonlocal_bind=1`);
     mislead(address);
     announcements.announce([heldOn('net0', address)]);
-    await expect.poll(() => troubles.at(-1), patience).toMatch(/net0: address not available$/);
+    await expect
+      .poll(() => troubles.at(-1), patience)
+      .toMatch(/net0: this host does not have the address$/);
     expect(entryOf(address)).toContain(formerMac);
     await corrects(set('net0', address));
     await expect.poll(() => troubles.at(-1), patience).toBeUndefined();
@@ -149,45 +127,5 @@ describe('an announcement', () => {
     await expect
       .poll(() => troubles, patience)
       .toEqual([expect.stringMatching(/^no gratuitous ARP for 10.97.0.1, .*: net9 is missing$/)]);
-    expect(launcher.launch).not.toHaveBeenCalled();
-  });
-
-  test('has a helper that runs in advance, returns after its death, and ends at the close', async () => {
-    announcements.start();
-    await until(() => helpers().length === 1);
-    const [first = Number.NaN] = helpers();
-    process.kill(first, 'SIGKILL');
-    await until(() => helpers().some((pid) => pid !== first));
-    await corrects(set('net0', '10.99.0.50'));
-    announcements.close();
-    await until(() => helpers().length === 0);
-    open();
-  });
-
-  test('is sent by the next helper if the former one hangs', async () => {
-    const held = set('net0', '10.99.0.50');
-    await corrects(held);
-    const [first = Number.NaN] = helpers();
-    process.kill(first, 'SIGSTOP');
-    await corrects(held);
-    expect(existsSync(`/proc/${first}`)).toBe(false);
-    expect(launcher.launch).not.toHaveBeenCalled();
-  });
-});
-
-describe('an announcement on a host without Perl', () => {
-  beforeEach(() => open('/nowhere/perl'));
-
-  test.each(['10.99.0.50', 'fd99::50'])('of %s is sent by a program', async (address) => {
-    await corrects(set('net0', address));
-    expect(launcher.launch).toHaveBeenCalled();
-  });
-
-  test('of an IPv6 gateway is reported instead of being sent without the router flag', async () => {
-    setting('net.ipv6.conf.all.forwarding=1');
-    mislead('fe80::1', ' router');
-    announcements.announce([set('net0', 'fe80::1')]);
-    await expect.poll(() => troubles.at(-1), patience).toMatch(/net0 forwards IPv6.* needs Perl/);
-    expect(entryOf('fe80::1')).toContain(`${formerMac} router`);
   });
 });

@@ -3,7 +3,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ConnectionFacts, ConnectionNeeds } from '../../../src/core/node/node-io.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
-import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import { ReachWatch } from '../../../src/runtime/resources/reach-watch.ts';
 import { inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
@@ -27,19 +26,16 @@ describe('the connections of a host that holds no address', () => {
   /** What the host reports, the newest last. */
   function follow(needs: ConnectionNeeds): readonly ConnectionFacts[] {
     const reports: ConnectionFacts[] = [];
-    const launcher = new Launcher();
     const agent = new AddressAgent({
       node: 'left',
-      launcher,
       heart: { setAddress: async () => 'no', removeAddress: async () => undefined },
       onGone: () => {},
       onRestored: () => {},
       onConnections: (facts) => reports.push(facts),
-      prefixCommand: networks.in(networks.left),
+      namespace: networks.path(networks.left),
     });
     close = () => {
       agent.close();
-      launcher.close();
     };
     agent.followConnections(needs);
     return reports;

@@ -3,10 +3,9 @@ import { instanceId } from '../../../src/model/ids.ts';
 import { gateNumber } from '../../../src/model/lease/gate-number.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
 import type { HeldAddress } from '../../../src/runtime/gate/addresses.ts';
-import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
 import { MacAddresses } from '../../../src/runtime/gate/mac-addresses.ts';
+import { Network } from '../../../src/runtime/kernel/network.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
-import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 import { RouteFiles } from '../../../src/runtime/routes/route-files.ts';
 import type { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
@@ -26,14 +25,13 @@ export class FloatingHost {
   readonly #priority = getPriority();
   readonly gone: string[] = [];
   readonly mended: string[] = [];
-  readonly #launcher = new Launcher();
 
   constructor(networks: TwoNetworks, runDirectory?: string) {
     // A heart has real-time priority: on a busy machine its addresses do not end for want of a renewal.
     setPriority(constants.priority.PRIORITY_HIGHEST);
-    const inside = networks.in(networks.left);
+    const namespace = networks.path(networks.left);
     this.#heart = new MacAddresses(
-      new IpBatch([...inside, 'ip']),
+      new Network(namespace),
       runDirectory === undefined ? undefined : new RouteFiles(runDirectory),
     );
     this.#renewal = setInterval(() => {
@@ -43,7 +41,6 @@ export class FloatingHost {
     this.#agent = new AddressAgent({
       node: 'left',
       ...(runDirectory === undefined ? {} : { runDirectory }),
-      launcher: this.#launcher,
       heart: {
         setAddress: (held) => {
           if (this.#isPaused) return Promise.resolve('the gate is paused');
@@ -57,7 +54,7 @@ export class FloatingHost {
       },
       onGone: (_instance, detail) => this.gone.push(detail),
       onRestored: (_instance, detail) => this.mended.push(detail),
-      prefixCommand: inside,
+      namespace,
     });
   }
 
@@ -111,7 +108,6 @@ export class FloatingHost {
   close(): void {
     clearInterval(this.#renewal);
     if (this.#hasAgent) this.#agent.close();
-    this.#launcher.close();
     this.#heart.close();
     setPriority(this.#priority);
   }

@@ -9,9 +9,9 @@ import type { Gate } from '../../../src/runtime/gate/gate.ts';
 import { runningGuards } from '../../../src/runtime/gate/guard-record.ts';
 import { processStat, readText } from '../../../src/runtime/gate/proc.ts';
 import { bootName } from '../../../src/runtime/reset-notes.ts';
-import { readRoute } from '../../../src/runtime/routes/route.ts';
 import { RouteFiles } from '../../../src/runtime/routes/route-files.ts';
 import { Clock } from '../../../src/runtime/time/clock.ts';
+import { readRoute } from '../../runtime/ip-route.ts';
 import { TwoNetworks } from './network.ts';
 import {
   clearGate,

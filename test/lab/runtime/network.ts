@@ -1,5 +1,4 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 
 /**
  * Two hosts' networks with one cable: `left` has 10.99.0.1/24 and fd99::1/64 on `net0`, `right` has
@@ -46,13 +45,9 @@ export class TwoNetworks {
     return run('ip', '-n', name, ...argv);
   }
 
-  /** Kills each `ip -batch` of one of the networks. */
-  killIp(name: string): void {
-    const pids = run('ip', 'netns', 'pids', name).split('\n').filter(Boolean).map(Number);
-    for (const pid of pids) {
-      const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-      if (command.includes('-batch')) process.kill(pid, 'SIGKILL');
-    }
+  /** For the `namespace` of the product's classes. */
+  path(name: string): string {
+    return `/run/netns/${name}`;
   }
 
   remove(): void {

@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import { Addresses, type HeldAddress } from '../../../src/runtime/gate/addresses.ts';
-import { type DeviceAddress, readDevices } from '../../../src/runtime/gate/devices.ts';
-import { IpBatch } from '../../../src/runtime/gate/ip-batch.ts';
+import type { DeviceAddress } from '../../../src/runtime/gate/devices.ts';
+import { Network } from '../../../src/runtime/kernel/network.ts';
 import { prefixDoubts } from '../../../src/runtime/resources/prefix-doubts.ts';
+import { readDevices } from '../../runtime/ip-json.ts';
 import { TwoNetworks } from './network.ts';
 import { until } from './support.ts';
 
@@ -31,7 +32,7 @@ describe.each(['0', '1'])("the host's own address, with promote_secondaries=%s",
     networks = new TwoNetworks();
     const setting = `net.ipv4.conf.net0.promote_secondaries=${promotes}`;
     networks.run(networks.left, 'sysctl', '-qw', setting);
-    addresses = new Addresses(new IpBatch([...networks.in(networks.left), 'ip']));
+    addresses = new Addresses(new Network(networks.path(networks.left)));
     held = [];
     forMs = 0;
     renewal = setInterval(() => addresses.renew(held, forMs), 200);

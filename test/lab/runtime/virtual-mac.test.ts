@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { releaseCommands, takeCommands } from '../../../src/runtime/gate/address-forms.ts';
-import { readDevices } from '../../../src/runtime/gate/devices.ts';
+import { readDevices } from '../../runtime/ip-json.ts';
 import { FloatingHost } from './floating-host.ts';
 import { TwoNetworks } from './network.ts';
 

@@ -13,7 +13,6 @@ import {
   readSource,
   sourceFor,
 } from '../../../src/provision/remote/package-source.ts';
-import { neighbourProgram } from '../../../src/provision/remote/probe-script.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { someDeb, soundFacts } from './facts.ts';
 
@@ -31,13 +30,16 @@ function steps(
 }
 
 describe('an installation', () => {
-  test.each([
-    ['resource-agents', 'ocf:heartbeat:Filesystem'],
-    ['perl-base', neighbourProgram],
-  ])('brings %s only where the configuration needs %s', (name, thing) => {
-    expect(steps({}, someDeb)).toEqual(['install holdfast 1']);
-    expect(steps({ missing: [thing] }, someDeb)).toEqual(['install holdfast 1', `install ${name}`]);
-  });
+  test.each([['resource-agents', 'ocf:heartbeat:Filesystem']])(
+    'brings %s only where the configuration needs %s',
+    (name, thing) => {
+      expect(steps({}, someDeb)).toEqual(['install holdfast 1']);
+      expect(steps({ missing: [thing] }, someDeb)).toEqual([
+        'install holdfast 1',
+        `install ${name}`,
+      ]);
+    },
+  );
 
   test('guesses a package from the name of a unit only on request', () => {
     const facts = { installed: '1', missing: ['systemd:nginx', 'systemd:shop.service'] };

@@ -6,12 +6,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { resourceId } from '../../../src/model/ids.ts';
 import type { Need } from '../../../src/model/readiness/needs.ts';
 import { findLacks, type HostFacts } from '../../../src/runtime/readiness/find-lacks.ts';
-import {
-  HostListeners,
-  holderOf,
-  isConflict,
-  readSockets,
-} from '../../../src/runtime/readiness/listeners.ts';
+import { HostListeners, isConflict } from '../../../src/runtime/readiness/listeners.ts';
 
 const units = mkdtempSync(join(tmpdir(), 'readiness-'));
 writeFileSync(join(units, 'good@.service'), '[Service]\nExecStart=/bin/sh -c true\n');
@@ -39,12 +34,6 @@ const unset = {
   label: undefined,
 };
 
-const sockets =
-  readSockets(`LISTEN 0 511 0.0.0.0:80 0.0.0.0:* ino:1 sk:1 cgroup:/system.slice/nginx.service <->
-LISTEN 0 511 [::1]:81 [::]:* ino:2 sk:2 cgroup:/system.slice/holdfast.service/e5/app:1/start-7 v6only:1 <->
-LISTEN 0 511 127.0.0.53%lo:53 0.0.0.0:* uid:101 ino:3 sk:3 <->
-`);
-
 const host: HostFacts = {
   devices: [
     {
@@ -56,9 +45,11 @@ const host: HostFacts = {
       addresses: [{ ...address, ...unset }],
     },
   ],
-  listeners: await Promise.all(
-    sockets.map(async (socket) => ({ address: socket.address, holder: await holderOf(socket) })),
-  ),
+  listeners: [
+    { address: '0.0.0.0:80', holder: 'nginx.service' },
+    { address: '[::1]:81', holder: 'app' },
+    { address: '127.0.0.53:53', holder: undefined },
+  ],
   places: {
     ocfRoot: units,
     lsbDirectory: units,

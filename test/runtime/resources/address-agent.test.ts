@@ -2,21 +2,18 @@ import { expect, test } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
-import { Launcher } from '../../../src/runtime/resources/launcher.ts';
 
-test('an address is taken away by the heart although the agent cannot run ip, and a monitor knows nothing then', async () => {
+test('an address is taken away by the heart although the agent cannot ask the kernel, and a monitor knows nothing then', async () => {
   const removed: string[] = [];
-  const launcher = new Launcher();
   const agent = new AddressAgent({
     node: 'alpha',
-    launcher,
     heart: {
       setAddress: async () => undefined,
       removeAddress: async ({ address }) => void removed.push(address),
     },
     onGone: () => {},
     onRestored: () => {},
-    prefixCommand: ['false'],
+    namespace: '/nowhere',
   });
   const operation = (action: Operation['action']): Operation => ({
     id: 1,
@@ -31,7 +28,6 @@ test('an address is taken away by the heart although the agent cannot run ip, an
   });
   expect(await agent.perform(operation('stop'))).toMatchObject({ exitCode: 0 });
   expect(removed).toEqual(['10.99.0.50']);
-  await expect(agent.perform(operation('monitor'))).rejects.toThrow('ip ended');
+  await expect(agent.perform(operation('monitor'))).rejects.toThrow('/nowhere');
   agent.close();
-  launcher.close();
 });

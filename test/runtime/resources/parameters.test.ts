@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { type AskedForm, readyQuestion } from '../../../src/model/health/ready-check.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { splitWords } from '../../../src/model/text/words.ts';
-import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { readAddressParameters } from '../../../src/runtime/resources/address-parameters.ts';
 import { readProcessParameters } from '../../../src/runtime/resources/process-parameters.ts';
+import { readDevices } from '../ip-json.ts';
 
 const vip = instanceId('vip');
 const forever = 4_294_967_295;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { prefixDoubts } from '../../../src/runtime/resources/prefix-doubts.ts';
+import { readDevices } from '../ip-json.ts';
 
 const devices = readDevices([
   {

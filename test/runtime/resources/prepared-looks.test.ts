@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { instanceId } from '../../../src/model/ids.ts';
-import { readDevices } from '../../../src/runtime/gate/devices.ts';
 import { PreparedLooks } from '../../../src/runtime/resources/prepared-looks.ts';
+import { readDevices } from '../ip-json.ts';
 
 const vip = instanceId('vip');
 

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { instanceId } from '../../../model/ids.ts';
 import { addressIdentity } from '../../../model/network/address-identity.ts';
 import type { MemberAddress, MemberStatus } from '../../../model/status.ts';
-import { IpBatch } from '../../../runtime/gate/ip-batch.ts';
+import { withNetwork } from '../../../runtime/kernel/network.ts';
 import { HolderCheck } from '../../../runtime/resources/holder-check.ts';
 import type { EmergencyRun } from '../model/emergency-run.ts';
 
@@ -20,16 +20,11 @@ async function holdersOf(runs: readonly EmergencyRun[]): Promise<readonly string
   const asked = runs.flatMap(({ resource, addresses }) =>
     addresses.map((place) => ({ ...place, instance: instanceId(resource) })),
   );
-  const ip = new IpBatch();
-  try {
-    const holders = await new HolderCheck(ip).find(asked, {});
-    return asked.flatMap((place) => {
-      const mac = holders.get(addressIdentity(place));
-      return mac === undefined ? [] : `another host (${mac}) has ${place.address}`;
-    });
-  } finally {
-    ip.close();
-  }
+  const holders = await withNetwork((network) => new HolderCheck(network).find(asked, {}));
+  return asked.flatMap((place) => {
+    const mac = holders.get(addressIdentity(place));
+    return mac === undefined ? [] : `another host (${mac}) has ${place.address}`;
+  });
 }
 
 async function signOfPeer({ node, addresses }: MemberStatus): Promise<readonly string[]> {

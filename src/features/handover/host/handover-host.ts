@@ -6,17 +6,18 @@ import {
   placeOfIdentity,
 } from '../../../model/network/address-identity.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
-import { type IpAnswer, IpBatch } from '../../../runtime/gate/ip-batch.ts';
+import type { Link } from '../../../runtime/kernel/device-messages.ts';
+import { Network } from '../../../runtime/kernel/network.ts';
+import { PacketSocket } from '../../../runtime/kernel/packet-socket.ts';
+import { ownProtocol, type RouteChange } from '../../../runtime/routes/route.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { onParent, readAddressParameters } from '../../../runtime/resources/address-parameters.ts';
-import { HostDevices } from '../../../runtime/resources/host-devices.ts';
 import { endsOf } from '../../wake/model.ts';
 import type { Duty, DutyChanges, HostAnswer } from '../model/protocol.ts';
 import { type Counted, DutyCounts } from './duty-counts.ts';
 import { DutyRules } from './duty-rules.ts';
 import { type Place, setFor, silence, type Table, tableName, tablesOf } from './duty-tables.ts';
-import { type Leftovers, lastingTable, ownRoutes } from './leftovers.ts';
-import { acceptFrames } from './mac-filter.ts';
+import { type Leftovers, lastingTable } from './leftovers.ts';
 import { openConnections, resetConnections } from './open-connections.ts';
 
 export interface HandoverHostOptions {
@@ -48,7 +49,8 @@ export class HandoverHost {
   readonly #resets = new Set<number>();
   readonly #duties = new Map<number, Duty>();
   #isExpecting = false;
-  #programs: { readonly rules: DutyRules; readonly ip: IpBatch } | undefined;
+  readonly #network = new Network();
+  #rules: DutyRules | undefined;
   #last: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
 
@@ -81,12 +83,12 @@ export class HandoverHost {
 
   async #change(): Promise<void> {
     const duties = [...this.#duties.values()];
-    if (duties.length === 0 && !this.#isExpecting && this.#programs === undefined) return;
-    const { rules, ip } = this.#started();
+    if (duties.length === 0 && !this.#isExpecting && this.#rules === undefined) return;
+    const rules = this.#started();
     const gone = [...this.#active.values()].filter(({ duty }) => !this.#duties.has(duty.id));
-    await this.#end(gone, ip);
+    await this.#end(gone);
     const added = duties.filter(({ id }) => !this.#active.has(id));
-    const devices = added.length === 0 ? [] : await new HostDevices(ip).look();
+    const devices = added.length === 0 ? [] : await this.#network.devices();
     for (const duty of duties) {
       const isLearning = duty.kind === 'pass' && duty.hasOwn;
       const known = this.#active.get(duty.id) ?? { place: placeOf(duty, devices), isLearning };
@@ -95,25 +97,24 @@ export class HandoverHost {
     if (added.some(({ kind }) => kind === 'keep')) this.#options.leftovers.note();
     await rules.set(this.#tables());
     const begun = added.flatMap(({ id }) => this.#active.get(id) ?? []);
-    await this.#begin(begun, rules, ip);
+    await this.#begin(begun, rules, devices);
     for (const { duty, place } of begun)
       this.#options.answer({ kind: 'ready', id: duty.id, mac: place.mac });
     this.#counts.follow([...this.#active.values()].flatMap(countedOf));
     if (this.#active.size === 0 && !this.#isExpecting) await this.#close();
   }
 
-  #started(): { readonly rules: DutyRules; readonly ip: IpBatch } {
-    if (this.#programs !== undefined) return this.#programs;
+  #started(): DutyRules {
+    if (this.#rules !== undefined) return this.#rules;
     const rules: DutyRules = new DutyRules(
       this.#options.runDirectory,
       (reason) =>
         void this.#inTurn(async () => {
-          if (this.#programs?.rules === rules) throw new Error(reason);
+          if (this.#rules === rules) throw new Error(reason);
         }),
     );
-    this.#programs = { rules, ip: new IpBatch() };
-    this.#programs.ip.start();
-    return this.#programs;
+    this.#rules = rules;
+    return rules;
   }
 
   #tables(): readonly Table[] {
@@ -127,26 +128,27 @@ export class HandoverHost {
     ];
   }
 
-  async #begin(begun: readonly Active[], rules: DutyRules, ip: IpBatch): Promise<void> {
-    const [error] = (await routes('replace', begun.filter(isKeep), ip)).errors.values();
-    if (error !== undefined) throw new Error(`ip: ${error}`);
+  async #begin(begun: readonly Active[], rules: DutyRules, links: readonly Link[]): Promise<void> {
+    const [error] = (await this.#network.change(routes('replace', begun.filter(isKeep)))).values();
+    if (error !== undefined) throw new Error(`the kernel refuses a local route: ${error}`);
     const learning = begun.filter(({ isLearning }) => isLearning);
     if (learning.length > 0) await this.#rememberOwn(learning, rules);
-    await Promise.all(
-      begun.filter(isKeep).map(async (item) => {
-        const { device, virtualMac } = item.place;
-        if (virtualMac === undefined) return;
-        const endFilter = await acceptFrames(device, virtualMac);
-        this.#active.set(item.duty.id, { ...item, endFilter });
-      }),
-    );
+    // The network card must accept the frames for a virtual MAC after its device is gone.
+    for (const item of begun.filter(isKeep)) {
+      const { device, virtualMac } = item.place;
+      const link = links.find(({ name }) => name === device);
+      if (virtualMac === undefined || link === undefined) continue;
+      const socket = new PacketSocket();
+      this.#active.set(item.duty.id, { ...item, endFilter: () => socket.close() });
+      socket.accept(link.index, virtualMac);
+    }
   }
 
   /** If that takes too long, the addresses arrive without a handover, and the connections of this node must still stay here. */
   async #rememberOwn(items: readonly Active[], rules: DutyRules): Promise<void> {
     const addresses = items.flatMap(({ place }) => place.addresses);
     const found = await openConnections(addresses, this.#options.hasPublishedPorts());
-    if (found === undefined) throw new Error('ss does not list the connections');
+    if (found === undefined) throw new Error('the kernel does not list the connections');
     for (const item of items) {
       for (const identity of item.place.addresses) {
         const { address } = placeOfIdentity(identity);
@@ -165,11 +167,11 @@ export class HandoverHost {
   }
 
   /** A reset needs the route. */
-  async #end(gone: readonly Active[], ip: IpBatch): Promise<void> {
+  async #end(gone: readonly Active[]): Promise<void> {
     const kept = gone.filter(isKeep);
     const cut = kept.filter(({ duty }) => this.#resets.has(duty.id));
     if (cut.length > 0) await resetConnections(cut.flatMap(({ place }) => place.addresses));
-    if ((await routes('del', kept, ip)).isCutOff) throw new Error('ip has ended');
+    await this.#network.change(routes('del', kept));
     for (const { duty, endFilter } of gone) {
       endFilter?.();
       this.#active.delete(duty.id);
@@ -192,12 +194,12 @@ export class HandoverHost {
 
   async #close(): Promise<void> {
     const { leftovers } = this.#options;
-    const programs = this.#programs;
-    this.#programs = undefined;
+    const rules = this.#rules;
+    this.#rules = undefined;
     this.#resets.clear();
     if (leftovers.mayExist) await leftovers.remove();
-    programs?.rules.close();
-    programs?.ip.close();
+    rules?.close();
+    await this.#network.close();
   }
 }
 
@@ -210,14 +212,16 @@ function countedOf({ duty, place: { addresses } }: Active): readonly Counted[] {
 }
 
 /** Each stands behind the route that the kernel has while the address is set. A link-local address needs its device. */
-function routes(verb: 'replace' | 'del', kept: readonly Active[], ip: IpBatch): Promise<IpAnswer> {
-  const commands = kept.flatMap(({ place: { addresses, device } }) =>
-    addresses.map(placeOfIdentity).map(({ address }) => {
-      const on = isLinkLocal(address) ? device : 'lo';
-      return `route ${verb} local ${address} dev ${on} metric 77 ${ownRoutes}`;
+function routes(verb: 'replace' | 'del', kept: readonly Active[]): readonly RouteChange[] {
+  return kept.flatMap(({ place }) =>
+    place.addresses.map(placeOfIdentity).map(({ address }) => {
+      const [isIpv6, device] = [!isIPv4(address), isLinkLocal(address) ? place.device : 'lo'];
+      const slot = { isIpv6, table: 'local', destination: `local ${address}`, metric: '77' };
+      const path = isIpv6 ? `dev ${device}` : `dev ${device} scope host`;
+      const route = { ...slot, protocol: ownProtocol, source: undefined, device, path };
+      return { kind: 'route', verb, route };
     }),
   );
-  return new Promise((resolve) => ip.run(commands, resolve));
 }
 
 /** Throws if the addresses are not on one Ethernet device. */

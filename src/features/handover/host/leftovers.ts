@@ -2,12 +2,12 @@
 
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withNetwork } from '../../../runtime/kernel/network.ts';
+import { ownProtocol } from '../../../runtime/routes/route.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 
 /** It keeps the host from answering ARP for the addresses of its local routes, also if the agent is killed. */
 export const lastingTable = 'arp holdfast_handover';
-/** The mark of holdfast's own routes. */
-export const ownRoutes = 'table local proto 77';
 
 export class Leftovers {
   readonly #note: string;
@@ -27,11 +27,20 @@ export class Leftovers {
 
   /** The routes go first. If that fails, the note stays for another attempt. */
   async remove(): Promise<void> {
-    const flush = (family: string): ReturnType<typeof runProgram> =>
-      runProgram(['ip', family, 'route', 'flush', ...ownRoutes.split(' ')]);
-    const [older] = await Promise.all([flush('-4'), flush('-6')]);
-    if (older.exitCode !== 0) return;
+    if (!(await removeLocalRoutes().catch(() => false))) return;
     const { kind } = await runProgram(['nft', `delete table ${lastingTable}`]);
     if (kind !== 'timed-out') rmSync(this.#note, { force: true });
   }
+}
+
+function removeLocalRoutes(): Promise<boolean> {
+  return withNetwork(async (network) => {
+    const own = (await network.routes()).filter(
+      ({ table, protocol }) => table === 'local' && protocol === ownProtocol,
+    );
+    const errors = await network.change(
+      own.map((route) => ({ kind: 'route', verb: 'del', route })),
+    );
+    return errors.size === 0;
+  });
 }

@@ -1,12 +1,12 @@
 import { placeOfIdentity } from '../../../model/network/address-identity.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
-import { listConnections, sourceFilter } from '../../wake/host/connection-list.ts';
+import { resetSockets, type Socket, type SocketState } from '../../../runtime/kernel/sockets.ts';
+import { identityOn, listConnections } from '../../wake/host/connection-list.ts';
 import type { Connections } from '../../wake/model.ts';
 
 /** Beside the usual ones: a connection in these states still needs segments from its client. */
-const moreStates = ['syn-recv', 'last-ack', 'closing'];
+const moreStates: readonly SocketState[] = ['syn-recv', 'last-ack', 'closing'];
 
-/** Undefined: ss(8) does not work. `withForwarded`: as for `listConnections`. */
+/** Undefined: the kernel does not list its sockets. `withForwarded`: as for `listConnections`. */
 export function openConnections(
   addresses: readonly string[],
   withForwarded: boolean,
@@ -24,8 +24,8 @@ export async function busyConnections(
   quietMs: number,
 ): Promise<{ readonly found: Connections | undefined; readonly hasIdle: boolean }> {
   let hasIdle = false;
-  const isMeant = (line: string): boolean => {
-    if (isBusy(line, quietMs)) return true;
+  const isMeant = (socket: Socket): boolean => {
+    if (isBusy(socket, quietMs)) return true;
     hasIdle = true;
     return false;
   };
@@ -33,19 +33,19 @@ export async function busyConnections(
   return { found, hasIdle };
 }
 
-/** `line`: of `ss --info --oneline`, which leaves out times of 0. */
-export function isBusy(line: string, quietMs: number): boolean {
-  const [, unread, unsent] = line.split(/ +/, 3);
-  const agoMs = (name: string): number =>
-    Number(new RegExp(` ${name}:(\\d+)`).exec(line)?.[1] ?? 0);
-  const [sentMs, receivedMs] = [agoMs('lastsnd'), agoMs('lastrcv')];
-  return unread !== '0' || unsent !== '0' || receivedMs < sentMs || sentMs < quietMs;
+export function isBusy(socket: Socket, quietMs: number): boolean {
+  const { receiveQueue, sendQueue, sentAgoMs = 0, receivedAgoMs = 0 } = socket;
+  return receiveQueue + sendQueue > 0 || receivedAgoMs < sentAgoMs || sentAgoMs < quietMs;
 }
 
 /** Needs a kernel with INET_DIAG_DESTROY. Otherwise the new owner resets the clients, and the server's own timeouts end the rest. */
 export async function resetConnections(addresses: readonly string[]): Promise<void> {
-  for (const [device, some] of Map.groupBy(addresses, (it) => placeOfIdentity(it).device)) {
-    const on = device === undefined ? [] : ['and', 'dev', device];
-    await runProgram(['ss', '-HtnK', sourceFilter(some), ...on]);
-  }
+  await resetSockets(
+    {
+      protocol: 'tcp',
+      states: ['established', 'close-wait', 'fin-wait-1', 'fin-wait-2', ...moreStates],
+      addresses: addresses.map((it) => placeOfIdentity(it).address),
+    },
+    (socket) => addresses.includes(identityOn(socket.address, socket)),
+  ).catch(() => {});
 }

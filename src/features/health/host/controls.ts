@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
 import { ask } from '../../../runtime/checks/ask.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
+import { withNetwork } from '../../../runtime/kernel/network.ts';
 import type { HealthAnswer } from '../model/protocol.ts';
 import { droppedPackets, loopedPackets, runnableTasks, sentPackets } from './kernel-counts.ts';
 
@@ -107,31 +107,16 @@ async function isWayOpen(
 ): Promise<boolean> {
   const [{ port } = { port: undefined }] = peer;
   if (port !== undefined && (await reacts({ host: address, port }))) return true;
-  // The checks of a lost node are cancelled by now, and two programs for each of them would delay the failover.
+  // The checks of a lost node are cancelled by now.
   if (signal.aborted) return false;
-  const [[route], neighbours] = await Promise.all([
-    ip('route', 'get', address),
-    ip('neighbour', 'show'),
-  ]);
-  if (route === undefined || (route.gateway ?? route.via) !== undefined) return false;
+  const [way, neighbours = []] = await withNetwork((network) =>
+    Promise.all([network.wayTo(address), network.neighbours()]),
+  ).catch(() => []);
+  if (way?.isDirect !== true) return false;
   const macOf = (host: string): string | undefined =>
-    neighbours.find(({ dst, dev }) => dst === host && dev === route.dev)?.lladdr;
+    neighbours.find((it) => it.address === host && it.device === way.device)?.mac;
   const twin = peer.find(({ host }) => macOf(host) !== undefined && macOf(host) === macOf(address));
   return twin !== undefined && (await reacts(twin));
-}
-
-type IpEntry = Readonly<Partial<Record<'dst' | 'dev' | 'gateway' | 'via' | 'lladdr', string>>>;
-
-async function ip(...words: readonly string[]): Promise<readonly IpEntry[]> {
-  const { stdout } = await runProgram(['ip', '-json', ...words], {
-    timeoutMs: 1000,
-    isPatient: true,
-  });
-  try {
-    return JSON.parse(stdout);
-  } catch {
-    return [];
-  }
 }
 
 /** Whether a kernel accepts or refuses a connection. */

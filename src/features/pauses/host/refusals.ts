@@ -2,9 +2,9 @@ import { networkInterfaces } from 'node:os';
 import { isLoopback } from '../../../model/network/ip-address.ts';
 import { frozenAmong } from '../../../runtime/gate/freezer.ts';
 import { journal } from '../../../runtime/journal.ts';
+import { allHoldersOf, listeningSockets } from '../../../runtime/kernel/sockets.ts';
 import { NftSession } from '../../../runtime/nft-session.ts';
-import { portOf, readSockets } from '../../../runtime/readiness/listeners.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
+import { listenerText, portOf } from '../../../runtime/readiness/listeners.ts';
 
 const TABLE = 'inet holdfast_paused';
 
@@ -26,16 +26,14 @@ export class Refusals {
     if (this.#pause !== undefined || this.#hasLease) return;
     const pause: { nft?: NftSession } = {};
     this.#pause = pause;
-    const sockets = readSockets((await runProgram(['ss', '-Hltnep'])).stdout);
-    const frozen = new Set(frozenAmong(sockets.flatMap(({ pids }) => pids)));
-    const paused = sockets.filter(({ pids }) => pids.some((pid) => frozen.has(pid)));
+    const sockets = await listeningSockets('tcp').catch(() => []);
+    const holders = await allHoldersOf(sockets);
+    const frozen = new Set(frozenAmong([...holders.values()].flat()));
+    const paused = sockets.filter(({ inode }) => holders.get(inode)?.some((it) => frozen.has(it)));
     const own = Object.values(networkInterfaces()).flatMap((all = []) =>
       all.map((it) => it.address),
     );
-    const rules = refusalRules(
-      paused.map(({ address }) => address),
-      own,
-    );
+    const rules = refusalRules(paused.map(listenerText), own);
     if (rules.length === 0 || this.#pause !== pause) return;
     pause.nft = new NftSession((reason) => {
       if (this.#pause !== pause) return;
@@ -60,7 +58,7 @@ export class Refusals {
 
 /**
  * Clients on the loopback have no other server to go to, so they may wait for the end of the pause.
- * @param listeners as ss(8) prints them: `0.0.0.0:80`, `[::]:80`, `*:80`
+ * @param listeners as `listenerText` gives them: `0.0.0.0:80`, `[::]:80`, `*:80`
  */
 export function refusalRules(
   listeners: readonly string[],
@@ -69,7 +67,7 @@ export function refusalRules(
   return [...new Set(own)].flatMap((address) => {
     const [family, ...hosts] = address.includes(':')
       ? ['ip6', '*', '[::]', `[${address}]`]
-      : ['ip', '*', '0.0.0.0', address, `[::ffff:${address}]`];
+      : ['ip', '*', '0.0.0.0', address];
     const ports = new Set(
       listeners.filter((it) => hosts.includes(it.replace(/:\d+$/, ''))).map(portOf),
     );

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { placeOfIdentity } from '../../../model/network/address-identity.ts';
 import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
+import { listeningSockets } from '../../../runtime/kernel/sockets.ts';
 import { type Connection, type Connections, endsOf } from '../model.ts';
 import { SynThread, sendSyns } from './send-syns.ts';
 
@@ -107,7 +107,8 @@ function sourceOf({ address }: Client): string {
 async function untilListening(port: number | undefined): Promise<void> {
   const untilMs = performance.now() + LISTEN_MAX_MS;
   while (performance.now() < untilMs) {
-    if ((await runProgram(['ss', '-Hltn', `sport = :${port}`])).stdout !== '') return;
+    const listening = await listeningSockets('tcp').catch(() => []);
+    if (listening.some((socket) => socket.port === port)) return;
     await pause(LISTEN_POLL_MS);
   }
 }

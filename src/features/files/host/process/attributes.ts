@@ -1,16 +1,26 @@
-/** What a file has beside its mode and owner: an ACL, extended attributes, a label. Node.js has no calls for these. */
+/** What a file has beside its mode and owner: an ACL, extended attributes, a label. */
 
 import { existsSync } from 'node:fs';
 import { endText } from '../../../../base/program-end.ts';
+import {
+  attributesOf,
+  hasAttribute,
+  removeAttribute,
+  setAttribute,
+} from '../../../../runtime/kernel/extended-attributes.ts';
 import { runProgramSync } from '../../../../runtime/run-program.ts';
 import { FileTrouble } from './directories.ts';
 
 /** Stands for the ACL of a file on a host without getfacl(1). */
 export const UNREAD_ACL = '?';
 
+const aclAttributes = ['system.posix_acl_access', 'system.posix_acl_default'];
+/** ACLs are set apart, and the others are the kernel's signatures of the old contents. */
+const unkept = /^(?:system\.|security\.(?:ima|evm)$)/;
+
 /** The ACL of each of these files that has one, with names, as setfacl(1) reads it. */
 export function aclsOf(places: readonly string[]): ReadonlyMap<string, string> {
-  const having = withAcl(places);
+  const having = places.filter((place) => aclAttributes.some((it) => hasAttribute(place, it)));
   if (having.length === 0) return new Map();
   const read = runProgramSync(['getfacl', '-cEp', '--', ...having]);
   const blocks = read.exitCode === 0 ? read.stdout.trim().split('\n\n') : [];
@@ -19,34 +29,31 @@ export function aclsOf(places: readonly string[]): ReadonlyMap<string, string> {
   );
 }
 
-/** ls(1) marks these with `+`, except that of BusyBox. A file that has been removed meanwhile has no line. */
-function withAcl(places: readonly string[]): readonly string[] {
-  if (places.length === 0) return [];
-  const lines = runProgramSync(['ls', '-dUbgG', '--', ...places]).stdout.split('\n');
-  const marks = lines.slice(0, -1).map((line) => line[10] === '+');
-  if (marks.includes(true) && marks.length < places.length)
-    throw new FileTrouble('its files are being changed');
-  return places.filter((_, i) => marks[i]);
-}
-
 /** Gives an open file exactly this ACL, or none. It may have inherited one from its directory. Set the mode afterwards. */
 export function setAcl(descriptor: number, acl: string | undefined, path: string): void {
-  const file = pathOf(descriptor);
-  const hasOne = acl !== undefined || runProgramSync(['ls', '-dLl', file]).stdout[10] === '+';
-  if (!hasOne) return;
-  const end = runProgramSync(['setfacl', '-bk', ...(acl === undefined ? [] : ['-m', acl]), file]);
+  orTrouble(`the ACL of ${path} cannot be removed`, () => {
+    for (const name of aclAttributes) removeAttribute(descriptor, name);
+  });
+  if (acl === undefined) return;
+  const end = runProgramSync(['setfacl', '-m', acl, pathOf(descriptor)]);
   if (end.exitCode !== 0)
     throw new FileTrouble(`the ACL of ${path} cannot be set (package acl): ${endText(end)}`);
 }
 
 /** Gives an open file the extended attributes and the label of the one that it will replace. */
 export function copyAttributes(former: string, descriptor: number, path: string): void {
-  const kept = `--preserve=xattr${hasLabels() ? ',context' : ''}`;
-  const from = former.replace('/proc/self/', `/proc/${process.pid}/`);
-  const end = runProgramSync(['cp', '--attributes-only', kept, '--', from, pathOf(descriptor)]);
-  // The cp of BusyBox cannot keep them.
-  if (end.exitCode !== 0 && !end.stderr.includes('unrecognized option'))
-    throw new FileTrouble(`the attributes of ${path} cannot be kept: ${endText(end)}`);
+  orTrouble(`the attributes of ${path} cannot be kept`, () => {
+    for (const [name, value] of attributesOf(former))
+      if (!unkept.test(name)) setAttribute(descriptor, name, value);
+  });
+}
+
+function orTrouble(what: string, work: () => void): void {
+  try {
+    work();
+  } catch (error) {
+    throw new FileTrouble(`${what}: ${(error as Error).message}`);
+  }
 }
 
 /** With SELinux a new file has the label of the directory in which it was made. */

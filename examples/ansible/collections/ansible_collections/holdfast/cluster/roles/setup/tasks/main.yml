@@ -15,7 +15,7 @@
         mode: "0644"
 
     - name: Install the package
-      # New images have no package lists yet, and apt would silently skip the recommended arping.
+      # New images have no package lists yet, and apt would silently skip the recommended nftables.
       ansible.builtin.shell: apt-get update -q && apt-get install -y -q {{ holdfast_package_path }}
       environment:
         DEBIAN_FRONTEND: noninteractive

@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface, type Interface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ServiceManager } from '../../src/heart/service-manager.ts';
-import { removeScratch } from '../remove-scratch.ts';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { notifySystemd } from '../../../src/runtime/kernel/process-calls.ts';
+import { UnitNotices } from '../../../src/runtime/service/unit-notices.ts';
+import { removeScratch } from '../../remove-scratch.ts';
 
 /** In systemd's place: prints each message that comes to the socket, on one line. */
 const receiver = `
@@ -20,10 +21,10 @@ while (defined recv($socket, my $message, 4096, 0)) { $message =~ s/\\n/ /g; pri
 /** Starts it as the heart does; what it starts in turn shows its environment. */
 const program = `
 import { spawnSync } from 'node:child_process';
-import { ServiceManager } from ${JSON.stringify(
-  fileURLToPath(new URL('../../src/heart/service-manager.ts', import.meta.url)),
+import { UnitNotices } from ${JSON.stringify(
+  fileURLToPath(new URL('../../../src/runtime/service/unit-notices.ts', import.meta.url)),
 )};
-const manager = new ServiceManager(process.env);
+const manager = new UnitNotices(process.env);
 console.log(spawnSync('env', { encoding: 'utf8' }).stdout.match(/NOTIFY|WATCHDOG/) ?? 'clean');
 process.stdin.on('data', () => { manager.ready(); manager.ready(); });
 `;
@@ -57,12 +58,8 @@ afterEach(() => {
   removeScratch(directory);
 });
 
-/** The next message but what is said to know that all before it was read. */
 async function nextMessage(): Promise<string> {
-  for (;;) {
-    const { value } = await lines.next();
-    if (!/^(BARRIER|STATUS)=/.test(String(value))) return String(value).trim();
-  }
+  return String((await lines.next()).value).trim();
 }
 
 test('systemd hears once that the node is ready, then the beats', async () => {
@@ -79,35 +76,25 @@ test('what the heart starts cannot speak for the unit', async () => {
   expect(String(words)).toContain('clean');
 });
 
-test('a process that was killed is replaced, and the beats go on', async () => {
-  if (manager.stdout !== null) await once(manager.stdout, 'data');
-  manager.stdin?.write('go\n');
-  expect(await nextMessage()).toBe('READY=1');
-  const pkill = spawn('pkill', ['-KILL', '-P', String(manager.pid), 'perl']);
-  await once(pkill, 'exit');
-  expect(await nextMessage()).toBe('WATCHDOG=1');
-  expect(await nextMessage()).toBe('WATCHDOG=1');
+test('a message that finds the queue of systemd full is sent again', async () => {
+  const NOTIFY_SOCKET = join(directory, 'notify');
+  systemd.kill('SIGSTOP');
+  while (notifySystemd(NOTIFY_SOCKET, 'OTHER=1'));
+  new UnitNotices({ NOTIFY_SOCKET }).ready('working');
+  systemd.kill('SIGCONT');
+  let message = await nextMessage();
+  while (message === 'OTHER=1') message = await nextMessage();
+  expect(message).toBe('STATUS=working READY=1');
 });
 
-test('the process ends when all that it said has been read, and no beat comes later', async () => {
-  const told = join(directory, 'told');
-  writeFileSync(
-    join(directory, 'systemd-notify'),
-    `#!/bin/sh\necho "$*" >> ${told}\nsleep 0.3\necho read >> ${told}\n`,
-    { mode: 0o755 },
-  );
-  const ending = program.replace('manager.ready(); manager.ready();', '$&\n  manager.end();');
-  const child = spawn(process.execPath, ['--input-type=module', '-e', ending], {
-    env: { ...process.env, PATH: `${directory}:${process.env.PATH}`, NOTIFY_SOCKET: '/x' },
-    stdio: ['pipe', 'ignore', 'inherit'],
-  });
-  child.stdin?.end('go\n');
-  expect(await once(child, 'exit')).toEqual([0, null]);
-  expect(readFileSync(told, 'utf8')).toBe('--ready\nread\n');
-});
-
-test('without systemd nothing is started', () => {
-  const environment: NodeJS.ProcessEnv = { PATH: process.env.PATH };
-  new ServiceManager(environment).ready();
-  expect(environment).toEqual({ PATH: process.env.PATH });
+test('no beat follows the end', async () => {
+  vi.useFakeTimers();
+  const NOTIFY_SOCKET = join(directory, 'notify');
+  const notices = new UnitNotices({ NOTIFY_SOCKET, WATCHDOG_USEC: '500000' });
+  notices.ready();
+  notices.end();
+  vi.advanceTimersByTime(1000);
+  vi.useRealTimers();
+  notifySystemd(NOTIFY_SOCKET, 'LAST=1');
+  expect([await nextMessage(), await nextMessage()]).toEqual(['READY=1', 'LAST=1']);
 });
