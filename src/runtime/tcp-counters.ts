@@ -14,22 +14,23 @@ export function tcpCounters(): TcpCounters {
   return { opened: counter('PassiveOpens'), established: counter('CurrEstab') };
 }
 
-/** Packets that this host has forwarded since the boot, such as those of containers. */
-export function forwardedPackets(): number {
-  const [, ofIpv6 = 0] = /^Ip6OutForwDatagrams\s+(\d+)/m.exec(textOf('snmp6')) ?? [];
+/** Packets that this host has forwarded since the boot, such as those of containers. 0 while it tracks no connection, and so has no NAT. */
+export function trackedForwards(): number {
+  if (!(Number(textOf('sys/net/netfilter/nf_conntrack_count')) > 0)) return 0;
+  const [, ofIpv6 = 0] = /^Ip6OutForwDatagrams\s+(\d+)/m.exec(textOf('net/snmp6')) ?? [];
   return countersOf('Ip')('ForwDatagrams') + Number(ofIpv6);
 }
 
 /** Each protocol has a line of names and a line of values. */
 function countersOf(protocol: string): (name: string) => number {
-  const lines = textOf('snmp').match(new RegExp(`^${protocol}: .*`, 'gm')) ?? [];
+  const lines = textOf('net/snmp').match(new RegExp(`^${protocol}: .*`, 'gm')) ?? [];
   const [names = [], values = []] = lines.map((line) => line.split(' '));
   return (name) => Number(values[names.indexOf(name)]);
 }
 
 function textOf(file: string): string {
   try {
-    return readFileSync(`/proc/net/${file}`, 'latin1');
+    return readFileSync(`/proc/${file}`, 'latin1');
   } catch {
     return ''; // A host without IPv6 has no snmp6.
   }

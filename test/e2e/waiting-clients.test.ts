@@ -201,6 +201,16 @@ groups:
     // A handover would keep these idle clients for 30 s.
     expect(atMs - startMs).toBeLessThan(20_000);
   });
+
+  it('is handed over after the advice of that dry run', async () => {
+    const former = await holder();
+    const next = cluster.running.find((it) => it !== former) ?? former;
+    await former.execOrThrow(['sh', '-c', 'holdfast resource set ip drain=30s']);
+    const clients = await WaitingClients.open(cluster.lab, floatingIp, 10);
+    await holdfast(former, ['resource', 'move', 'site', next.name]);
+    await expect.poll(() => holdfast(next, ['status'])).toContain('finishes 10 connections of ip');
+    clients.kill();
+  });
 });
 
 describe('a container', () => {

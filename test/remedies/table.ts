@@ -40,6 +40,7 @@ export const testedElsewhere: readonly {
     code: 'emergency-run',
     proposes,
   })),
+  { file: 'test/e2e/waiting-clients.test.ts', proposes: 'holdfast resource set ip drain=30s' },
   { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {
     file: 'test/machines/patch.test.ts',

@@ -5,7 +5,7 @@ import { inRankOrder, type Ranked } from '../../base/ranked.ts';
 import * as features from '../../features/node-parts.ts';
 import type { Command } from '../../model/command.ts';
 import type { InstanceId, NodeId, ResourceId } from '../../model/ids.ts';
-import type { Snapshot } from '../../model/plan.ts';
+import type { Plan, Snapshot } from '../../model/plan.ts';
 import type { Order } from '../../model/status.ts';
 import type { ClusterState } from '../store/cluster-state.ts';
 import type { NodeContext } from './context.ts';
@@ -31,12 +31,21 @@ export interface FeatureNode extends Ranked {
   givesWork?(command: Command, node: NodeId): boolean;
   /** How long each order for a node waits before it begins, in ms; undefined: none waits. */
   delays?(state: ClusterState, node: NodeId): ((order: Order) => number) | undefined;
+  /** The copies that still finish the work of their clients. The leader orders no stop for these, and no update restarts them. */
+  draining?(state: ClusterState, plan: Plan): readonly DrainingCopy[];
+  /** Whether a command may have ended such a drain. */
+  endsDrain?(command: Command): boolean;
   /** Places of this feature in the gate that end with the lease, also if the gate is only paused. */
   unpaused?(state: Pick<ClusterState, 'config'>): readonly InstanceId[];
   /** What the leader does about a request of this feature that becomes a command of its `FeatureStore`. */
   planned?(request: RequestOf<typeof featureRequests>, context: NodeContext): Next | undefined;
   /** The answer of `why` for a name of this feature; undefined for other names. */
   why?(name: ResourceId, snapshot: Snapshot, state: ClusterState): ApiResponse | undefined;
+}
+
+export interface DrainingCopy {
+  readonly resource: ResourceId;
+  readonly node: NodeId;
 }
 
 /** The parts of the core that the part of a feature may use. */

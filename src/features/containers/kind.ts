@@ -39,7 +39,6 @@ export const resourceKind: ResourceKind<AgentSpecs['container']> = {
   hasLightMonitor: ({ health }) => health === undefined,
   hasOwnNetwork: ({ network }) => network !== 'host',
   downloads: ({ pull }) => pull === 'newer' || pull === 'always',
-  publishesPorts: ({ ports }) => ports !== undefined,
   checkParameter: { name: 'health', where: 'in the container' },
   healthHint: (line) =>
     /\bpodman\b/.test(line)

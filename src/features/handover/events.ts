@@ -13,9 +13,15 @@ interface DrainHappening {
   readonly resource: ResourceId;
   readonly node: NodeId;
   readonly connections: number;
+  /** Why they were reset before the limit. */
+  readonly cause?: string;
 }
 
 export const eventTexts: EventTexts<DrainHappening> = {
-  'drain-cut': ({ resource, node, connections }) =>
-    `${resource}: ${connections === 1 ? '1 connection' : `${connections} connections`} to ${node} did not end in time (drain)`,
+  'drain-cut': ({ resource, node, connections, cause }) => {
+    const what = `${resource}: ${connections === 1 ? '1 connection' : `${connections} connections`} to ${node}`;
+    return cause
+      ? `${what} could not be handed over: ${cause}`
+      : `${what} did not end in time (drain)`;
+  },
 };

@@ -3,6 +3,8 @@ import type { NodeId, ResourceId } from '../../model/ids.ts';
 
 /** Why a node cannot take part in a handover, in words that follow its name. */
 export const troubleAttribute = 'handover-trouble';
+/** The same for a node that can only hold clients back. */
+export const passTroubleAttribute = 'handover-pass-trouble';
 
 /**
  * `pass`: the server runs on both nodes, so the new owner passes the old connections on. `hold`: it runs only once, so new
@@ -26,8 +28,10 @@ export interface Handover {
   readonly left?: number | undefined;
   /** Another node has had the address since. */
   readonly hasArrived?: true | undefined;
+  /** The drain has reached its limit. The server may be stopped now, and the node resets the connections that are left after that. */
+  readonly isLate?: true | undefined;
 }
 
 export const featureModel: FeatureModel = {
-  isRepeatedAttribute: (name) => name === troubleAttribute,
+  isRepeatedAttribute: (name) => name === troubleAttribute || name === passTroubleAttribute,
 };

@@ -1,17 +1,16 @@
-import { statSync } from 'node:fs';
-import { join } from 'node:path';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
-import { programPath } from '../../runtime/run-program.ts';
-import { publishesPorts } from '../wake/model.ts';
 import type { HandoverHost } from './host/handover-host.ts';
+import { findTroubles, hasNft } from './host/host-troubles.ts';
 import { Leftovers } from './host/leftovers.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
-import { type DutyChanges, handoverProtocol } from './model/protocol.ts';
+import { type DutyChanges, type HostTroubles, handoverProtocol } from './model/protocol.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new HandoverPort(around) };
 
 /** Number of looks between two searches for nft. */
 const CHECK_LOOKS = 10;
+/** The same between two tries of rules that the kernel has refused. Rules that it has accepted are not tried again. */
+const RETRY_LOOKS = 600;
 
 /** Loads the code for the host with the first planned move, and removes what a former agent has left. */
 class HandoverPort implements Port<DutyChanges> {
@@ -21,8 +20,9 @@ class HandoverPort implements Port<DutyChanges> {
   readonly #swept: Promise<void> | undefined;
   #host: Promise<HandoverHost> | undefined;
   #looks = 0;
-  /** The last report; undefined: there was none. */
-  #lacksNft: boolean | undefined;
+  /** What the last check went by; undefined: there was none. */
+  #basis: 'unneeded' | 'nft' | 'no nft' | undefined;
+  #isRefused = false;
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -36,11 +36,16 @@ class HandoverPort implements Port<DutyChanges> {
     const isNeeded = handedAddresses(config).size > 0;
     this.#looks = isNeeded ? this.#looks + 1 : 0;
     if (isNeeded && this.#looks % CHECK_LOOKS !== 1) return;
-    const lacksNft = isNeeded && !programPath.split(':').some(hasNft);
-    if (lacksNft === this.#lacksNft) return;
-    this.#lacksNft = lacksNft;
-    const trouble = lacksNft ? 'lacks the package nftables' : undefined;
-    this.#around.feed(handoverProtocol.answer({ kind: 'checked', trouble }));
+    const basis = !isNeeded ? 'unneeded' : hasNft() ? 'nft' : 'no nft';
+    if (basis === this.#basis && !(this.#isRefused && this.#looks % RETRY_LOOKS === 1)) return;
+    this.#basis = basis;
+    const report = (troubles: HostTroubles): void => {
+      if (this.#basis !== basis) return;
+      this.#isRefused = troubles.passTrouble !== undefined;
+      this.#around.feed(handoverProtocol.answer({ kind: 'checked', ...troubles }));
+    };
+    if (isNeeded) void findTroubles().then(report);
+    else report({ trouble: undefined });
   }
 
   perform(changes: DutyChanges): void {
@@ -57,12 +62,7 @@ class HandoverPort implements Port<DutyChanges> {
     return new loaded.HandoverHost({
       runDirectory: this.#around.directories.run,
       leftovers: this.#leftovers,
-      hasPublishedPorts: () => publishesPorts(this.#around.state().config),
       answer: (answer) => this.#around.feed(handoverProtocol.answer(answer)),
     });
   }
-}
-
-function hasNft(directory: string): boolean {
-  return statSync(join(directory, 'nft'), { throwIfNoEntry: false })?.isFile() === true;
 }

@@ -7,7 +7,12 @@ import { counted } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';
 import { handedAddresses } from './model/handed-addresses.ts';
 import { isPlannedMove } from './model/planned-move.ts';
-import { type Handover, troubleAttribute } from './model.ts';
+import {
+  type Handover,
+  type HandoverMode,
+  passTroubleAttribute,
+  troubleAttribute,
+} from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -39,18 +44,24 @@ export const featureStatus: FeatureStatus<'draining'> = {
       const stop = own.find(({ action, reason }) => action === 'stop' && isPlannedMove(reason));
       const start = own.find(({ action, node }) => action === 'start' && node !== stop?.node);
       if (stop === undefined || start === undefined) return [];
-      const obstacle = address.obstacle ?? obstacleOn([stop.node, start.node], status);
+      const obstacle =
+        address.obstacle ?? obstacleOn([stop.node, start.node], address.mode, status);
       const harm = address.mode === 'pass' ? 'connections of' : 'requests to';
       return obstacle === undefined ? [] : `${harm} ${address.resource} would break: ${obstacle}`;
     }),
   meanings: { draining: 'a node finishes its connections after a planned move of their address.' },
 };
 
-function obstacleOn(nodes: readonly NodeId[], { facts }: StatusReport): string | undefined {
+function obstacleOn(
+  nodes: readonly NodeId[],
+  mode: HandoverMode,
+  { facts }: StatusReport,
+): string | undefined {
   if ((facts.level ?? 1) < HANDOVER_LEVEL) return 'the upgrade of the cluster is not finished';
   return facts.members.flatMap(({ node, attributes }) => {
-    const trouble = nodes.includes(node) ? attributes?.[troubleAttribute] : undefined;
-    return trouble === undefined ? [] : `${node} ${trouble}`;
+    const passTrouble = mode === 'pass' ? attributes?.[passTroubleAttribute] : undefined;
+    const trouble = attributes?.[troubleAttribute] ?? passTrouble;
+    return trouble === undefined || !nodes.includes(node) ? [] : `${node} ${trouble}`;
   })[0];
 }
 

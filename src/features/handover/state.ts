@@ -13,9 +13,15 @@ type Name = Pick<Handover, 'resource' | 'node' | 'order'>;
 export type HandoverCommand =
   | { readonly kind: 'begin'; readonly handover: Handover }
   /** It never brings a handover back that the new owner has ended. */
-  | ({ readonly kind: 'count' } & Name & Pick<Handover, 'left' | 'hasArrived'>)
-  /** `cut`: number of the connections that were open at the limit. */
-  | ({ readonly kind: 'end'; readonly cut?: number | undefined } & Name);
+  | ({ readonly kind: 'count' } & Name & Pick<Handover, 'left' | 'hasArrived' | 'isLate'>)
+  | ({ readonly kind: 'end' } & Cut & Name);
+
+export interface Cut {
+  /** Number of the connections that were still open. */
+  readonly cut?: number | undefined;
+  /** Why they could not be passed on; undefined: the drain has reached its limit. */
+  readonly cause?: string | undefined;
+}
 
 /** By `handoverKey`. */
 export type Handovers = Map<string, Handover>;
@@ -40,12 +46,15 @@ export const handovers: Section<Handovers, HandoverCommand, Handover> = {
     } else if (known?.order !== order) {
       return unchanged;
     } else if (command.kind === 'count') {
-      const next = { ...known, left: command.left, hasArrived: command.hasArrived };
+      const { left, hasArrived, isLate } = command;
+      const next = { ...known, left, hasArrived, ...(isLate && { isLate }) };
       if (isSameData(known, next)) return unchanged;
       state.set(key, next);
     } else {
       state.delete(key);
-      if (command.cut) record({ kind: 'drain-cut', resource, node, connections: command.cut });
+      const { cut: connections, cause } = command;
+      if (connections)
+        record({ kind: 'drain-cut', resource, node, connections, ...(cause && { cause }) });
     }
     return applied;
   },
@@ -74,6 +83,13 @@ export function handedBy(entry: Command | undefined): ResourceId | undefined {
   if (entry?.kind !== 'section' || entry.section !== handovers.name) return undefined;
   const command = entry.command as HandoverCommand;
   return (command.kind === 'begin' ? command.handover : command).resource;
+}
+
+/** Whether the servers of a draining node may be stopped after this command. */
+export function endsDrain(entry: Command): boolean {
+  if (entry.kind !== 'section' || entry.section !== handovers.name) return false;
+  const command = entry.command as HandoverCommand;
+  return command.kind === 'end' || (command.kind === 'count' && command.isLate === true);
 }
 
 interface Facts {

@@ -1,7 +1,5 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import { kindOf } from '../../model/kinds/kinds.ts';
 import { WAKE_LEVEL } from '../../model/levels.ts';
-import { allPrimitives } from '../../model/resources/resources.ts';
 
 /** Maximum number of connections that a node reports, for all its addresses together. */
 export const CONNECTIONS_MAX = 32_768;
@@ -27,10 +25,4 @@ export function endsOf(connection: Connection): {
 
 export function wakesClients(config: ClusterConfig | undefined, level: number): boolean {
   return level >= WAKE_LEVEL && config !== undefined && config.options.wakeClients !== false;
-}
-
-/** Whether NAT may forward connections to a container. */
-export function publishesPorts(config: ClusterConfig | undefined): boolean {
-  const primitives = config === undefined ? [] : allPrimitives(config);
-  return primitives.some(({ agent, parameters }) => kindOf(agent).publishesPorts?.(parameters));
 }

@@ -15,7 +15,7 @@ import { ocf } from '../../runtime/resources/result.ts';
 import { drainingNodes } from '../handover/state.ts';
 import { OwnConnections } from './host/own-connections.ts';
 import { wakeClients } from './host/wake-clients.ts';
-import { type Connection, type Connections, publishesPorts, wakesClients } from './model.ts';
+import { type Connection, type Connections, wakesClients } from './model.ts';
 import { ConnectionShare, type WakeMessage } from './port/connection-share.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new WakePort(around) };
@@ -36,7 +36,6 @@ class WakePort implements Port {
   readonly #held = new Map<InstanceId, readonly string[]>();
   #config: ClusterConfig | undefined;
   #view: HeartView | undefined;
-  #hasPublishedPorts = false;
   #nextLook: NodeJS.Immediate | undefined;
   /** Number of the calls of `wakeClients` that have not ended. */
   #waking = 0;
@@ -54,7 +53,6 @@ class WakePort implements Port {
       nowMs: () => performance.now(),
     });
     this.#own = new OwnConnections({
-      hasPublishedPorts: () => this.#hasPublishedPorts,
       onListed: (connections) => this.#share.listed(connections),
     });
   }
@@ -108,7 +106,6 @@ class WakePort implements Port {
     const { config, level } = this.#around.state();
     if (config === this.#config || config === undefined) return;
     this.#config = config;
-    this.#hasPublishedPorts = publishesPorts(config);
     const floating = allPrimitives(config).filter(({ agent }) => kindOf(agent).setsAddresses);
     const configured = new Set(floating.flatMap(({ parameters }) => addressesIn(parameters)));
     this.#share.keepOnly((address) => wakesClients(config, level) && configured.has(address));

@@ -101,8 +101,6 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   hasOwnNetwork?(parameters: Texts): boolean;
   /** Whether each start downloads something, so that a restart needs a preparation. */
   downloads?(parameters: Texts): boolean;
-  /** Whether NAT takes connections from ports of the host to it. */
-  publishesPorts?(parameters: Texts): boolean;
   /** Its parameter with the line of a check (`readReady`), and where a command in it runs. */
   readonly checkParameter?: { readonly name: string; readonly where: string };
   /** Advice for a command in the setting `health`, which runs on the node; undefined: the command is fine. */

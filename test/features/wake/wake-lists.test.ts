@@ -23,10 +23,11 @@ describe('the connections of floating addresses', () => {
     ].map(([address, port, peer, peerPort, deviceIndex = 0]) => {
       return { address, port, peer, peerPort, deviceIndex };
     });
-    const long = (end: string): string => `2001:0db8:0000:0000:0000:0000:0000:${end}`;
-    const tracked = `ipv4 2 tcp 6 431999 ESTABLISHED src=192.0.2.7 dst=192.0.2.100 sport=40007 dport=8080 src=10.88.0.2 dst=192.0.2.7 sport=80 dport=40007 [ASSURED]
-ipv4 2 tcp 6 431999 ESTABLISHED src=192.0.2.7 dst=192.0.2.100 sport=40008 dport=80 src=192.0.2.100 dst=192.0.2.7 sport=80 dport=40008 [ASSURED]
-ipv6 10 tcp 6 431999 ESTABLISHED src=${long('0007')} dst=${long('0100')} sport=40009 dport=8080 src=${long('0002')} dst=${long('0007')} sport=80 dport=40009`;
+    const tracked = [
+      { address: ip, port: 8080, peer: '192.0.2.7', peerPort: 40007 },
+      { address: '192.0.2.1', port: 8080, peer: '192.0.2.7', peerPort: 40008 },
+      { address: '2001:db8::100', port: 8080, peer: '2001:db8::7', peerPort: 40009 },
+    ];
     const found = readConnections([ip, '2001:db8::100'], sockets, tracked);
     expect([...found.values()].map((list) => [...list])).toEqual([
       ['80 192.0.2.7 40001', '80 192.0.2.7 40002', '53 192.0.2.7 40003', '8080 192.0.2.7 40007'],

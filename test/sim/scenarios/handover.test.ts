@@ -115,6 +115,47 @@ rules: [{ prefer: { resource: vip, node: ${site.next.id} } }]`;
   });
 });
 
+describe.each([
+  ['a warm standby', ''],
+  ['a clone', farm],
+])('the draining server of %s', (_, more) => {
+  const draining = (cause: (site: Site) => void) => {
+    const site = new Site(undefined, { nodes: 2 }, more);
+    const { things } = site.simulation.world.kernel(site.former.index);
+    const server = [...things.values()].find(({ instance }) => primitiveOf(instance) === web);
+    cause(site);
+    site.run(15_000);
+    expect(site.duties).toBe('keep pass');
+    return { site, hasSameServer: () => [...things.values()].some((it) => it === server) };
+  };
+
+  it.each(Object.entries(causes))('has no order to stop in %s', (_, cause) => {
+    const { site } = draining(cause);
+    expect(statusOf(site, site.next).facts.orders).toEqual([]);
+  });
+
+  it('gets the address back if the restarted server dies for good, and is not restarted', () => {
+    const { site, hasSameServer } = draining(causes['a rolling restart']);
+    const { world } = site.simulation;
+    const killNext = () => {
+      for (const it of world.running(site.next.index).filter((id) => primitiveOf(id) === web))
+        world.kill(site.next.index, it, true);
+      return site.ownersOf('vip').includes(site.former.index);
+    };
+    expect(site.simulation.waitFor(8000, killNext, 1)).toBe(true);
+    site.simulation.waitFor(40_000, () => killNext() && false, 10);
+    expect([site.ownerOf('vip'), hasSameServer()]).toEqual([site.former, true]);
+  });
+
+  it('keeps running if the standby is taken back', () => {
+    const { site, hasSameServer } = draining(causes['a standby']);
+    site.configure(() => ({ nodes: {} }));
+    site.run(20_000);
+    expect(hasSameServer()).toBe(true);
+    site.expectRest();
+  });
+});
+
 describe('a handover', () => {
   it('of a node without connections waits for nothing', () => {
     const site = new Site();

@@ -12,9 +12,11 @@ import type { PeerStatus, RaftStatus } from '../../raft/status.ts';
 import { reportsProgress } from '../../store/feature-store.ts';
 import { nextOrders, ORDERS_PER_NODE } from '../../transition/next-orders.ts';
 import { canVote, isBehind, isLarge, later, type NodeContext, type Unstamped } from '../context.ts';
+import { featureNodes } from '../feature-node.ts';
 import { savedState } from '../log/saved-state.ts';
 import type { Applied, NodePart, Role } from '../node-part.ts';
 import { startsWithoutSource } from './copy-sources.ts';
+import { Drains } from './drains.ts';
 import { goingNodes } from './leave-check.ts';
 import { planNow } from './planning.ts';
 import { handedOver, nextConfiguration } from './voter-policy.ts';
@@ -224,7 +226,7 @@ export class Decisions {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, SERIES_LOOK_MS));
     } else if (command.kind === 'order' && areRefused(context, command.decision)) {
       this.#lookAt = earliest(this.#lookAt, addMs(context.now, REFUSED_LOOK_MS));
-    } else if (context.state.changed === index) this.#isDue = true;
+    } else if (context.state.changed === index || endsDrain(command)) this.#isDue = true;
   }
 
   /** Called on the leader once all earlier entries are applied. */
@@ -248,7 +250,9 @@ export class Decisions {
     for (const done of plan.wishesDone) {
       this.#append({ kind: 'wish-done', id: done.id, fulfilled: done.fulfilled }, context);
     }
-    for (const command of plan.updateCommands ?? []) this.#append(command, context);
+    const drains = new Drains(context.state, plan);
+    for (const command of plan.updateCommands?.flatMap((it) => drains.allowed(it) ?? []) ?? [])
+      this.#append(command, context);
     for (const note of plan.copyNotes ?? []) {
       this.#append({ kind: 'keep-attribute', ...note, by: 'the cluster' }, context);
     }
@@ -263,7 +267,7 @@ export class Decisions {
     const all = nextOrders(plan, context.state.facts(), {
       migrationsMax: context.state.config?.options.migrationsMax,
       isQuick: quickOf(context),
-      isWithheld,
+      isWithheld: (action) => isWithheld(action) || drains.holds(action),
       lightMax: isLarge(context) ? ORDERS_PER_NODE : undefined,
     });
     const orders = all.slice(0, ORDERS_MAX);
@@ -319,7 +323,12 @@ function isOneOfMany({ kind }: Command, context: NodeContext): boolean {
 function isRoutineReport(command: Command, { state }: NodeContext): boolean {
   if (command.kind === 'result') return state.orderCount > 0;
   if (command.kind === 'order') return !areRefused({ state }, command.decision);
+  if (endsDrain(command)) return true;
   return ['cost', 'hazards', 'health', 'seen', 'adopted', 'run-released'].includes(command.kind);
+}
+
+function endsDrain(command: Command): boolean {
+  return featureNodes.some((feature) => feature.endsDrain?.(command));
 }
 
 /** Whether the log contains none of the orders of a decision. */

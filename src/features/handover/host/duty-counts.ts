@@ -1,11 +1,15 @@
 import { isSameData } from '../../../base/same-data.ts';
+import type { Socket } from '../../../runtime/kernel/sockets.ts';
+import { identityOn } from '../../wake/host/connection-list.ts';
 import { endsOf } from '../../wake/model.ts';
 import type { Duty, HostAnswer } from '../model/protocol.ts';
-import { busyConnections, openConnections } from './open-connections.ts';
+import { isBusy, openConnections } from './open-connections.ts';
+import type { WayCheck } from './way-check.ts';
 
 export interface Counted {
   readonly duty: Duty & { readonly kind: 'keep' | 'close' };
   readonly addresses: readonly string[];
+  readonly way?: WayCheck | undefined;
 }
 
 /** New clients wait during `close`, so it is counted more often. */
@@ -15,7 +19,6 @@ const SHARE = 0.2;
 
 /** Counts the connections of the departures of this host, again and again. */
 export class DutyCounts {
-  readonly #withForwarded: () => boolean;
   readonly #answer: (answer: HostAnswer) => void;
   #counted: readonly Counted[] = [];
   /** The last answer for each duty. Only a different one costs a step of the machine. */
@@ -24,8 +27,7 @@ export class DutyCounts {
   #isCounting = false;
   #isUrgent = false;
 
-  constructor(withForwarded: () => boolean, answer: (answer: HostAnswer) => void) {
-    this.#withForwarded = withForwarded;
+  constructor(answer: (answer: HostAnswer) => void) {
     this.#answer = answer;
   }
 
@@ -67,18 +69,25 @@ export class DutyCounts {
   /** Without `quietMs`, idle connections count too. */
   async #countAlike(quietMs: number | undefined, counted: readonly Counted[]): Promise<void> {
     const all = counted.flatMap(({ addresses }) => addresses);
-    const { found, hasIdle } =
-      quietMs === undefined
-        ? { found: await openConnections(all, this.#withForwarded()), hasIdle: false }
-        : await busyConnections(all, this.#withForwarded(), quietMs);
-    for (const { duty, addresses } of found === undefined ? [] : counted) {
+    const sockets: Socket[] = [];
+    const found = await openConnections(all, (socket) => {
+      sockets.push(socket);
+      return quietMs === undefined || isBusy(socket, quietMs);
+    });
+    const byAddress = Map.groupBy(sockets, (it) => identityOn(it.address, it));
+    for (const { duty, addresses, way } of found === undefined ? [] : counted) {
       const own = addresses.flatMap((address) => [...(found?.get(address) ?? [])]);
       const left = own.filter((it) => !duty.ignored.includes(endsOf(it).peer)).length;
-      const { id, round } = duty;
-      const isDeserted = duty.kind === 'close' && left === 0 && !hasIdle;
+      const { id, round, ignored } = duty;
+      const ofClients = addresses
+        .flatMap((address) => byAddress.get(address) ?? [])
+        .filter(({ peer, address }) => peer !== address && !ignored.includes(peer));
+      const isDeserted = duty.kind === 'close' && left === 0 && ofClients.length === 0;
       const answer: HostAnswer = isDeserted
         ? { kind: 'deserted', id }
         : { kind: 'counted', id, round, left };
+      if (round > 0 && left > 0 && way?.isBlocked(ofClients, performance.now()))
+        this.#answer({ kind: 'blocked', id });
       if (isSameData(answer, this.#reported.get(id))) continue;
       this.#reported.set(id, answer);
       this.#answer(answer);

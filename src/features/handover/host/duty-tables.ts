@@ -7,6 +7,8 @@ import type { Duty } from '../model/protocol.ts';
 export interface Place {
   /** Each as its `addressIdentity`. */
   readonly addresses: readonly string[];
+  /** Those of their networks in which the host has no address of its own, so that its route there goes with them. */
+  readonly networks: readonly string[];
   /** The device with the cable, also below a virtual MAC. */
   readonly device: string;
   readonly mac: string;

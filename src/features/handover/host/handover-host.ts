@@ -5,36 +5,49 @@ import {
   isLinkLocal,
   placeOfIdentity,
 } from '../../../model/network/address-identity.ts';
+import { networkOf } from '../../../model/network/networks.ts';
+import { overlappingOwn } from '../../../runtime/gate/address-forms.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
+import { journal } from '../../../runtime/journal.ts';
 import type { Link } from '../../../runtime/kernel/device-messages.ts';
 import { Network } from '../../../runtime/kernel/network.ts';
 import { PacketSocket } from '../../../runtime/kernel/packet-socket.ts';
-import { ownProtocol, type RouteChange } from '../../../runtime/routes/route.ts';
-import { journal } from '../../../runtime/journal.ts';
 import { onParent, readAddressParameters } from '../../../runtime/resources/address-parameters.ts';
+import { type Route, type RouteChange, routeText } from '../../../runtime/routes/route.ts';
 import { endsOf } from '../../wake/model.ts';
 import type { Duty, DutyChanges, HostAnswer } from '../model/protocol.ts';
+import { drainRoutes } from './drain-routes.ts';
 import { type Counted, DutyCounts } from './duty-counts.ts';
 import { DutyRules } from './duty-rules.ts';
 import { type Place, setFor, silence, type Table, tableName, tablesOf } from './duty-tables.ts';
 import { type Leftovers, lastingTable } from './leftovers.ts';
 import { openConnections, resetConnections } from './open-connections.ts';
+import { WayCheck } from './way-check.ts';
+import { awaitProbe, sendProbe } from './way-probe.ts';
 
 export interface HandoverHostOptions {
   readonly runDirectory: string;
   readonly leftovers: Leftovers;
-  readonly hasPublishedPorts: () => boolean;
   readonly answer: (answer: HostAnswer) => void;
 }
 
 interface Active {
   readonly duty: Duty;
   readonly place: Place;
-  readonly endFilter?: () => void;
+  readonly frames?: Frames;
+  readonly way?: WayCheck;
   /** The rules do not know all connections of this node yet, so they pass nothing on. */
   readonly isLearning?: boolean;
 }
 
+/** The packet socket of a duty, and the index of its device. */
+interface Frames {
+  readonly socket: PacketSocket;
+  readonly index: number;
+}
+
+/** A probe may be lost, so it is sent at these times. */
+const probesMs = [0, 150, 400];
 /** Number of connections in one command for nft. It fits the usual buffer of a socket, which a user namespace cannot enlarge. */
 const ELEMENTS_MAX = 2000;
 
@@ -56,7 +69,7 @@ export class HandoverHost {
 
   constructor(options: HandoverHostOptions) {
     this.#options = options;
-    this.#counts = new DutyCounts(options.hasPublishedPorts, options.answer);
+    this.#counts = new DutyCounts(options.answer);
   }
 
   /** Settles when the kernel has these changes. All that arrive during one transaction share the next one. */
@@ -129,25 +142,58 @@ export class HandoverHost {
   }
 
   async #begin(begun: readonly Active[], rules: DutyRules, links: readonly Link[]): Promise<void> {
-    const [error] = (await this.#network.change(routes('replace', begun.filter(isKeep)))).values();
-    if (error !== undefined) throw new Error(`the kernel refuses a local route: ${error}`);
+    const [error] = (await this.#network.change(routeChanges('replace', routesOf(begun)))).values();
+    if (error !== undefined) throw new Error(`the kernel refuses a route: ${error}`);
     const learning = begun.filter(({ isLearning }) => isLearning);
     if (learning.length > 0) await this.#rememberOwn(learning, rules);
-    // The network card must accept the frames for a virtual MAC after its device is gone.
-    for (const item of begun.filter(isKeep)) {
-      const { device, virtualMac } = item.place;
-      const link = links.find(({ name }) => name === device);
-      if (virtualMac === undefined || link === undefined) continue;
-      const socket = new PacketSocket();
-      this.#active.set(item.duty.id, { ...item, endFilter: () => socket.close() });
-      socket.accept(link.index, virtualMac);
+    for (const { duty } of begun) this.#openFrames(duty, links);
+  }
+
+  /** A host that allows no packet socket still hands over, without the probe. */
+  #openFrames(duty: Duty, links: readonly Link[]): void {
+    const item = this.#active.get(duty.id);
+    const index = links.find(({ name }) => name === item?.place.device)?.index;
+    if (item === undefined || index === undefined || duty.kind === 'close' || duty.kind === 'await')
+      return;
+    const { place } = item;
+    try {
+      const frames = { socket: new PacketSocket(), index };
+      this.#active.set(duty.id, { ...item, frames });
+      if (duty.kind === 'pass') {
+        for (const ms of probesMs) setTimeout(() => this.#probe(duty.id), ms).unref();
+        return;
+      }
+      // The network card must accept the frames for a virtual MAC after its device is gone.
+      if (place.virtualMac !== undefined) frames.socket.accept(index, place.virtualMac);
+      if (!duty.isProbed) return;
+      const way = new WayCheck();
+      awaitProbe(frames.socket, index, place, () => {
+        way.hasProbe = true;
+      });
+      this.#active.set(duty.id, { ...item, frames, way });
+    } catch (error) {
+      const { message } = error as Error;
+      journal(
+        'warning',
+        `agent: the way of the connections of ${duty.resource} is not checked: ${message}`,
+      );
+    }
+  }
+
+  #probe(id: number): void {
+    const { duty, place, frames } = this.#active.get(id) ?? {};
+    const [former] = duty?.kind === 'pass' ? duty.formers : [];
+    try {
+      if (frames && place && former) sendProbe(frames.socket, frames.index, former, place);
+    } catch {
+      // The previous owner reports that no probe has arrived.
     }
   }
 
   /** If that takes too long, the addresses arrive without a handover, and the connections of this node must still stay here. */
   async #rememberOwn(items: readonly Active[], rules: DutyRules): Promise<void> {
     const addresses = items.flatMap(({ place }) => place.addresses);
-    const found = await openConnections(addresses, this.#options.hasPublishedPorts());
+    const found = await openConnections(addresses);
     if (found === undefined) throw new Error('the kernel does not list the connections');
     for (const item of items) {
       for (const identity of item.place.addresses) {
@@ -171,9 +217,13 @@ export class HandoverHost {
     const kept = gone.filter(isKeep);
     const cut = kept.filter(({ duty }) => this.#resets.has(duty.id));
     if (cut.length > 0) await resetConnections(cut.flatMap(({ place }) => place.addresses));
-    await this.#network.change(routes('del', kept));
-    for (const { duty, endFilter } of gone) {
-      endFilter?.();
+    // Addresses of one network share the route back to their clients.
+    const staying = routesOf([...this.#active.values()].filter((it) => !gone.includes(it)));
+    const needed = new Set(staying.map(routeText));
+    const unneeded = routesOf(gone).filter((route) => !needed.has(routeText(route)));
+    if (unneeded.length > 0) await this.#network.change(routeChanges('del', unneeded));
+    for (const { duty, frames } of gone) {
+      frames?.socket.close();
       this.#active.delete(duty.id);
       this.#resets.delete(duty.id);
     }
@@ -185,8 +235,9 @@ export class HandoverHost {
     this.#isExpecting = false;
     const names = [...new Set(duties.map(({ resource }) => resource))].join(', ');
     if (names !== '') journal('warning', `agent: ${names} moves without a handover: ${reason}`);
-    for (const { id } of duties) this.#options.answer({ kind: 'failed', id });
-    for (const { endFilter } of this.#active.values()) endFilter?.();
+    for (const { id } of duties)
+      this.#options.answer({ kind: 'failed', id, reason: reason.slice(0, 200) });
+    for (const { frames } of this.#active.values()) frames?.socket.close();
     this.#active.clear();
     this.#counts.follow([]);
     await this.#close();
@@ -207,21 +258,16 @@ function isKeep({ duty }: Active): boolean {
   return duty.kind === 'keep';
 }
 
-function countedOf({ duty, place: { addresses } }: Active): readonly Counted[] {
-  return duty.kind === 'keep' || duty.kind === 'close' ? [{ duty, addresses }] : [];
+function countedOf({ duty, place: { addresses }, way }: Active): readonly Counted[] {
+  return duty.kind === 'keep' || duty.kind === 'close' ? [{ duty, addresses, way }] : [];
 }
 
-/** Each stands behind the route that the kernel has while the address is set. A link-local address needs its device. */
-function routes(verb: 'replace' | 'del', kept: readonly Active[]): readonly RouteChange[] {
-  return kept.flatMap(({ place }) =>
-    place.addresses.map(placeOfIdentity).map(({ address }) => {
-      const [isIpv6, device] = [!isIPv4(address), isLinkLocal(address) ? place.device : 'lo'];
-      const slot = { isIpv6, table: 'local', destination: `local ${address}`, metric: '77' };
-      const path = isIpv6 ? `dev ${device}` : `dev ${device} scope host`;
-      const route = { ...slot, protocol: ownProtocol, source: undefined, device, path };
-      return { kind: 'route', verb, route };
-    }),
-  );
+function routesOf(items: readonly Active[]): readonly Route[] {
+  return items.filter(isKeep).flatMap(({ place }) => drainRoutes(place));
+}
+
+function routeChanges(verb: RouteChange['verb'], routes: readonly Route[]): readonly RouteChange[] {
+  return routes.map((route) => ({ kind: 'route', verb, route }));
 }
 
 /** Throws if the addresses are not on one Ethernet device. */
@@ -232,8 +278,13 @@ function placeOf({ resource, parameters }: Duty, devices: readonly Device[]): Pl
   if (other !== undefined) throw new Error(`its addresses are on ${name} and on ${other}`);
   const { mac = '', addresses = [] } = findDevice(name, devices) ?? {};
   if (!/^(?:[\da-f]{2}:){5}[\da-f]{2}$/.test(mac)) throw new Error(`${name} is no Ethernet device`);
+  const foreign = read.held.map(onParent).filter((it) => {
+    const hasNetwork = it.prefix < (isIPv4(it.address) ? 32 : 128) && !isLinkLocal(it.address);
+    return hasNetwork && overlappingOwn(it, devices).every(({ prefix }) => prefix > it.prefix);
+  });
   return {
     addresses: read.held.map(addressIdentity),
+    networks: [...new Set(foreign.map(({ address, prefix }) => networkOf(address, prefix)))],
     device: name,
     mac,
     virtualMac: read.held[0]?.virtualMac?.mac,

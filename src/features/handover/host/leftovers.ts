@@ -3,8 +3,8 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withNetwork } from '../../../runtime/kernel/network.ts';
-import { ownProtocol } from '../../../runtime/routes/route.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
+import { isDrainRoute } from './drain-routes.ts';
 
 /** It keeps the host from answering ARP for the addresses of its local routes, also if the agent is killed. */
 export const lastingTable = 'arp holdfast_handover';
@@ -27,17 +27,15 @@ export class Leftovers {
 
   /** The routes go first. If that fails, the note stays for another attempt. */
   async remove(): Promise<void> {
-    if (!(await removeLocalRoutes().catch(() => false))) return;
+    if (!(await removeRoutes().catch(() => false))) return;
     const { kind } = await runProgram(['nft', `delete table ${lastingTable}`]);
     if (kind !== 'timed-out') rmSync(this.#note, { force: true });
   }
 }
 
-function removeLocalRoutes(): Promise<boolean> {
+function removeRoutes(): Promise<boolean> {
   return withNetwork(async (network) => {
-    const own = (await network.routes()).filter(
-      ({ table, protocol }) => table === 'local' && protocol === ownProtocol,
-    );
+    const own = (await network.routes()).filter(isDrainRoute);
     const errors = await network.change(
       own.map((route) => ({ kind: 'route', verb: 'del', route })),
     );

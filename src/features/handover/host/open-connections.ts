@@ -6,33 +6,15 @@ import type { Connections } from '../../wake/model.ts';
 /** Beside the usual ones: a connection in these states still needs segments from its client. */
 const moreStates: readonly SocketState[] = ['syn-recv', 'last-ack', 'closing'];
 
-/** Undefined: the kernel does not list its sockets. `withForwarded`: as for `listConnections`. */
+/** Undefined: the kernel does not list its sockets. A connection behind NAT has no socket, so `isMeant` cannot leave it out. */
 export function openConnections(
   addresses: readonly string[],
-  withForwarded: boolean,
+  isMeant?: (socket: Socket) => boolean,
 ): Promise<Connections | undefined> {
-  return listConnections(addresses, withForwarded, { moreStates });
+  return listConnections(addresses, { moreStates, ...(isMeant && { isMeant }) });
 }
 
-/**
- * Those with a request in progress. Of a connection to a container the host cannot know that, so all of those count.
- * `hasIdle`: there are also other ones.
- */
-export async function busyConnections(
-  addresses: readonly string[],
-  withForwarded: boolean,
-  quietMs: number,
-): Promise<{ readonly found: Connections | undefined; readonly hasIdle: boolean }> {
-  let hasIdle = false;
-  const isMeant = (socket: Socket): boolean => {
-    if (isBusy(socket, quietMs)) return true;
-    hasIdle = true;
-    return false;
-  };
-  const found = await listConnections(addresses, withForwarded, { moreStates, isMeant });
-  return { found, hasIdle };
-}
-
+/** Whether it has a request in progress. */
 export function isBusy(socket: Socket, quietMs: number): boolean {
   const { receiveQueue, sendQueue, sentAgoMs = 0, receivedAgoMs = 0 } = socket;
   return receiveQueue + sendQueue > 0 || receivedAgoMs < sentAgoMs || sentAgoMs < quietMs;

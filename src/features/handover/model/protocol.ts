@@ -12,6 +12,8 @@ export type Duty = {
   | ({
       /** Accepts packets for the address without having it. */
       readonly kind: 'keep';
+      /** The next owner sends a probe along the way of the connections. Older releases do not. */
+      readonly isProbed?: boolean;
     } & Counting)
   | ({
       /** Drops new connections. */
@@ -59,11 +61,19 @@ export interface DutyChanges {
 export type HostAnswer =
   | { readonly kind: 'ready'; readonly id: number; readonly mac: string }
   /** The host has nothing of that duty any more. */
-  | { readonly kind: 'failed'; readonly id: number }
+  | { readonly kind: 'failed'; readonly id: number; readonly reason?: string }
+  /** `keep` has connections, and their packets do not arrive. */
+  | { readonly kind: 'blocked'; readonly id: number }
   /** For `keep` the open connections, for `close` those with a request in progress. It holds until the next count. */
   | { readonly kind: 'counted'; readonly id: number; readonly round: number; readonly left: number }
   /** `close` has no connection at all, and lets no new one in. No count follows. */
   | { readonly kind: 'deserted'; readonly id: number }
-  | { readonly kind: 'checked'; readonly trouble: string | undefined };
+  | ({ readonly kind: 'checked' } & HostTroubles);
+
+/** Why this node cannot take part in any handover, or in one that passes connections on. The words follow its name. */
+export interface HostTroubles {
+  readonly trouble: string | undefined;
+  readonly passTrouble?: string | undefined;
+}
 
 export const handoverProtocol: PortProtocol<DutyChanges, HostAnswer> = new PortProtocol('handover');

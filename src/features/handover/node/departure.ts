@@ -1,6 +1,7 @@
 import { addMs, type Instant, latest } from '../../../base/instant.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
+import { DRAIN_FIRST_LEVEL } from '../../../model/levels.ts';
 import type { MemberStatus } from '../../../model/status.ts';
 import type { HandedAddress } from '../model/handed-addresses.ts';
 import { type Duty, quietMsOf } from '../model/protocol.ts';
@@ -16,6 +17,9 @@ const LINGER_MS = 200;
 /** A server that has ended may leave its last answers in the kernel. */
 const FLUSH_MS = 1000;
 
+/** At the limit of a drain, the leader gets this time to order the stop of the server. After a plain move no such order comes. */
+const ORDER_MS = 750;
+
 /** This node gives an address away. */
 export abstract class Departure extends Side {
   /** Its remaining connections are reset when it is over. */
@@ -23,6 +27,9 @@ export abstract class Departure extends Side {
   protected readonly until: Instant;
   protected round = 0;
   protected successor: MemberStatus | undefined;
+  protected isLate: true | undefined;
+  /** As in `DRAIN_FIRST_LEVEL`. */
+  protected readonly drainsFirst: boolean;
   readonly #untilMs: number;
   #count: { readonly round: number; readonly left: number } | undefined;
   #wasLogged = false;
@@ -33,10 +40,20 @@ export abstract class Departure extends Side {
     const drainMs = isLeaving ? Math.min(address.drainMs, SHUTDOWN_DRAIN_MS) : address.drainMs;
     this.until = addMs(context.now, drainMs);
     this.#untilMs = context.wallMs + drainMs;
+    this.drainsFirst = context.state.level >= DRAIN_FIRST_LEVEL;
   }
 
   /** Number of the connections that it has cut off, or has stopped waiting for. */
   cut: number | undefined;
+  /** Why it has cut them off before the limit. */
+  cause: string | undefined;
+
+  /** The packets of its connections do not arrive, so their clients would hang until the limit. */
+  blocked(): void {
+    const next = this.successor?.node ?? 'the next node';
+    this.cause = `their packets get lost between ${next} and the previous owner. A switch or hypervisor may check source addresses; then set drain: 0s`;
+    [this.cut, this.resets, this.isOver] = [this.left, true, true];
+  }
 
   counted(round: number, left: number): void {
     this.#count = { round, left };
@@ -47,7 +64,11 @@ export abstract class Departure extends Side {
     const { id: order, address, mac } = this;
     if (mac === undefined) return undefined;
     const { resource, mode } = address;
-    const progress = { left: this.left, hasArrived: this.successor && (true as const) };
+    const progress = {
+      left: this.left,
+      hasArrived: this.successor && (true as const),
+      isLate: this.isLate,
+    };
     return { resource, node, incarnation, order, mode, mac, untilMs: this.#untilMs, ...progress };
   }
 
@@ -83,11 +104,12 @@ export abstract class Departure extends Side {
 /** The server also runs on the next node. This one serves its connections without the address, and stops its server after them. */
 export class Drain extends Departure {
   #emptySince: Instant | undefined;
+  #isStopping = false;
 
   /** The successor's own connections cannot be passed on: its kernel takes their packets for local ones. */
   get duty(): Duty {
     const ignored = this.successor?.addresses.map(({ host }) => host) ?? [];
-    return { ...this.about, kind: 'keep', ignored, round: this.round };
+    return { ...this.about, kind: 'keep', ignored, round: this.round, isProbed: this.drainsFirst };
   }
 
   protected drains(seen: Whereabouts, context: NodeContext): boolean {
@@ -113,9 +135,12 @@ export class Drain extends Departure {
       return !this.hasPassed(addMs(this.#emptySince, LINGER_MS), now);
     if (this.hasPassed(this.until, now) && stop === undefined) {
       // A graceful stop closes idle connections properly, so it comes before the reset.
-      this.cut ??= this.left;
+      if (!this.#isStopping) this.cut = this.left;
       this.resets = true;
-      return serverStops.length > 0;
+      if (this.drainsFirst) this.isLate = true;
+      this.#isStopping ||= serverStops.length > 0;
+      if (this.#isStopping || !this.drainsFirst) return serverStops.length > 0;
+      return !this.hasWaited(this.until, ORDER_MS, context);
     }
     this.waiting = [...(stop && !this.isLogged ? [stop] : []), ...serverStops].map(({ id }) => id);
     return true;

@@ -8,14 +8,14 @@ import type { NodeContext } from '../../../core/node/context.ts';
 import type { PartAround } from '../../../core/node/feature-node.ts';
 import type { Applied, NodePart } from '../../../core/node/node-part.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
-import { HANDOVER_LEVEL } from '../../../model/levels.ts';
+import { DRAIN_FIRST_LEVEL, HANDOVER_LEVEL } from '../../../model/levels.ts';
 import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { works } from '../../../model/status.ts';
 import { type HandedAddress, handedAddresses } from '../model/handed-addresses.ts';
 import { isPlannedMove } from '../model/planned-move.ts';
-import { handoverProtocol } from '../model/protocol.ts';
-import { type Handover, troubleAttribute } from '../model.ts';
-import { handedBy, handoversOf, liveHandovers } from '../state.ts';
+import { type HostTroubles, handoverProtocol } from '../model/protocol.ts';
+import { type Handover, passTroubleAttribute, troubleAttribute } from '../model.ts';
+import { type Cut, handedBy, handoversOf, liveHandovers } from '../state.ts';
 import { type Arrival, lacksServer, Opening, Passing } from './arrival.ts';
 import { Closing, Departure, Drain } from './departure.ts';
 import { HandoverLog } from './handover-log.ts';
@@ -26,8 +26,8 @@ import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
 type Around = Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>;
 
 /**
- * Both ends of the planned moves of addresses (docs/dev/adr/0147). The orders are the usual ones: this part only delays them, and
- * never for long without progress. All that it has ends with the lease and with the agent's process.
+ * Both ends of the planned moves of addresses (docs/dev/adr/0147). This part delays orders until the hosts are
+ * ready, and never for long without progress. All that it has ends with the lease and with the agent's process.
  */
 export class HandoverPart implements NodePart {
   readonly #around: Around;
@@ -45,7 +45,9 @@ export class HandoverPart implements NodePart {
   /** The addresses whose clients another node holds back. */
   readonly #expected = new Set<ResourceId>();
   readonly #sent = new SentDuties();
-  #check: { readonly trouble: string | undefined } | undefined;
+  #check: HostTroubles | undefined;
+  /** Why the last side of each address has failed on this host. */
+  readonly #failures = new Map<ResourceId, string | undefined>();
 
   constructor(around: Around) {
     this.#around = around;
@@ -72,8 +74,12 @@ export class HandoverPart implements NodePart {
     if (side === undefined) return;
     this.#agenda.mark([side.address.resource]);
     if (answer.kind === 'ready') side.mac = answer.mac;
-    if (answer.kind === 'failed') side.isOver = true;
+    if (answer.kind === 'failed') {
+      side.isOver = true;
+      this.#failures.set(side.address.resource, answer.reason);
+    }
     if (!(side instanceof Departure)) return;
+    if (answer.kind === 'blocked') side.blocked();
     if (answer.kind === 'counted') side.counted(answer.round, answer.left);
     if (answer.kind === 'deserted') side.counted(Number.POSITIVE_INFINITY, 0);
   }
@@ -90,6 +96,8 @@ export class HandoverPart implements NodePart {
     const isMember = member?.presence === 'joined' && member.incarnation === incarnation;
     if (isMember && this.#check !== undefined && state.level >= HANDOVER_LEVEL)
       this.#around.attributes.setOwn(troubleAttribute, this.#check.trouble, context);
+    if (isMember && this.#check !== undefined && state.level >= DRAIN_FIRST_LEVEL)
+      this.#around.attributes.setOwn(passTroubleAttribute, this.#check.passTrouble, context);
     this.#follow(context);
     const isExpecting = isMember && this.#expected.size > 0 && this.#check?.trouble === undefined;
     const changes = this.#sent.take(isExpecting);
@@ -119,7 +127,8 @@ export class HandoverPart implements NodePart {
     this.#byPrimitive = indexBy(all, ({ resource, servers }) => [resource, ...servers]);
     this.#agenda.mark(this.#expected);
     for (const resource of this.#begun.keys())
-      if (!addresses.has(resource)) this.#begun.delete(resource);
+      if (!addresses.has(resource))
+        for (const it of [this.#begun, this.#failures]) it.delete(resource);
   }
 
   #sidesOf(resource: ResourceId): readonly Side[] {
@@ -139,7 +148,8 @@ export class HandoverPart implements NodePart {
       if (this.#begin(address, seen, context)) this.#followSides(resource, seen, context);
     }
     for (const handover of handoversOf(state, resource))
-      if (this.#isUseless(handover, context)) this.#log.end(handover, undefined, context);
+      if (this.#isUseless(handover, context))
+        this.#log.end(handover, this.#cutOf(handover, context), context);
   }
 
   /** Notes what the host, the log and the executor must know about an address. */
@@ -163,7 +173,7 @@ export class HandoverPart implements NodePart {
     if (departure?.isOver) {
       this.#departures.delete(resource);
       const record = departure.record(context);
-      if (record !== undefined) this.#log.end(record, departure.cut, context);
+      if (record !== undefined) this.#log.end(record, departure, context);
     }
     if (arrival instanceof Passing) arrival.isDraining = this.#departures.has(resource);
     arrival?.follow(seen, context);
@@ -175,7 +185,7 @@ export class HandoverPart implements NodePart {
     const { state, self, now } = context;
     const { resource, mode, obstacle } = address;
     const isAble =
-      state.level >= HANDOVER_LEVEL && (obstacle ?? this.#check?.trouble) === undefined;
+      state.level >= HANDOVER_LEVEL && (obstacle ?? this.#troubleIn(mode)) === undefined;
     const stops = [...(mode === 'hold' ? seen.serverStops : []), ...(seen.stop ? [seen.stop] : [])];
     const order = seen.start ?? stops.find(({ reason }) => isPlannedMove(reason));
     if (!isAble || order === undefined || order.id <= (this.#begun.get(resource) ?? 0))
@@ -195,7 +205,20 @@ export class HandoverPart implements NodePart {
       this.#departures.set(resource, new Kind(order.id, address, parameters, context));
     }
     this.#begun.set(resource, order.id);
+    this.#failures.delete(resource);
     return true;
+  }
+
+  #troubleIn(mode: Handover['mode']): string | undefined {
+    return this.#check?.trouble ?? (mode === 'pass' ? this.#check?.passTrouble : undefined);
+  }
+
+  /** For a handover that ends because this host cannot pass its connections on. */
+  #cutOf({ resource, node, mode, left }: Handover, { self, state }: NodeContext): Cut {
+    const [trouble, failure] = [this.#troubleIn(mode), this.#failures.get(resource)];
+    const cause = trouble ? `${self} ${trouble}` : failure && `on ${self}, ${failure}`;
+    const isKnown = node !== self && mode === 'pass' && state.level >= DRAIN_FIRST_LEVEL;
+    return isKnown && cause ? { cut: left, cause } : {};
   }
 
   /** One of a former agent of this node, or one that cannot work because this node has the address and passes nothing to it. */

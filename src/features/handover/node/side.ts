@@ -57,11 +57,11 @@ export abstract class Side {
   }
 
   protected isReadyTooLate(context: NodeContext): boolean {
-    return this.#hasWaited(this.since, READY_MS, context);
+    return this.hasWaited(this.since, READY_MS, context);
   }
 
   /** A busy cluster gets more time, because a move without its handover breaks connections. */
-  #hasWaited(since: Instant, limitMs: number, context: NodeContext): boolean {
+  protected hasWaited(since: Instant, limitMs: number, context: NodeContext): boolean {
     const { now } = context;
     if (!this.hasPassed(addMs(since, limitMs), now)) return false;
     if (msBetween(since, now) >= BUSY_MAX_MS || !isLogDelayed(context)) return true;
@@ -71,6 +71,6 @@ export abstract class Side {
   protected isAbandoned(isIdle: boolean, context: NodeContext): boolean {
     const { now } = context;
     this.#idleSince = isIdle ? (this.#idleSince ?? now) : undefined;
-    return this.#idleSince !== undefined && this.#hasWaited(this.#idleSince, IDLE_MS, context);
+    return this.#idleSince !== undefined && this.hasWaited(this.#idleSince, IDLE_MS, context);
   }
 }

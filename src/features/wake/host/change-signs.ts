@@ -1,7 +1,7 @@
 import type { TcpCounters } from '../../../runtime/tcp-counters.ts';
 
 export interface Signs extends TcpCounters {
-  /** Forwarded packets; 0 in a cluster without published ports. */
+  /** Forwarded packets; 0 on a host without NAT. */
   readonly forwarded: number;
 }
 

@@ -1,21 +1,23 @@
-import { forwardedPackets, tcpCounters } from '../../../runtime/tcp-counters.ts';
+import { tcpCounters, trackedForwards } from '../../../runtime/tcp-counters.ts';
 import type { Connections } from '../model.ts';
 import { isListDue, type Signs } from './change-signs.ts';
 import { listConnections } from './connection-list.ts';
 
 export interface OwnConnectionsOptions {
-  readonly hasPublishedPorts: () => boolean;
   readonly onListed: (connections: Connections) => void;
 }
 
 /** A connection is reported before it is a second old. */
 const LOOK_MS = 800;
+/** A gateway may track a million connections. Then the lists take at most this share of the time. */
+const TRACKING_SHARE = 0.05;
 
 /** Follows the TCP connections of the floating addresses of this host. */
 export class OwnConnections {
   readonly #options: OwnConnectionsOptions;
   #addresses: readonly string[] = [];
   #listed: (Signs & { readonly count: number; readonly atMs: number }) | undefined;
+  #restUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
   #next: Promise<void> | undefined;
@@ -47,6 +49,7 @@ export class OwnConnections {
 
   #look(): void {
     if (this.#running !== undefined || this.#next !== undefined) return;
+    if (this.#listed !== undefined && performance.now() < this.#restUntilMs) return;
     const signs = this.#signs();
     const listed = this.#listed;
     const ageMs = performance.now() - (listed?.atMs ?? 0);
@@ -54,17 +57,18 @@ export class OwnConnections {
   }
 
   #signs(): Signs {
-    const forwarded = this.#options.hasPublishedPorts() ? forwardedPackets() : 0;
-    return { ...tcpCounters(), forwarded };
+    return { ...tcpCounters(), forwarded: trackedForwards() };
   }
 
   #list(signs: Signs): Promise<void> | undefined {
     const addresses = this.#addresses;
     if (addresses.length === 0) return undefined;
-    const { hasPublishedPorts, onListed } = this.#options;
+    const { onListed } = this.#options;
     const atMs = performance.now();
-    this.#running = listConnections(addresses, hasPublishedPorts()).then((found) => {
+    this.#running = listConnections(addresses).then((found) => {
       this.#running = undefined;
+      const tookMs = signs.forwarded > 0 ? performance.now() - atMs : 0;
+      this.#restUntilMs = atMs + tookMs / TRACKING_SHARE;
       this.#listed = undefined;
       if (found === undefined) return;
       const count = [...found.values()].reduce((sum, { size }) => sum + size, 0);
