@@ -1,21 +1,20 @@
 import { featureStatuses } from '../api/feature-status.ts';
-import { missingPartner, silentVoter } from '../api/partner-problems.ts';
-import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
+import { missingPartner } from '../api/partner-problems.ts';
 import { problemsOf } from '../api/problems.ts';
 import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { nodesInReach, seenStatus } from '../api/seen-status.ts';
+import { seenStatus } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
 import { resourceId } from '../model/ids.ts';
 import { highestLoad, loadText } from '../model/nodes/load.ts';
 import { patienceCause, secondsText } from '../model/patience/patience-text.ts';
 import { MESH_NODES_MAX } from '../model/quorum/cluster-size.ts';
-import { counted, listText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resources/resource-settings.ts';
 import { spanText } from '../model/text/duration.ts';
 import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
+import { headlineOf, isWatching } from './headline.ts';
 import { fewRows, ROWS_MAX } from './many-resources.ts';
 import { type NodeState, type NodeView, nodeViews, runsText } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
@@ -200,52 +199,6 @@ export function headLine(status: StatusReport, urgent: number, { width, paint }:
   const room = width - left.length - 3;
   const tail = room >= 20 ? ` (${cut(safeText(rest), room)})` : '';
   return paint('strong', `${safeText(status.cluster)}: `) + paint(mood, state) + paint('dim', tail);
-}
-
-export interface Headline {
-  readonly state: string;
-  readonly mood: Mood;
-  readonly rest: string;
-}
-
-/** `urgent`: number of problems that are more than notes. */
-export function headlineOf(status: StatusReport, urgent: number): Headline {
-  const here = nodesInReach(status).length;
-  const all = status.facts.members.length;
-  const survival = presentSurvival(status);
-  const points = survival !== undefined && isAtRisk(survival) ? survival.pointsOfFailure : [];
-  const calm =
-    here === all ? calmText(points) : `${counted(all - here, 'node is', 'nodes are')} missing`;
-  const leader = status.raft.leader === undefined ? 'no leader' : `leader ${status.raft.leader}`;
-  const parts = [`${here} of ${all} nodes`, ...(status.pair === undefined ? [leader] : [])];
-  return {
-    state: troubleText(status, urgent) ?? calm,
-    mood: urgent > 0 ? 'bad' : here === all && points.length === 0 ? 'good' : 'warn',
-    rest: `${parts.join(', ')}, configuration ${status.configVersion}`,
-  };
-}
-
-function troubleText(status: StatusReport, urgent: number): string | undefined {
-  const alone = `${status.self} continues alone`;
-  if (missingPartner(status) !== undefined) return alone;
-  const isExplained = status.pair !== undefined && silentVoter(status) !== undefined;
-  if (quorumState(status) === 'lost' && !isExplained)
-    return status.interim === undefined ? 'no quorum' : `no quorum, ${alone}`;
-  if (urgent === 0) return undefined;
-  // That holdfast watches is a warning itself.
-  if (urgent === 1 && isWatching(status)) return 'holdfast only watches';
-  return counted(urgent, 'problem', 'problems');
-}
-
-function isWatching({ facts: { disarmed } }: StatusReport): boolean {
-  return disarmed?.manager !== undefined && disarmed.phase !== 'ending';
-}
-
-/** If one failure stops everything, this says so instead of "no problems". */
-function calmText(points: readonly string[]): string {
-  if (points.length === 0) return 'no problems';
-  const are = points.length === 1 ? 'is a single point' : 'are single points';
-  return `${listText(points)} ${are} of failure`;
 }
 
 /** A problem, and the command that helps. */

@@ -13,6 +13,7 @@ const soundRow: RowEvidence = {
   ledger: [],
   overlapsMs: [],
   outages: [],
+  lapses: [],
   holders: ['beta'],
 };
 
@@ -65,6 +66,22 @@ test('neither a note nor the problem of another row explains an outage', () => {
   expect(outage({ ...failed, about: 'mount' })).toEqual(['no answer']);
   expect(outage({ ...failed, about: 'other-base' })).toEqual(['no answer', 'green status']);
   expect(outage(warning('mount'))).toEqual(['no answer', 'green status']);
+});
+
+test('status may be green for 10 s of one lapse, and no longer', () => {
+  const looks = (...all: readonly (readonly [number, number, boolean])[]) =>
+    broken({
+      lapses: all.map(([episode, s, isGreen]) => ({
+        episode,
+        atMs: s * 1000,
+        fault: 'dead',
+        isGreen,
+      })),
+    });
+  expect(looks([1, 0, true], [1, 10, true], [1, 11, false], [1, 60, false])).toEqual([]);
+  expect(looks([1, 0, true], [1, 5, false], [1, 11, true])).toEqual([]);
+  expect(looks([1, 0, true], [2, 11, true])).toEqual([]);
+  expect(looks([1, 0, false], [1, 5, true], [1, 16, true])).toEqual(['no problems']);
 });
 
 test('a service keeps its processes only if it had some', () => {

@@ -137,6 +137,21 @@ describe('status', () => {
       /^ {2}haproxy +starting +alpha \(starting\) bravo charlie/m,
     );
   });
+
+  test.each([
+    [['stop web'], 'web is stopping on bravo'],
+    [['start web', 'probe ip'], 'web is starting on bravo'],
+    [['stop web', 'stop ip'], '2 resources are changing'],
+    [['probe web'], 'no problems'],
+  ])('with the orders %j the first line says "%s"', (texts, state) => {
+    const base = calm();
+    const orders = texts.map((text) => {
+      const [action, name = ''] = text.split(' ');
+      return { instance: instanceId(name), node: nodeId('bravo'), action } as never;
+    });
+    const text = statusScreen({ ...base, facts: { ...base.facts, orders } }, screen);
+    expect(text.split(' (')[0]).toBe(`demo: ${state}`);
+  });
 });
 
 test('without a quorum the last report of the coordination service is not shown as its state', () => {

@@ -40,6 +40,18 @@ export class HostView {
     return this.#hasMount(row) || this.pids(row).some((pid) => canRun(`${this.#root}/proc/${pid}`));
   }
 
+  /** Whether a socket at this port takes what is sent to an IPv4 address. */
+  listens(protocol: 'tcp' | 'udp', address: string, port: number): boolean {
+    const hex = (value: number, digits: number): string =>
+      value.toString(16).toUpperCase().padStart(digits, '0');
+    const bytes = address.split('.').map((part) => hex(Number(part), 2));
+    const local = `(?:0+|(?:0+FFFF0000)?${bytes.toReversed().join('')}):${hex(port, 4)}`;
+    const socket = new RegExp(`: ${local} 0+:0000 `);
+    return ['', '6'].some((it) =>
+      socket.test(kernelText(`${this.#root}/proc/1/net/${protocol}${it}`)),
+    );
+  }
+
   frozenGroups(group = ''): readonly string[] {
     const path = `${this.#root}/sys/fs/cgroup${group}`;
     if (kernelText(`${path}/cgroup.freeze`) === '1\n') return [group];

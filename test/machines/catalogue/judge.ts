@@ -19,6 +19,18 @@ export interface Outage {
   readonly problems: readonly Problem[] | undefined;
 }
 
+/** A look at `status` while a server was dead, or did not listen at its floating address. */
+export interface Lapse {
+  /** Counts the separate times at which the server was in that state. */
+  readonly episode: number;
+  readonly atMs: number;
+  readonly fault: string;
+  readonly isGreen: boolean;
+}
+
+/** How long `status` may say "no problems" during a lapse. */
+const greenMaxMs = 10_000;
+
 /** What was seen of one row during one event. An event fills in the optional fields that apply to it. */
 export interface RowEvidence {
   readonly name: string;
@@ -28,6 +40,7 @@ export interface RowEvidence {
   /** The times, since the event began, at which two hosts ran the server or had the mount. */
   readonly overlapsMs: readonly number[];
   readonly outages: readonly Outage[];
+  readonly lapses: readonly Lapse[];
   /** The hosts that have its processes or its mount after the event. */
   readonly holders: readonly string[];
   readonly reportedClass?: { readonly kind: string; readonly reason: string };
@@ -99,6 +112,11 @@ function* service(row: RowEvidence, { rows }: Evidence): Iterable<string> {
       yield `green status: ${when}, status reports no problem with it`;
     }
   }
+  for (const looks of greenSpans(row.lapses)) {
+    const times = looks.map(({ atMs }) => atMs);
+    if (Math.max(...times) - Math.min(...times) > greenMaxMs)
+      yield `no problems: ${looks.at(-1)?.fault}, and status was green ${span(times)}`;
+  }
   const { processes, ownAddress } = row;
   if (processes !== undefined) {
     const { before, after } = processes;
@@ -137,6 +155,15 @@ function lateLines(ledger: readonly LedgerLine[]): readonly LedgerLine[] {
   });
 }
 
+/** The green looks that follow each other within one episode. */
+function greenSpans(lapses: readonly Lapse[]): Iterable<readonly Lapse[]> {
+  let warnings = 0;
+  const spans = Map.groupBy(lapses, ({ episode, isGreen }) =>
+    isGreen ? `${episode} ${warnings}` : `warning ${warnings++}`,
+  );
+  return spans.values();
+}
+
 function span(timesMs: readonly number[]): string {
   const seconds = (ms = 0): string => (ms / 1000).toFixed(1);
   return `from ${seconds(timesMs[0])} to ${seconds(timesMs.at(-1))} s`;
@@ -144,5 +171,7 @@ function span(timesMs: readonly number[]): string {
 
 /** Whether an event may have left something behind that would spoil the next one. */
 export function isDamage(finding: string): boolean {
-  return !/^\S+: (?:class|warning|own address|other processes|late cleanup):/.test(finding);
+  return !/^\S+: (?:class|warning|own address|other processes|late cleanup|no problems):/.test(
+    finding,
+  );
 }

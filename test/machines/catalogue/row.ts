@@ -35,6 +35,8 @@ export interface Row {
   readonly data?: { readonly write: string; readonly read: string };
   /** A TCP port at which the server also listens on the node's own address. */
   readonly port?: number;
+  /** The port of a server that has only UDP. */
+  readonly udpPort?: number;
   /** Matches the command lines of the server's processes. */
   readonly server?: RegExp;
   /** The writers that append to the row's ledger while the service works. */

@@ -193,6 +193,7 @@ export const servers: readonly Row[] = [
     resource: unit('openvpn-server@office'),
     leaseClass: 'pause',
     client: 'ping -c 1 -W 1 10.88.0.1',
+    udpPort: 1194,
     server: /^\/usr\/sbin\/openvpn /,
   },
   {

@@ -6,8 +6,10 @@ import { unserved, waitMaxMs } from './clients.ts';
 import { HostView } from './host-view.ts';
 import type { Evidence, HostEvidence, Outage, Problem, RowEvidence } from './judge.ts';
 import { inRelease, type Row } from './row.ts';
+import { ScreenWatch } from './screen-watch.ts';
 
 const lookEveryMs = 250;
+const readScreenEveryMs = 1000;
 const askSystemdEveryMs = 2000;
 const systemdAnswerMaxMs = 15_000;
 const tidyMaxMs = 15_000;
@@ -28,6 +30,7 @@ export class Trial {
   /** The first process of each host that should be on. */
   readonly #inits: Map<Host, number | undefined>;
   readonly #resets = new Set<Host>();
+  readonly #screen: ScreenWatch;
   #warnings: readonly Problem[] = [];
   #isOver = false;
 
@@ -35,6 +38,7 @@ export class Trial {
     this.cluster = cluster;
     this.owner = owner;
     this.successor = successor;
+    this.#screen = new ScreenWatch(cluster);
     this.#inits = new Map(cluster.members.map((host) => [host, host.pid]));
   }
 
@@ -43,7 +47,11 @@ export class Trial {
     // The owner's last line is included, so that the ledger shows which host came first.
     const marks = cluster.rows.map((row) => Math.max(0, cluster.ledger(row).length - 1));
     await this.readWarnings();
-    const watches = [this.#watchOwners(), ...cluster.nodes.map((it) => this.#watchSystemd(it))];
+    const watches = [
+      this.#watchOwners(),
+      this.#watchScreen(),
+      ...cluster.nodes.map((it) => this.#watchSystemd(it)),
+    ];
     try {
       await event(this).catch((error) => this.#failedSteps.push(String(error)));
       await this.#settle();
@@ -62,6 +70,7 @@ export class Trial {
         ledger: cluster.ledger(row).slice(marks[at]),
         overlapsMs: this.#overlaps.filter((it) => it.row === row).map(({ atMs }) => atMs),
         outages: this.#outages.filter((it) => it.row === row),
+        lapses: this.#screen.lapsesOf(row),
         holders: views.filter((view) => view.holds(row)).map(({ host }) => host.name),
         ...this.#notes.get(row),
       })),
@@ -144,6 +153,13 @@ export class Trial {
           this.#overlaps.push({ row, atMs: performance.now() - this.#beganMs });
         }
       }
+    }
+  }
+
+  async #watchScreen(): Promise<void> {
+    for (; !this.#isOver; await pause(readScreenEveryMs)) {
+      // A witness that is off is reported as reset.
+      await this.#screen.look(performance.now() - this.#beganMs).catch(() => {});
     }
   }
 
