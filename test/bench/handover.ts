@@ -121,7 +121,8 @@ async function atRest({ cluster, kind, runs, say }: Trial): Promise<void> {
 async function exclusiveMoves(trial: Trial): Promise<void> {
   const { cluster, kind, say } = trial;
   const requests = { perSecond: 200, download: 5, upload: 2, lifeMs: 1000 };
-  const report = await under(cluster.lab, kind, requests, () => moveOften(trial));
+  const work = async (): Promise<void> => say('move', 'ms', await moveOften(trial));
+  const report = await under(cluster.lab, kind, requests, work);
   sayClients(report, say, false);
   const refused = Object.entries(report.failed).filter(([it]) => it.includes('ECONNREFUSED'));
   say('refused', '', [refused.reduce((sum, [, count]) => sum + count, 0)], none);

@@ -2,8 +2,7 @@ import type { Host } from '../lab/host.ts';
 
 /** Ticks of /proc/PID/stat: 100 a second on Linux, whatever the kernel's own clock. */
 export const tickMs = 10;
-/** The heart, the agent, and what they keep running. */
-const programs = 'heart[.](js|ts)|agent[.]js|daemon/main[.]ts|ip .*-[b]atch';
+const programs = 'heart[.](js|ts)|agent[.]js|daemon/main[.]ts';
 
 /** A process of holdfast on a host. */
 export interface NodeProcess {
@@ -56,7 +55,7 @@ export async function memoryAloneKb(
 async function listed(host: Host, pids: string): Promise<readonly NodeProcess[]> {
   const script = `for pid in $(${pids}); do
     pss=$(sed -n 's/^Pss: *\\([0-9]*\\) kB/\\1/p' /proc/$pid/smaps_rollup) || continue
-    name=$(tr '\\0' ' ' </proc/$pid/cmdline | grep -oE 'heart|agent|batch|daemon' | tail -1)
+    name=$(tr '\\0' ' ' </proc/$pid/cmdline | grep -oE 'heart|agent|daemon' | tail -1)
     wakes=$(awk '/^voluntary_ctxt/ { n += $2 } END { print n + 0 }' /proc/$pid/task/*/status)
     echo "$pid $pss $wakes \${name:-$(tr ' ' _ </proc/$pid/comm)} $(sed 's/.*) //' /proc/$pid/stat)"
   done`;

@@ -16,6 +16,8 @@ import { headings } from './readme-section.ts';
 const soon = { timeout: 90_000, interval: 500 };
 /** An address that is no longer renewed ends within two seconds. */
 const aftermathMs = 3000;
+/** Longer than the interval of a monitor. */
+const idleSeconds = 15;
 
 const packages = new TestPackages();
 /** The package of these sources, from the first test on. */
@@ -165,6 +167,13 @@ export function describeWebServer(system?: ReadmeSystem): void {
 
     test('the section has no other command', () => expect(reader.left).toEqual([]));
 
+    // Debian's own package scripts need Perl, so it goes only now. Both machines boot without it below.
+    test('status works without Perl, which stays removed', async () => {
+      await reader.onServers('rm /usr/bin/perl /usr/bin/perl5*');
+      expect(await reader.onServers('command -v perl')).toEqual(['', '']);
+      expect(await reader.type('holdfast status')).toContain('2 of 2 nodes');
+    });
+
     test('a network that fails for a second restarts no nginx', async () => {
       const before = await reader.onServers('pgrep -x nginx');
       await reader.watching(async () => {
@@ -205,6 +214,18 @@ export function describeWebServer(system?: ReadmeSystem): void {
       await untilWhole();
       const journal = await host.execOrThrow(['journalctl', '--boot=-1', '--unit=holdfast']);
       expect(journal).toContain('this node has left the cluster');
+    });
+
+    test('an idle node has the heart, the agent and the guard, and starts no process', async () => {
+      // The eleventh field counts the page faults of the children that have ended.
+      const list = `group=/sys/fs/cgroup$(systemctl show -P ControlGroup holdfast)
+        for pid in $(find $group -name cgroup.procs -exec cat {} +); do cut -d ' ' -f 1,2,11 /proc/$pid/stat; done`;
+      await vi.waitFor(async () => {
+        const before = await reader.onServers(list);
+        await reader.type(`sleep ${idleSeconds}`);
+        expect(await reader.onServers(list)).toEqual(before);
+        expect(before.map((it) => it.split('\n'))).toMatchObject([{ length: 3 }, { length: 3 }]);
+      }, soon);
     });
   });
 }

@@ -1,5 +1,5 @@
 import { describeAdoption, describeUpgrade, describeWebServer } from './readme-steps.ts';
 
 describeAdoption();
-describeWebServer();
 describeUpgrade();
+describeWebServer();
