@@ -13,12 +13,13 @@ import { chainTo } from '../../../src/model/resources/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../../src/model/resources/resources.ts';
 import { warmGroupOf } from '../../../src/model/resources/warm-standby.ts';
 import { works } from '../../../src/model/status.ts';
+import { headlineOf } from '../../../src/screen/headline.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
 import { nodeViews } from '../../../src/screen/node-view.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { seenTimeline } from '../../../src/screen/seen-timeline.ts';
-import { headlineOf, nodeTable, resourceTable } from '../../../src/screen/status-screen.ts';
+import { nodeTable, resourceTable } from '../../../src/screen/status-screen.ts';
 import type { Row } from '../../../src/screen/table.ts';
 import { timelineOf } from '../../../src/timeline/timeline.ts';
 
