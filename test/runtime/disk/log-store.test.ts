@@ -2,17 +2,17 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Entry, RaftSnapshot } from '../../../src/core/raft/entry.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { DiskError } from '../../../src/runtime/disk/disk-error.ts';
@@ -102,14 +102,9 @@ describe('log store', () => {
     await store.close();
     const failedSyncMark = join(directory, '..', 'failed-sync');
     writeFileSync(failedSyncMark, '');
-    const programs = join(directory, '..', 'programs');
-    mkdirSync(programs);
-    writeFileSync(join(programs, 'dd'), '#!/bin/sh\necho no such luck >&2; exit 1\n', {
-      mode: 0o755,
-    });
-    vi.stubEnv('PATH', programs);
-    await expect(open({ failedSyncMark })).rejects.toMatchObject({ kind: 'device' });
-    vi.unstubAllEnvs();
+    // The kernel refuses to sync a file of /proc.
+    symlinkSync('/proc/version', join(directory, 'unsyncable'));
+    await expect(open({ failedSyncMark })).rejects.toThrow('cannot be read from the disk again');
     expect(existsSync(failedSyncMark)).toBe(true);
   });
 
