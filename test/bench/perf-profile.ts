@@ -17,7 +17,7 @@ export async function nameFunctions(host: Host): Promise<void> {
 export async function profileOf(host: Host, seconds: number): Promise<string> {
   const file = join(mkdtempSync(join(tmpdir(), 'holdfast-perf-')), 'perf.data');
   const script = `set -e
-    pids=$(pgrep -d, --ns "$1" --nslist net -f '/(heart|agent)[.]js|^ip |^perl ')
+    pids=$(pgrep -d, --ns "$1" --nslist net -f '/(heart|agent)[.]js')
     perf record -q -g -e cpu-clock -F 5000 -o "$2" -p "$pids" -- sleep "$3"
     perf report -q -i "$2" --no-children -g none --sort pid,dso --percent-limit 0.5 | grep .
     perf report -q -i "$2" --children -g none --sort pid,sym --percent-limit 1.5 | grep -F JS: | tr -s ' ' | cut -c1-150`;
