@@ -24,13 +24,13 @@ describe('the package that `npm pack` makes, installed by npm', () => {
     project?.remove();
   });
 
-  it('is small, and brings nothing but its own Node.js', async () => {
+  it('is small, and brings nothing but its own Node.js and the library for system calls', async () => {
     await project.npm('pack', projectRoot, '--silent');
     const [tarball = ''] = readdirSync(project.directory).filter((name) => name.endsWith('.tgz'));
     expect(statSync(join(project.directory, tarball)).size).toBeLessThan(5 * megabyte);
     const said = await project.npm('install', '--prefer-offline', `./${tarball}`);
     expect(said).not.toContain('EBADENGINE');
-    expect(said).toContain('added 2 packages');
+    expect(said).toContain('added 3 packages');
   });
 
   it('has a command that runs', async () => {

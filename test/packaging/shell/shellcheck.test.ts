@@ -17,6 +17,8 @@ const intended: readonly (readonly [file: string, codes: readonly number[], why:
   ['heart/guard/guard.ts', [2154], 'the variable is in the environment'],
   ['heart/guard/guard-script.ts', [1090, 2034, 2154], 'it shares variables with its plan'],
   ['heart/guard/guard-script.ts', [2044], 'IFS is a line break'],
+  ['runtime/routes/route-files.ts', [2154], 'a part of the script of the guard'],
+  ['postgresql/host/server/config-files.ts', [2069], 'only the errors are wanted'],
   ['coordination/cli/guarded-command.ts', [3045], 'bash runs it'],
   ['provision/remote/add-node.ts', [3025], 'bash runs it'],
   ['coordination/port/coordination-directory.ts', [2010], 'any other name counts'],
@@ -67,7 +69,10 @@ test('the scripts of the packages and examples have no warning', () => {
     if (place.endsWith('.bash')) return { place, text: `#!/bin/bash\n${text}` };
     if (!place.endsWith('.spec')) return /^#!.*sh\b/.test(text) ? { place, text } : [];
     const scriptlets = text.matchAll(/^%(?:pre|post)(?:un|trans)?\n(.*?)(?=^%)/gms);
-    return [...scriptlets].map(([, body = '']) => ({ place, text: body }));
+    return [...scriptlets].map(([, body = '']) => ({
+      place,
+      text: body.replaceAll('%{holdfast_level}', '1'),
+    }));
   });
   expect(scripts.length).toBeGreaterThan(20);
   expect(warningsOf(scripts)).toEqual([]);
@@ -77,6 +82,8 @@ test('the scripts in the sources have no warning', () => {
   const scripts = files('src/**/*.ts').flatMap(({ place, text }) => embeddedScripts(place, text));
   const isIntended = ({ place, code, line }: Warning): boolean =>
     (placeholderCodes.includes(code) && line.includes('{PART}')) ||
+    // These scripts run under `sh -e`, which ends at a failed cd.
+    (code === 2164 && place.includes('/postgresql/host/server/')) ||
     intended.some(([file, codes]) => place.includes(`/${file}:`) && codes.includes(code));
   expect(scripts.length).toBeGreaterThan(80);
   expect(warningsOf(scripts).filter((warning) => !isIntended(warning))).toEqual([]);
