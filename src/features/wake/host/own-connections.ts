@@ -30,10 +30,13 @@ export class OwnConnections {
   follow(addresses: readonly string[]): void {
     this.#addresses = addresses;
     this.#listed = undefined;
-    if (addresses.length > 0) this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
-    else {
+    if (addresses.length === 0) {
       clearInterval(this.#timer);
       this.#timer = undefined;
+    } else if (this.#timer === undefined) {
+      this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
+      // An address that returns may have connections from before, and may leave again at once.
+      this.#look();
     }
   }
 
