@@ -50,7 +50,7 @@ export function isWatching({ facts: { disarmed } }: StatusReport): boolean {
   return disarmed?.manager !== undefined && disarmed.phase !== 'ending';
 }
 
-/** A server that starts or stops may serve nobody, and for as long as its timeout allows. */
+/** A server that starts or stops may serve no client, for as long as its timeout allows. */
 function operationsText({ facts }: StatusReport): string | undefined {
   const orders = facts.orders.filter(({ action }) => action !== 'probe' && action !== 'reload');
   const [first] = orders;

@@ -35,7 +35,7 @@ export class OwnConnections {
       this.#timer = undefined;
     } else if (this.#timer === undefined) {
       this.#timer = setInterval(() => this.#look(), LOOK_MS).unref();
-      // An address that returns may have connections from before, and may leave again at once.
+      // An address that returns may have connections from before, and may leave again immediately.
       this.#look();
     }
   }
