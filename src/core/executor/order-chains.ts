@@ -31,8 +31,9 @@ export class OrderChains {
       this.#prepared.delete(id);
       this.#free(id);
     }
-    return orders.flatMap(({ order, work }) => {
-      const isNew = order.after !== undefined && !this.#prepared.has(order.id);
+    return orders.flatMap(({ order, work, veto }) => {
+      const waits = order.after !== undefined || veto?.kind === 'wait';
+      const isNew = waits && !this.#prepared.has(order.id);
       if (!isNew || order.action !== 'start' || work === undefined) return [];
       this.#prepared.add(order.id);
       return [{ order, work }];

@@ -62,6 +62,7 @@ interface Given {
   readonly notices?: Duties['notices'];
   /** The orders wait for clients to leave. */
   readonly delayMs?: number;
+  readonly veto?: Duties['orders'][number]['veto'];
 }
 
 function work(instance: InstanceId, shape: CloneShape | undefined, isOnlyDemoted = false): Work {
@@ -102,6 +103,7 @@ function duties(given: Given): Duties {
     orders: orders.map((item) => ({
       order: item,
       work: work(item.instance, shape, isOnlyDemoted),
+      veto: given.veto,
       ...(given.delayMs === undefined ? {} : { delayMs: given.delayMs }),
     })),
     owned: owned.map(([instance, assignment]) => ({
@@ -271,6 +273,12 @@ describe('an order', () => {
     const followed = done(first, result(0));
     expect(followed).toContainEqual(expect.objectContaining({ kind: 'answer' }));
     expect(begun(followed)).toMatchObject({ instance: db, action: 'start' });
+  });
+
+  it('that a feature holds back is prepared meanwhile', () => {
+    const orders = [order(1, 'start')];
+    expect(give({ orders, veto: { kind: 'wait' } })).toMatchObject([{ kind: 'prepare' }]);
+    expect(give({ orders })).toMatchObject([{ kind: 'operate' }]);
   });
 
   it('after one that failed is not begun, and is gone when the log shows that', () => {
