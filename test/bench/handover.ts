@@ -2,9 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { floatingIp, type TestCluster } from '../e2e/cluster.ts';
 import type { MoveLoad, MoveReport } from '../e2e/handover/move-client.ts';
 import { leftoversOn, MoveClients, mixedLoad } from '../e2e/handover/move-clients.ts';
-import { WaitingClients } from '../e2e/waiting-clients.ts';
+import { filterSources } from '../e2e/handover/source-filter.ts';
+import { OutsideProgram, WaitingClients } from '../e2e/waiting-clients.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
+import { nodePath } from '../lab/project.ts';
 import { holdfast, until } from '../machines/machine-cluster.ts';
 import { untilSteady } from './bench-cluster.ts';
 import { addressOf, holdfastSite, keepalivedSite, type SiteKind, urlOf } from './handover/sites.ts';
@@ -32,6 +34,7 @@ const trials: readonly (readonly [SiteKind, string, (trial: Trial) => Promise<vo
   ['pair', 'rolling update', (it) => command(it, 'resource', 'restart', 'web', '--wait')],
   ['pair', 'patch', patch],
   ['pair', 'power-off', powerOffs],
+  ['pair', 'source filter', behindFilter],
   ['farm', 'at rest', atRest],
   ['farm', 'moves', moves],
   ['farm', 'rolling update', (it) => command(it, 'resource', 'restart', 'shop', '--wait')],
@@ -137,6 +140,31 @@ async function manyConnections(trial: Trial): Promise<void> {
     if (idle > 1) sayClients(report, say);
     await untilClean(cluster);
   }
+}
+
+/** A download that prints the time from its last byte to its end. */
+const timedDownload = `let last;
+  fetch('http://${floatingIp}/download/2000').then(async ({ body }) => {
+    console.log('begun');
+    for await (const _ of body) last = performance.now();
+  }).catch(() => {}).then(() => console.log('hung', performance.now() - last));`;
+
+/** The connections cannot be passed on, so their clients hang until they are reset. */
+async function behindFilter(trial: Trial): Promise<void> {
+  const { cluster, kind, runs, say } = trial;
+  const hangs: number[] = [];
+  while (hangs.length < runs) {
+    const from = await cluster.activeHost(addressOf(kind));
+    const to = cluster.hosts.find((host) => host !== from) ?? from;
+    const removeFilter = await filterSources(from, to);
+    const client = new OutsideProgram(cluster.lab, [nodePath, '-e', timedDownload]);
+    await client.untilLine(/^begun$/);
+    await move(trial);
+    hangs.push(Math.round(Number((await client.untilLine(/^hung (.*)/))[1])));
+    await untilClean(cluster);
+    await removeFilter();
+  }
+  say('a download hangs', 'ms', hangs, { maxMost: 2000 });
 }
 
 async function command({ cluster, kind, say }: Trial, ...argv: readonly string[]): Promise<void> {

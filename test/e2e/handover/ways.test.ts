@@ -3,6 +3,7 @@ import { floatingIp, holdfast } from '../cluster.ts';
 import { OutsideProgram, WaitingClients } from '../waiting-clients.ts';
 import { HandoverCluster, siteConfig } from './handover-cluster.ts';
 import { serverCommand } from './move-clients.ts';
+import { filterSources } from './source-filter.ts';
 
 /** A download of 5 s that has begun. Its last line has the exit code and the time of curl. */
 async function download(site: HandoverCluster, place: string): Promise<OutsideProgram> {
@@ -54,16 +55,12 @@ describe('a pair with a published port of another program', () => {
     },
   );
 
-  /** Stands for a hypervisor that lets a node send only from its own addresses. */
   async function behindFilter(work: (first, second) => Promise<void>): Promise<void> {
     const [first, second] = await site.hosts();
-    const mac = (await second.exec(['cat', '/sys/class/net/net0/address'])).stdout.trim();
-    const rules = `add table netdev filter; add chain netdev filter in { type filter hook ingress device net0 priority -9; }
-      add rule netdev filter in ether saddr ${mac} ip saddr != { 10.77.0.1, 10.77.0.2, ${floatingIp} } drop`;
-    await first.execOrThrow(['nft', '-f', '-'], { input: rules });
+    const removeFilter = await filterSources(first, second);
     await work(first, second);
     await site.untilClean();
-    await first.execOrThrow(['nft', 'delete table netdev filter']);
+    await removeFilter();
   }
 
   it('finishes a download behind NAT', async () => {
