@@ -9,6 +9,7 @@ import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
 import { loadCredentials } from '../runtime/pki/node-credentials.ts';
 import { CredentialError } from '../runtime/pki/secure-files.ts';
+import { nameProcess } from '../runtime/process-name.ts';
 import { Agent } from './agent.ts';
 
 /** Above ordinary work, so that decisions are made on a busy machine too; far below the heart. */
@@ -18,6 +19,7 @@ const EXIT_OS_ERROR = 71;
 
 /** The agent: a child of the heart, with the channel to it on its file descriptor 3. */
 async function main(): Promise<void> {
+  nameProcess('agent');
   raisePriority();
   const directories = nodeDirectories(process.env);
   keepJournal(directories.run, 'agent');

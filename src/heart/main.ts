@@ -7,6 +7,7 @@ import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import { nodeDirectories } from '../model/nodes/node-directories.ts';
 import { loadNodeFile } from '../runtime/identity/node-file.ts';
 import { journal, keepJournal } from '../runtime/journal.ts';
+import { nameProcess } from '../runtime/process-name.ts';
 import { UnitNotices } from '../runtime/service/unit-notices.ts';
 import { DiskLink } from './disk-link.ts';
 import { exitConfig } from './exit-config.ts';
@@ -37,6 +38,7 @@ const agentFlags = [...process.execArgv, '--max-semi-space-size=2', '--expose-gc
 
 /** The unit's main process. */
 async function main(): Promise<void> {
+  nameProcess('heart');
   const directories = nodeDirectories(process.env);
   mkdirSync(directories.run, { recursive: true, mode: 0o755 });
   keepJournal(directories.run, 'heart');

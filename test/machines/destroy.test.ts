@@ -19,7 +19,7 @@ clones: { copies: { of: copy } }
 `;
 
 const leftovers = `ls -d /etc/holdfast /var/lib/holdfast /run/systemd/system/*.d/50-holdfast.conf
-ip -br address | grep -w ${floatingIp}; pgrep -a '^(nginx|node|MainThread)$'; pgrep -fax 'sleep 54321'`;
+ip -br address | grep -w ${floatingIp}; pgrep -a '^(nginx|node|holdfast-.*)$'; pgrep -fax 'sleep 54321'`;
 
 describe('a cluster that is managed on one of its own servers', () => {
   const packages = new TestPackages();

@@ -225,6 +225,7 @@ export function describeWebServer(system?: ReadmeSystem): void {
         await reader.type(`sleep ${idleSeconds}`);
         expect(await reader.onServers(list)).toEqual(before);
         expect(before.map((it) => it.split('\n'))).toMatchObject([{ length: 3 }, { length: 3 }]);
+        for (const part of ['heart', 'agent']) expect(before[0]).toContain(`(holdfast-${part})`);
       }, soon);
     });
   });

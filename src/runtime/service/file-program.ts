@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { exitCodeOf } from '../exit-code.ts';
 import { journal } from '../journal.ts';
+import { nameProcess } from '../process-name.ts';
 import { UnitNotices } from './unit-notices.ts';
 
 /** EX_USAGE. */
@@ -38,6 +39,7 @@ export interface Running<File> {
 
 /** The whole of `holdfast-NAME FILE`. */
 export function runFileProgram<File extends object>(program: FileProgram<File>): void {
+  nameProcess(program.name);
   main(program, process.argv[2]).catch((error: unknown) => {
     const code = exitCodeOf(error);
     const text = error instanceof Error ? (code === 70 ? error.stack : error.message) : error;

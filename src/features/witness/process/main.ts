@@ -1,4 +1,5 @@
 import { journal } from '../../../runtime/journal.ts';
+import { nameProcess } from '../../../runtime/process-name.ts';
 import { witnessPlace } from '../model.ts';
 import { serveWitness } from './serve-witness.ts';
 
@@ -7,6 +8,7 @@ const EXIT_IO = 74;
 
 /** `holdfast witness run`: the third voter of many clusters, as an ordinary user. */
 async function main(): Promise<void> {
+  nameProcess('witness');
   const stop = await serveWitness(witnessPlace(process.env));
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => void stop().then(() => process.exit(0)));

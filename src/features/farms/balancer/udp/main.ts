@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { basename } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import { Driver } from '../../../../driver/driver.ts';
+import { nameProcess } from '../../../../runtime/process-name.ts';
 import { AlarmClock } from '../../../../runtime/time/alarm-clock.ts';
 import { REFUSAL_KEPT_MS } from '../../core/nft-table.ts';
 import { UdpBalancer, type UdpEffect, type UdpInput } from '../../core/udp-balancer.ts';
@@ -15,6 +16,7 @@ import { KernelRules } from './kernel-rules.ts';
  * The balancer of a farm with `mode: udp`: a resource of the cluster, as HAProxy is for other farms. It follows the file that
  * the agent writes, and continues without the agent. Its socket answers with the back ends once the kernel has the rules.
  */
+nameProcess('udp');
 const farm: string = process.argv[2] ?? '';
 const { directory, plan: planFile, health } = farmPlace(farm);
 const balancer = new UdpBalancer();
