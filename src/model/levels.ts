@@ -249,6 +249,8 @@ export const MAINTENANCE_LEVEL = 26;
 
 /** Each restoration begins with probes, and ends when another node has replaced its instance. */
 export const REPLACED_LEVEL = 27;
+/** Going back to this level keeps the events that it can print. */
+export const KEPT_EVENTS_LEVEL = 27;
 
 /** Nodes report servers that do not listen at their floating address, and their UDP sockets. */
 export const BINDING_LEVEL = 28;

@@ -13,8 +13,6 @@ test('the question of an upgrade says that it raises the feature level, unless t
   execFileSync('tar', ['-czf', file, '-C', served.directory, 'holdfast-9.0.0']);
   const question = async (...flags: readonly string[]) =>
     (await runCommand(served.socket(0), 'cluster', 'upgrade', '--package', file, ...flags)).error;
-  expect(await question()).toMatch(
-    /to 9.0.0, and raise the feature level .* costs the past events/,
-  );
+  expect(await question()).toMatch(/to 9.0.0, and raise the feature level .* apply from then on/);
   expect(await question('--keep-level')).toMatch(/upgrade alpha to 9.0.0$/m);
 });

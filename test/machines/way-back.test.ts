@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { levelOfVersion } from '../../src/model/former-levels.ts';
+import { KEPT_EVENTS_LEVEL } from '../../src/model/levels.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
 import { lastRelease, levelOf } from './former-release.ts';
@@ -113,6 +114,11 @@ describe.each([
       ).not.toBe('');
     expect(await holdfast(host, 'secret', 'list')).toContain('word');
     if (hosts === 3) expect(await holdfast(host, 'tree', 'get', '/hello')).toBe('world');
+
+    const hasPast = (await holdfast(other, 'events', '--json', '--lines=1000')).includes(
+      'level-raised',
+    );
+    expect(hasPast).toBe(level >= KEPT_EVENTS_LEVEL);
 
     // The former release shows its screens, fails over, and is upgraded again.
     await holdfast(host, 'resource', 'delete', 'broken', '--yes');

@@ -19,6 +19,7 @@ import { chainTo } from '../../model/resources/resource-settings.ts';
 import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { keepReadableEvents } from './readable-events.ts';
 import type { State } from './state.ts';
 
 /** Why the cluster cannot return to that level now. An objection without a hint passes by itself. */
@@ -83,10 +84,8 @@ export function lowerLevel(
   if (level >= state.level) return unchanged;
   if (ifVersion !== state.configVersion)
     return refused('conflict', 'the configuration has changed meanwhile');
+  keepReadableEvents(state, level);
   state.level = level;
-  // A former release cannot print events of a kind that it does not know.
-  state.events.length = 0;
-  state.earlierEvents = undefined;
   state.costs = undefined;
   state.hazards &&= undefined;
   state.disruption = undefined;

@@ -4,6 +4,7 @@ import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import { firstVersionOf, LOWEST_LEVEL, levelOfVersion } from '../../../model/former-levels.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { KEPT_EVENTS_LEVEL } from '../../../model/levels.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
 import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { VERSION } from '../../../model/version.ts';
@@ -44,7 +45,7 @@ interface UpgradeResult {
 
 const NODE_TIMEOUT_MS = 300_000;
 const FINAL =
-  'and raise the feature level if that version has a higher one. Its changes apply from then on, and a downgrade costs the past events. With --keep-level you decide later';
+  'and raise the feature level if that version has a higher one. Its changes apply from then on. With --keep-level you decide later';
 
 export default class ClusterUpgrade extends ClusterCommand {
   static override summary = 'Upgrade all nodes one after the other, without downtime.';
@@ -234,7 +235,7 @@ export default class ClusterUpgrade extends ClusterCommand {
       throw new UserError('bad-request', message, 'to raise it: holdfast cluster upgrade --finish');
     }
     const result = { ...this.#result(status, undefined, [], []), changed: level < from, dryRun };
-    const what = `lower the feature level from ${from} to ${level}: the later features and fixes end, and the past events are deleted`;
+    const what = `lower the feature level from ${from} to ${level}: the later features and fixes end${lossOfEvents(level)}`;
     const say = (text: string): void => this.logToStderr(text);
     if (level < from) await askLowering(this.client, { level, dryRun: true }, say);
     if (dryRun) {
@@ -279,7 +280,11 @@ export default class ClusterUpgrade extends ClusterCommand {
 function wayBack(from: number): string {
   return from < LOWEST_LEVEL
     ? 'a downgrade is no longer possible'
-    : `a downgrade needs "holdfast cluster upgrade --level ${from}" first, which deletes the past events`;
+    : `a downgrade needs "holdfast cluster upgrade --level ${from}" first${lossOfEvents(from)}`;
+}
+
+function lossOfEvents(level: number): string {
+  return level < KEPT_EVENTS_LEVEL ? ', and the past events are deleted' : '';
 }
 
 /** This program does not know the level of a newer version. */
