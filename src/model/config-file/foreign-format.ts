@@ -19,6 +19,8 @@ const crmCall = callOf(
   /(?:\bcrm|\$\{?(?:crm|CRM)\w*\}?)\s+(?:(?:-[cD]\s+\S+|-\S+|\\)\s+){0,5}configure[ \t]+(?:\\\s+)?(?!show\b)[a-z]/,
 );
 
+const crmDocument = callOf(/(?:\bcrm|\$\{?(?:crm|CRM)\w*\}?)[ \t][-\w \t]{0,60}<<(?!<)/);
+
 /** The format of another program that a text has; undefined: it may be a configuration of holdfast. */
 export function foreignFormat(text: string): ForeignFormat | undefined {
   if (/^\ufeff?\s*<(?:[?!]|cib\b|configuration\b)/.test(text)) return 'cib';
@@ -26,6 +28,7 @@ export function foreignFormat(text: string): ForeignFormat | undefined {
   if (pcsLine.test(text)) return 'pcs';
   const mayBeScript = !/^[ \t]*(?:part|resources|tasks):/m.test(text);
   if (mayBeScript && pcsCall.test(text)) return 'pcs-script';
+  if (mayBeScript && crmDocument.test(text)) return 'crm-script';
   if (crmLine.test(text)) return 'crmsh';
   return mayBeScript && crmCall.test(text) ? 'crm-script' : undefined;
 }

@@ -17,6 +17,9 @@ test.each([
   `root@alpha:~# crm configure ${vip}`,
   `VIP=192.0.2.10\ncrm configure ${withVariable}`,
   `CRM="sudo crm"\nfor VIP in 192.0.2.10; do $CRM configure ${withVariable}; done`,
+  `VIP=192.0.2.10\nsudo crm configure <<EOF\n${withVariable}\ncommit\nEOF`,
+  `crm -F <<-'END'\n\tconfigure\n\t${vip}\n\tcommit\n\tup\n\tstatus\n\tEND`,
+  `crm configure load update - <<EOF\n${vip.replace(' op', ' \\\n  op')}\nEOF`,
 ])('a script means the same as its statements: %j', (script) => {
   const { config, notes } = read(script);
   expect(config).toEqual(read(vip).config);
@@ -51,5 +54,15 @@ test.each([
 ])('%j gets a note', (line, words) => {
   expect(read(`crm configure ${vip}\n${line}`).notes).toContainEqual(
     expect.objectContaining({ line: 2, text: expect.stringContaining(words) }),
+  );
+});
+
+test('a script may have both calls and a here document', () => {
+  const web = 'primitive web systemd:lighttpd';
+  const script = `VIP=192.0.2.10\nsudo -n crm configure ${withVariable}\ncrm configure <<'EOF'\n${web}\ndelete old\nEOF`;
+  const { config, notes } = read(script);
+  expect(config).toEqual(read(`${vip}\n${web}`).config);
+  expect(notes).toContainEqual(
+    expect.objectContaining({ line: 5, text: expect.stringContaining('crm configure delete') }),
   );
 });

@@ -17,6 +17,8 @@ import { type Expanded, ShellVariables, UNKNOWN, type Value } from './shell-vari
 /** One call of pcs or crm, with the arguments that it would get. */
 export interface PcsCall extends Expanded {
   readonly line: number;
+  /** Its here document as one word, with the line in which that text begins. */
+  readonly input?: PcsCall | undefined;
 }
 
 export interface ScriptListener {
@@ -190,7 +192,8 @@ class ScriptReader {
     const found = this.#expand(written.slice(start), isConditional);
     const command = { ...found, isConditional: isConditional || found.isConditional };
     const body = this.#functions.get(found.words[0] ?? '')?.body;
-    if (body === undefined) return this.#program(command);
+    if (body === undefined)
+      return this.#program(command, all.findLast((it) => it.document)?.document);
     const lent = prefixes.flatMap(({ raw }) => assignment.exec(raw)?.[1] ?? []);
     this.#variables.forget(lent);
     const succeeds = this.#call(body, command);
@@ -253,16 +256,20 @@ class ScriptReader {
     return succeeds;
   }
 
-  #program(command: Expanded): boolean {
+  #program(command: Expanded, document: Word | undefined): boolean {
     const [program = '', ...words] = unwrapped(command.words);
     const isLast = program === 'exit' || (command.words[0] === 'exec' && program !== '');
     const causes = command.causes.slice(command.words.length - words.length);
     const succeeds = isProgram(program, this.#listener.program)
-      ? this.#pcs({ ...command, words, causes, line: this.#line })
+      ? this.#pcs({ ...command, words, causes, line: this.#line, input: this.#input(document) })
       : this.#other(program, words, command.causes[command.words.length - words.length - 1]);
     if (isLast && command.isConditional) this.#exits.add(this.#line);
     else if (isLast) this.#hasEnded = true;
     return succeeds;
+  }
+
+  #input(document: Word | undefined): PcsCall | undefined {
+    return document && { ...this.#variables.expand([document], true, false), line: document.line };
   }
 
   #pcs(call: PcsCall): boolean {

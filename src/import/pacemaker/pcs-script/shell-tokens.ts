@@ -24,6 +24,8 @@ export interface Word {
   readonly line: number;
   /** It is no argument: the file of a redirection, or the text of a here document. */
   readonly isRedirection: boolean;
+  /** The text of a here document, as the program gets it. */
+  readonly document?: Word;
 }
 
 /** A word, or an operator such as `;`, `&&` or a line break. */
@@ -47,7 +49,7 @@ class Scanner {
   readonly #text: string;
   readonly #tokens: Token[] = [];
   /** The here documents that begin in the next line, and the places of their words. */
-  readonly #documents: { readonly end: string; readonly at: number; readonly line: number }[] = [];
+  readonly #documents: { readonly end: Word; readonly at: number }[] = [];
   #at = 0;
   #line = 1;
 
@@ -73,7 +75,7 @@ class Scanner {
     }
     const word = this.#word(redirected !== undefined);
     if (/^\d*<<-?$/.test(redirected ?? '')) {
-      this.#documents.push({ end: word.raw.replace(/['"\\]/g, ''), at: this.#tokens.length, line });
+      this.#documents.push({ end: word, at: this.#tokens.length });
     }
     this.#tokens.push(redirected?.endsWith('<<<') ? inputWord(word.raw, line) : word);
   }
@@ -87,12 +89,34 @@ class Scanner {
   }
 
   #readDocuments(): void {
-    for (const { end, at, line } of this.#documents.splice(0)) {
-      const from = this.#at;
-      let row = this.#take(/[^\n]*\n?/y);
-      while (this.#at < this.#text.length && row?.[0].trim() !== end)
-        row = this.#take(/[^\n]*\n?/y);
-      this.#tokens[at] = inputWord(this.#text.slice(from, this.#at), line);
+    for (const { end, at } of this.#documents.splice(0)) {
+      const [line, last] = [this.#line, end.raw.replace(/['"\\]/g, '')];
+      let raw = '';
+      while (this.#at < this.#text.length) {
+        const row = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
+        if (row.trim() === last) break;
+        raw += row;
+      }
+      // A quote in the word that ends the document keeps the shell from replacing anything.
+      const pieces = last === end.raw ? new Scanner(raw).#inDocument() : [quoted(raw)];
+      const document = { pieces, raw, line, isRedirection: true };
+      this.#tokens[at] = { ...inputWord(raw, end.line), document };
+    }
+  }
+
+  /** The document may be the input of any program, so a bracket without an end only makes its text unknown. */
+  #inDocument(): readonly Piece[] {
+    const pieces: Piece[] = [];
+    try {
+      while (this.#at < this.#text.length) {
+        const piece = this.#expansion(true);
+        const match = piece ?? this.#take(/\\\n|\\([\\$`])|([^\\$`]+|[\\$])/y);
+        if (match) pieces.push('kind' in match ? match : quoted(match[1] ?? match[2] ?? ''));
+      }
+      return pieces;
+    } catch (error) {
+      if (!(error instanceof NotCib)) throw error;
+      return [{ kind: 'computed', text: 'the here document' }];
     }
   }
 
