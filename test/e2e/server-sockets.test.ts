@@ -17,11 +17,14 @@ resources:
   dnsmasq: { agent: process, with: { command: "dnsmasq -k -C /etc/lab-dnsmasq.conf" } }
   resolver-ip: { agent: address, with: { ip: 10.77.0.101/24 } }
   unbound: { agent: process, with: { command: "unbound -d -c /etc/lab-unbound.conf" } }
+  relay-ip: { agent: address, with: { ip: 10.77.0.103/24 } }
+  relay: { agent: process, with: { command: "dnsmasq -k -C /etc/lab-relay.conf" } }
   cache-ip: { agent: address, with: { ip: 10.77.0.102/24 } }
   cache: { agent: process, with: { command: "dnsmasq -k -C /etc/lab-cache.conf" } }
 groups:
   names: { members: [names-ip, dnsmasq], overlap: allowed, warm-standby: true }
   resolver: { members: [resolver-ip, unbound] }
+  relays: { members: [relay-ip, relay], warm-standby: true }
   local: { members: [cache-ip, cache] }
 `;
 
@@ -44,6 +47,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   const prepare = async (host: Host): Promise<void> => {
     await host.writeFile('/etc/lab-dnsmasq.conf', dnsmasq('port=5353', 'bind-interfaces'));
+    await host.writeFile('/etc/lab-relay.conf', dnsmasq('port=5355'));
     await host.writeFile(
       '/etc/lab-cache.conf',
       dnsmasq('port=5354', 'bind-interfaces', 'listen-address=127.0.0.1'),
@@ -117,5 +121,19 @@ it('doctor proposes a DNS check for Unbound, and that check names the address of
   await holdfast(holder, ['resource', 'restart', 'unbound']);
   await cluster.until('the check passes', ({ checks = [] }) =>
     checks.some(({ passed }) => passed.includes('others')),
+  );
+});
+
+it('a server that binds each address of its host is repaired by the end of its warm standby', async () => {
+  const host = await cluster.activeHost('relay-ip');
+  await writeEverywhere('/etc/lab-relay.conf', dnsmasq('port=5355', 'bind-interfaces'));
+  await holdfast(host, ['resource', 'restart', 'relay', '--wait']);
+  await cluster.until('the warning', (status) => warnings(status).join().includes('relay runs on'));
+  await follow(host, {
+    code: 'port-fails',
+    proposes: 'holdfast resource set relays warm-standby=false',
+  });
+  await cluster.until('relay serves the address', ({ bindings = [] }) =>
+    bindings.some(({ server, kind }) => server === 'relay' && kind === 'udp'),
   );
 });

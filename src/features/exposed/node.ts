@@ -5,6 +5,8 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
+import { isWarm } from '../../model/resources/warm-standby.ts';
 import { bindingAttribute, isBindingAttribute, isWildcard, readBinding } from './model/binding.ts';
 import { healthLine } from './model/health-line.ts';
 import { watchedServers } from './model/watched-servers.ts';
@@ -56,7 +58,10 @@ function bindingOf(service: Service, state: ClusterState): BindingReport | undef
   const address =
     dns && (isWildcard(dns) ? (addresses.find(isOfFamily) ?? addresses[0]) : dns.address);
   const health = address && healthLine({ address, port: DNS_PORT }, server);
-  return { server: primitive.id, holder, addresses, kind, sockets, health, checkedBy };
+  const top = chainTo(state.config?.resources ?? [], primitive.id).at(-1);
+  const copiedBy =
+    top?.kind === 'clone' || isWarm(top) ? { kind: top.kind, id: top.id } : undefined;
+  return { server: primitive.id, holder, addresses, kind, sockets, health, checkedBy, copiedBy };
 }
 
 /** What the holder finds counts alone. Other nodes must all fail, because the fault may be that of one of them. */

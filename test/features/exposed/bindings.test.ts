@@ -70,6 +70,7 @@ describe('a server that does not listen at its floating address', () => {
   it.each([
     [[own, 'ssh.service tcp 0.0.0.0:22'], 'tcp/192.0.2.1:8080'],
     [['app udp 192.0.2.1:1194', 'app tcp 127.0.0.1:7505'], 'udp/192.0.2.1:1194'],
+    [[own, 'app tcp 192.0.2.12:8080'], 'tcp/192.0.2.1:8080 tcp/192.0.2.12:8080'],
     [['app udp 192.0.2.1:53', 'app udp 0.0.0.0:20417'], 'udp/192.0.2.1:53'],
     [
       [own, 'ntp.service udp 192.0.2.10:123', 'ntp.service udp 127.0.0.1:123'],

@@ -73,13 +73,17 @@ export class OwnBinding {
     if (company === undefined) return {};
     const shared = company.members.flatMap((member) => forClients(sight.socketsOf(member)));
     const isFloating = (it: Listening): boolean => company.floating.has(keyOf(it.address));
+    // A server that binds each address of its host has the floating ones of other resources by accident.
+    const isMeant = (socket: Listening): boolean =>
+      isFloating(socket) &&
+      shared.every((it) => it.port !== socket.port || isFloating(it) || isLoopback(it.address));
     // A program outside the cluster may be meant to have the address, or this port of it.
     const isStandIn = (socket: Listening): boolean =>
       serves(socket) &&
       (!isWildcard(socket) ||
         instead.some((it) => it.port === socket.port && it.protocol === socket.protocol));
     const front = sight.all.filter((it) => isStandIn(it) && !isEverywhere(it, sight.all));
-    if (shared.some((it) => serves(it) || isFloating(it)) || front.length > 0) return {};
+    if (shared.some((it) => serves(it) || isMeant(it)) || front.length > 0) return {};
     const outer = instead.filter(({ address }) => !isLoopback(address));
     const kind = outer.length > 0 || this.#hasServedUdp ? 'elsewhere' : 'loopback';
     const sockets = firstOf(outer.length > 0 ? outer : instead);

@@ -16,23 +16,31 @@ export interface BindingReport extends Omit<Binding, 'run'> {
   readonly health?: string | undefined;
   /** The resource whose `health` checks the server by a command or a socket. */
   readonly checkedBy?: ResourceId | undefined;
+  /** The warm standby or the clone that starts the server on nodes without the address. */
+  readonly copiedBy?: { readonly kind: 'group' | 'clone'; readonly id: ResourceId } | undefined;
 }
 
 export function bindingProblems(report: BindingReport): readonly StatusProblem[] {
-  const { kind, server, holder, addresses, sockets, checkedBy } = report;
+  const { kind, server, holder, addresses, sockets, checkedBy, copiedBy } = report;
   if (kind !== 'elsewhere') return [];
   const instead = sockets.length === 0 ? '' : `, only at ${socketsText(sockets)}`;
   const text = `${server} runs on ${holder}, but does not listen at ${listText(addresses)}${instead}. Clients get no answer, and nothing is restarted or moved. Let it listen on all addresses: a server that binds single addresses misses one that arrives after its start`;
   const restart = {
-    text: 'after that change, or to repair it once',
+    // The address leaves a copy before its restart, so a restart alone repairs nothing.
+    text: copiedBy ? 'after that change' : 'after that change, or to repair it once',
     command: `holdfast resource restart ${server}`,
   };
-  const off = {
-    text: 'if that is intended',
-    command: `holdfast resource set ${server} health=off`,
-  };
+  const remedies: Remedy[] = [restart];
+  if (copiedBy?.kind === 'group') {
+    const command = `holdfast resource set ${copiedBy.id} warm-standby=false`;
+    remedies.push({ text: 'or start it after the address', command });
+  }
   // `health=off` would also remove the check that the resource has.
-  const remedies = checkedBy === undefined ? [restart, off] : [restart];
+  if (checkedBy === undefined)
+    remedies.push({
+      text: 'if that is intended',
+      command: `holdfast resource set ${server} health=off`,
+    });
   return [{ ...problem('warning', 'port-fails', server, text, restart.command), remedies }];
 }
 
