@@ -84,15 +84,21 @@ async function tried(
   );
 }
 
-function remedy({ form }: HealthCheck, doubt: string, node: NodeId): string {
+function remedy({ form, runs }: HealthCheck, doubt: string, node: NodeId): string {
   if (form.kind === 'command') return `try it as root on ${node}`;
   if (/CA\b/.test(doubt)) return 'name the file of its CA with `ca`, or set `verify: false`';
   if (doubt.startsWith('certificate'))
     return 'replace the certificate, correct the name, or set `verify: false`';
   if (doubt.startsWith('HTTP status'))
     return 'correct the path or the host name, or expect this `status`';
-  if (doubt.startsWith('the reply comes from'))
-    return 'let the server reply from the address that was asked (Unbound: `interface-automatic: yes`), or listen at that address alone';
+  if (doubt.startsWith('the reply comes from')) {
+    // A standby is checked at loopback and at the address of its node.
+    const places =
+      runs === 'once'
+        ? 'that address alone'
+        : "three single addresses: that one (NSD: `ip-freebind: yes`), the node's own one and 127.0.0.1";
+    return `let the server reply from the address that was asked (Unbound: \`interface-automatic: yes\`), or listen at ${places}`;
+  }
   if (doubt.startsWith('no answer')) return 'correct the port, or allow a longer `timeout`';
   if (/connection|unreachable/.test(doubt))
     return `compare the port and the firewall with \`ss -ltunp\` on ${node}`;

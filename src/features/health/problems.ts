@@ -139,8 +139,15 @@ function incidentProblem(check: CheckReport, incident: Incident): StatusProblem 
         ? `if the check is wrong: holdfast resource set ${resource} health=CHECK`
         : logs;
   return isCopy && !isAllSilent(check)
-    ? problem('warning', 'copy-unanswered', resource, text, next)
+    ? problem('warning', 'copy-unanswered', resource, text + whereAsked(check, incident), next)
     : problem('critical', 'service-unanswered', resource, text, next);
+}
+
+/** A server that has passed at loopback may since have been told to listen at its floating address alone. */
+function whereAsked({ node: holder }: CheckReport, { text }: Incident): string {
+  return holder !== undefined && text.includes('connection refused')
+    ? '. A copy without the floating address is asked at loopback, so it must listen there too'
+    : '';
 }
 
 /** Reports about one server on which its node has not decided, or has decided to do nothing. */
