@@ -67,7 +67,10 @@ export async function harmNow(client: Client, stop: Stop): Promise<Harm | undefi
 /** For a stop that a person has ordered plainly. It is done also if the forecast fails, and a large cluster does not wait for one. */
 export async function harmWarnings(client: Client, stop: Stop): Promise<readonly string[]> {
   try {
-    if (allPrimitives(await client.status()).length > WARNED_RESOURCES_MAX) return [];
+    if (allPrimitives(await client.status()).length > WARNED_RESOURCES_MAX)
+      return [
+        `with more than ${WARNED_RESOURCES_MAX} resources, this command does not check whether other nodes can take over: holdfast status shows the result`,
+      ];
     const harm = await harmNow(client, stop);
     return harm === undefined ? [] : [refusalText(harm)];
   } catch (error) {
