@@ -1,7 +1,9 @@
 import { featureStatuses } from '../../api/feature-status.ts';
+import type { StatusReport } from '../../api/requests.ts';
 import { waitRemedy } from '../../api/update-problems.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { Unstamped } from '../../forecast/dry-run.ts';
+import type { Forecast } from '../../forecast/forecast.ts';
 import type { Question } from '../../forecast/question.ts';
 import type { Command } from '../../model/command.ts';
 import { reasonText } from '../../model/reason-text.ts';
@@ -96,4 +98,17 @@ async function effectsOf(
       })
       .concat(waits),
   };
+}
+
+/** What the features add to the steps of a forecast, such as the outage of a slow stop. */
+export async function forecastNotes(
+  client: Pick<ControlClient, 'config'>,
+  status: StatusReport,
+  forecast: Forecast,
+): Promise<readonly string[]> {
+  const { config } = await client.config();
+  const steps = forecast.steps.flatMap(({ action, instance, ...step }) =>
+    action === 'node-down' || instance === undefined ? [] : { ...step, action, instance },
+  );
+  return featureStatuses.flatMap((feature) => feature.previewed?.(status, config, steps) ?? []);
 }

@@ -15,6 +15,7 @@ import { safeText } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';
 import { type Asked, askGuard, withoutNode } from '../changes/guarded.ts';
+import { forecastNotes } from '../changes/preview.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { confirm } from '../confirm.ts';
 import type { ClientGap, WatchTarget } from '../drill/client-watch.ts';
@@ -83,6 +84,7 @@ export default class Drill extends ClusterCommand {
     if (flags['dry-run']) {
       this.log(`${node} ${how}, then brought back:`);
       for (const line of forecastLines(forecast, this.paint)) this.log(line);
+      for (const line of await forecastNotes(this.client, status, forecast)) this.log(line);
       return { dryRun: true, forecast };
     }
     const what = `${node} ${how}: two short outages of ${resources.join(', ')}`;

@@ -16,7 +16,7 @@ async function measure(resource: string, ms: number): Promise<void> {
 
 async function outages(line: string): Promise<readonly string[]> {
   const { out, error } = await scene.served.run(...line.split(' '), '--dry-run');
-  expect(out, error).toContain('would change');
+  expect(out, error).toMatch(/would change|then brought back/);
   return out.match(/\w+ would be down.*/g) ?? [];
 }
 
@@ -29,6 +29,7 @@ it('a dry run states the outage of a slow stop for each command that moves or re
     `node standby ${owner}`,
     `resource move site ${other}`,
     'resource restart web',
+    `drill ${owner}`,
   ]) {
     expect(await outages(line), line).toEqual([
       'site would be down for about 8 s, because web takes 8 s to stop',
