@@ -87,7 +87,7 @@ function problemsOf(check: CheckReport): readonly StatusProblem[] {
   const isUncheckable = passed.includes('owner') && !passed.includes('own');
   const isVoid = (sighting: Sighting): boolean => isUncheckable && sighting.vantage === 'own';
   const sightings = check.sightings.filter((sighting) => !isVoid(sighting));
-  const text = `the standbys of ${resource} are not checked, because it answers only at its floating address: let it listen on all addresses`;
+  const text = `the standbys of ${resource} are not checked, because it answers only at its floating address: let it listen at loopback and at the address of its node too`;
   const isJudged = ({ node }: Sighting): boolean =>
     incidents.some((it) => it.isDown && (it.isCopy ? it.node === node : node === holder));
   const open = sightings.filter((sighting) => sighting.result !== 'passed' && !isJudged(sighting));

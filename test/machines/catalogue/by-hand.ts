@@ -13,7 +13,7 @@ import type { Trial } from './trial.ts';
 
 /** Longer than the interval of a monitor, so each unit is checked while it is stopped. */
 const workMs = 11_000;
-const slowly = { timeoutMs: 400_000 };
+const slowly = { timeoutMs: 1_200_000 };
 
 /** The machines have no mirror, so each package is built again from its installed files and its own scripts. */
 const reinstallation = `set -e; export DEBIAN_FRONTEND=noninteractive; cd "$(mktemp -d -p /var/tmp)"

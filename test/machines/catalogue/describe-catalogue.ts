@@ -13,6 +13,9 @@ import type { Row } from './row.ts';
 import { catalogue, named, rowsNamed, systemFor } from './table.ts';
 import { Trial } from './trial.ts';
 
+/** On a busy machine, dpkg alone needs more than seven minutes to install all servers again. */
+const EVENT_MAX_MS = 1_800_000;
+
 /** Takes rows through the events on one cluster, with a test for each event. docs/dev/lab.md has the variables. */
 export function describeCatalogue(
   usualRows: readonly Row[],
@@ -46,20 +49,24 @@ export function describeCatalogue(
     });
 
     for (const event of [start, ...later.filter((it) => it !== start)]) {
-      test(`${event.name}: ${event.title}`, async () => {
-        const [owner, successor] = await lineUp(cluster, isDamaged);
-        const heading = `${event.name} began at ${new Date().toISOString()} with the owner ${owner.name}`;
-        const findings = judge(await new Trial(cluster, owner, successor).run(event.run));
-        isDamaged = findings.some(isDamage);
-        const logs = join(projectRoot, '.cache/catalogue', `${release}-${name}`, event.name);
-        if (findings.length > 0) {
-          const report = [`${heading}; logs: ${logs}`, ...findings, ''].join('\n');
-          console.error(report);
-          await cluster.saveLogs(logs);
-          writeFileSync(join(logs, 'findings.txt'), report);
-        }
-        expect(findings.length, [logs, ...findings, 'findings'].join('\n')).toBe(0);
-      });
+      test(
+        `${event.name}: ${event.title}`,
+        async () => {
+          const [owner, successor] = await lineUp(cluster, isDamaged);
+          const heading = `${event.name} began at ${new Date().toISOString()} with the owner ${owner.name}`;
+          const findings = judge(await new Trial(cluster, owner, successor).run(event.run));
+          isDamaged = findings.some(isDamage);
+          const logs = join(projectRoot, '.cache/catalogue', `${release}-${name}`, event.name);
+          if (findings.length > 0) {
+            const report = [`${heading}; logs: ${logs}`, ...findings, ''].join('\n');
+            console.error(report);
+            await cluster.saveLogs(logs);
+            writeFileSync(join(logs, 'findings.txt'), report);
+          }
+          expect(findings.length, [logs, ...findings, 'findings'].join('\n')).toBe(0);
+        },
+        EVENT_MAX_MS,
+      );
     }
   });
 }
