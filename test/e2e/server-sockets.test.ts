@@ -71,6 +71,16 @@ async function writeEverywhere(path: string, text: string): Promise<void> {
   await Promise.all(cluster.hosts.map((host) => host.writeFile(path, text)));
 }
 
+it('status reports a server that listens only at loopback, until it is repaired', async () => {
+  const warning = 'does not listen at 10.77.0.102, only at 127.0.0.1:5354 (TCP, UDP)';
+  await cluster.until('the warning', (status) => warnings(status).join().includes(warning));
+  await follow(await cluster.activeHost('cache'), {
+    code: 'port-fails',
+    first: () => writeEverywhere('/etc/lab-cache.conf', dnsmasq('port=5354')),
+    proposes: 'holdfast resource restart cache',
+  });
+});
+
 it('status reports a dnsmasq that has started before its address came, until it is repaired', async () => {
   const first = await cluster.activeHost('names-ip');
   const next = cluster.hosts.find((host) => host !== first) ?? expect.fail('no other host');
@@ -91,14 +101,6 @@ it('status reports a dnsmasq that has started before its address came, until it 
     bindings.some(({ server, kind }) => server === 'dnsmasq' && kind === 'udp'),
   );
   expect(warnings(repaired)).toEqual([]);
-});
-
-it('doctor notes a server that listens only at loopback', async () => {
-  await follow(await cluster.activeHost('cache'), {
-    doctor: /cache listens only at 127.0.0.1:5354 \(TCP, UDP\)/,
-    first: () => writeEverywhere('/etc/lab-cache.conf', dnsmasq('port=5354')),
-    proposes: 'after that change: holdfast resource restart cache',
-  });
 });
 
 it('doctor proposes a DNS check for Unbound, and that check names the address of its replies', async () => {

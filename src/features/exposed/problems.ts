@@ -42,7 +42,7 @@ type ExposedProblemCode = 'port-fails';
 export const featureStatus: FeatureStatus<ExposedProblemCode> = {
   problems: (status) => [
     ...(status.bindings ?? []).flatMap(bindingProblems),
-    ...byServer(status, ({ kind }) => kind === 'elsewhere').flatMap(problemsOf),
+    ...byServer(status, ({ kind }) => kind !== 'udp').flatMap(problemsOf),
   ],
   advice: (status, config) => [
     ...(status.bindings ?? []).flatMap(bindingAdvice),

@@ -93,7 +93,7 @@ describe('a server that does not listen at its floating address', () => {
     expect(course(times(30, own), { answerMs: 20_000 }).findIndex(Boolean)).toBe(25);
   });
 
-  it('is only noted if it listens at loopback alone', () => {
+  it('is told apart if it listens at loopback alone', () => {
     expect(verdict(['app tcp 127.0.0.1:6379'])).toBe('loopback 7 tcp/127.0.0.1:6379');
   });
 });

@@ -10,7 +10,7 @@ export interface BoundSocket {
 
 /**
  * `udp`: these UDP sockets serve a floating address. `elsewhere`: no socket does, and the server listens at these instead.
- * `loopback`: the same, but only its own host can reach them, which may be intended.
+ * `loopback`: the same, but only its own host can reach them.
  */
 const kinds = ['udp', 'elsewhere', 'loopback'] as const;
 

@@ -22,16 +22,20 @@ export interface BindingReport extends Omit<Binding, 'run'> {
 
 export function bindingProblems(report: BindingReport): readonly StatusProblem[] {
   const { kind, server, holder, addresses, sockets, checkedBy, copiedBy } = report;
-  if (kind !== 'elsewhere') return [];
+  if (kind === 'udp') return [];
+  const isLoopback = kind === 'loopback';
   const instead = sockets.length === 0 ? '' : `, only at ${socketsText(sockets)}`;
-  const text = `${server} runs on ${holder}, but does not listen at ${listText(addresses)}${instead}. Clients get no answer, and nothing is restarted or moved. Let it listen on all addresses: a server that binds single addresses misses one that arrives after its start`;
+  const why = isLoopback
+    ? ''
+    : ': a server that binds single addresses misses one that arrives after its start';
+  const text = `${server} runs on ${holder}, but does not listen at ${listText(addresses)}${instead}. Clients get no answer, and nothing is restarted or moved. Let it listen on all addresses${why}`;
   const restart = {
     // The address leaves a copy before its restart, so a restart alone repairs nothing.
-    text: copiedBy ? 'after that change' : 'after that change, or to repair it once',
+    text: copiedBy || isLoopback ? 'after that change' : 'after that change, or to repair it once',
     command: `holdfast resource restart ${server}`,
   };
   const remedies: Remedy[] = [restart];
-  if (copiedBy?.kind === 'group') {
+  if (copiedBy?.kind === 'group' && !isLoopback) {
     const command = `holdfast resource set ${copiedBy.id} warm-standby=false`;
     remedies.push({ text: 'or start it after the address', command });
   }
@@ -47,10 +51,6 @@ export function bindingProblems(report: BindingReport): readonly StatusProblem[]
 export function bindingAdvice(report: BindingReport): readonly Remedy[] {
   const { kind, server, addresses, sockets, health, checkedBy } = report;
   const floating = listText(addresses);
-  if (kind === 'loopback') {
-    const text = `${server} listens only at ${socketsText(sockets)}, and no resource that is placed with it listens at ${floating}. If clients should reach ${server} there, let it listen on all addresses`;
-    return [{ text, command: `after that change: holdfast resource restart ${server}` }];
-  }
   if (kind !== 'udp') return [];
   const open = sockets.filter(isWildcard);
   const risk = `may reply from the node's own address instead of ${floating}, and clients discard such replies`;
