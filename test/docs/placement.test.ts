@@ -11,8 +11,7 @@ test('the manual has the table of faults of the source', () => {
     ([kind, { text, drivesAway, prevents }]) =>
       `| \`${kind}\` | ${text} | ${drivesAway ? 'leaves' : 'stays'} | ${prevented[prevents]} |\n`,
   );
-  const head =
-    '| fault | meaning for a resource | if it is there, it | prevents |\n|---|---|---|---|\n';
+  const head = '| fault | meaning | a resource on the node | prevents |\n|---|---|---|---|\n';
   const wanted = readFileSync(page, 'utf8').replace(
     /(?<=<!-- faults -->\n)[\s\S]*?(?=<!-- end -->)/,
     head + rows.join(''),

@@ -142,6 +142,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/runtime/kept-journal.ts': 3,
   'src/runtime/load-meter.ts': 1,
   'src/runtime/net/known-peers-file.ts': 2,
+  'src/runtime/process-name.ts': 1,
   'src/runtime/program-version.ts': 1,
   'src/runtime/readiness/listeners.ts': 3,
   'src/runtime/readiness/unit-trouble.ts': 2,

@@ -4,7 +4,7 @@ import type { State } from './state.ts';
 
 /**
  * The kinds of events and reasons that each level has added. The previous release ignores a new field, but cannot print a new kind.
- * A level has a row only if someone has compared its events with those of the level before.
+ * A level has a row only after its events have been compared with those of the level before.
  */
 const addedBy: Readonly<Record<number, readonly (Happening['kind'] | Reason['rule'])[]>> = {
   28: [

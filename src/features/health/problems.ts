@@ -143,7 +143,7 @@ function incidentProblem(check: CheckReport, incident: Incident): StatusProblem 
     : problem('critical', 'service-unanswered', resource, text, next);
 }
 
-/** A server that has passed at loopback may since have been told to listen at its floating address alone. */
+/** A server that has passed at loopback may since have been configured to listen at its floating address alone. */
 function whereAsked({ node: holder }: CheckReport, { text }: Incident): string {
   return holder !== undefined && text.includes('connection refused')
     ? '. A copy without the floating address is asked at loopback, so it must listen there too'

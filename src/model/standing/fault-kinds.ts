@@ -37,46 +37,58 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
   failures: {
     prevents: 'service',
     drivesAway: true,
-    text: 'it has failed there more often than `restarts` allows',
+    text: 'the resource has failed on the node more often than `restarts` allows',
   },
   'no-connection': {
     prevents: 'service',
     drivesAway: true,
-    text: 'its address lacks the carrier, `reach`, the BGP session or the API of its provider',
+    text: 'the address would have no connection: the carrier, a target of `reach`, the BGP session or the provider API is missing',
   },
   'stopped-by-hand': {
     prevents: 'service',
     drivesAway: true,
-    text: 'its copy, or the server of its address, was stopped by hand there',
+    text: 'the copy on the node, or the server behind the address, was stopped by hand',
   },
   'no-server': {
     prevents: 'service',
     drivesAway: true,
-    text: 'a server of its warm standby does not work there',
+    text: 'a server of the warm standby does not work on the node',
   },
-  'no-answer': { prevents: 'service', drivesAway: true, text: 'it fails its `health` there' },
-  unfit: { prevents: 'service', drivesAway: true, text: 'its copy does not meet `fit`' },
+  'no-answer': {
+    prevents: 'service',
+    drivesAway: true,
+    text: 'the resource fails its `health` check on the node',
+  },
+  unfit: {
+    prevents: 'service',
+    drivesAway: true,
+    text: 'the copy on the node does not meet the conditions of `fit`',
+  },
   'closed-port': {
     prevents: 'service',
     drivesAway: false,
-    text: 'it has left the node because its port was closed, and nothing has shown a repair',
+    text: 'the resource has left the node because its port was closed, and no check has passed since',
   },
   'unmet-need': {
     prevents: 'service',
     drivesAway: false,
-    text: 'a kernel setting or the firewall of the host keeps clients from it',
+    text: 'a kernel setting or the firewall of the host would keep clients out',
   },
   behind: { prevents: 'start', drivesAway: false, text: 'the node is behind' },
   'cannot-start': {
     prevents: 'start',
     drivesAway: false,
-    text: 'the node lacks a unit, program, image or port for it, its `files.test` fails, or its last start before a `soft-standby` has failed',
+    text: 'the node lacks a unit, program, image or port for the resource, `files.test` fails, or the last start before a `soft-standby` has failed',
   },
-  update: { prevents: 'service', drivesAway: true, text: 'its copy has its turn in an update' },
+  update: {
+    prevents: 'service',
+    drivesAway: true,
+    text: 'a rolling update is working on the copy on the node',
+  },
   'failed-dependent': {
     prevents: 'nothing',
     drivesAway: true,
-    text: 'a resource that must run beside its promoted copy has failed there too often, and not yet beside all copies',
+    text: 'a resource that must run beside the promoted copy has failed too often on this node, but not yet on all nodes with a copy',
   },
   unsteady: {
     prevents: 'nothing',
@@ -86,17 +98,17 @@ export const faultRules: Readonly<Record<FaultKind, FaultRule>> = {
   'past-no-answer': {
     prevents: 'nothing',
     drivesAway: false,
-    text: 'it has left the node because of `health`, within `failure-window`',
+    text: 'the resource has left the node because of its `health` check, within `failure-window`',
   },
   'bad-files': {
     prevents: 'nothing',
     drivesAway: false,
-    text: 'the server of its address runs there, and fails its `files.test`',
+    text: 'the server behind the address runs on the node, but fails its `files.test`',
   },
   'other-files': {
     prevents: 'nothing',
     drivesAway: false,
-    text: 'its `files` differ there, or are not compared yet',
+    text: 'the `files` of the resource differ on the node, or have not been compared yet',
   },
   'soft-standby': { prevents: 'nothing', drivesAway: true, text: 'the node has `soft-standby`' },
   'just-back': {
