@@ -159,6 +159,11 @@ clones: { roles: { of: role } }`);
 
 it('a drain counts, keeps and resets only the connections of its network', async () => {
   await bothOnAlpha(routersConfig('net').replace('agent:', 'drain: 8s, agent:'));
+  // The server still has the connections of clients that earlier tests have reset on another node.
+  const web = await installWeb(alpha);
+  await alpha.stopUnit(web.name);
+  await alpha.startUnit(web);
+  await untilAnswers(alpha, alpha);
   const request = async (path: number): Promise<() => Promise<string | undefined>> => {
     const script = `exec 3<>/dev/tcp/fe80::1%net${path}/80; printf 'GET / HTTP/1.0\\r\\n' >&3
       echo sent; read -r; printf '\\r\\n' >&3; echo "answer: $(tail -n 1 <&3)"`;
