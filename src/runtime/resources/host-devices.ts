@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Device } from '../gate/devices.ts';
 import { type Network, withNetwork } from '../kernel/network.ts';
 
@@ -5,20 +6,26 @@ import { type Network, withNetwork } from '../kernel/network.ts';
 export class HostDevices {
   readonly #network: Network;
   #next: Promise<readonly Device[]> | undefined;
+  #last: Promise<unknown> = Promise.resolve();
 
   constructor(network: Network) {
     this.#network = network;
   }
 
-  /** Those who ask at the same time share one look: a hundred resources may start together. */
+  /**
+   * All questions that arrive before a look begins share it: a hundred resources may start together. A look takes several turns of the
+   * event loop, so one for each turn would pile up in a busy agent.
+   */
   look(): Promise<readonly Device[]> {
-    this.#next ??= new Promise((resolve) => {
-      setImmediate(() => {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#last
+      .then(() => nextTurn())
+      .then(() => {
         this.#next = undefined;
-        resolve(this.#network.devices());
+        return this.#network.devices();
       });
-    });
-    return this.#next;
+    [this.#next, this.#last] = [next, next.catch(() => {})];
+    return next;
   }
 }
 
