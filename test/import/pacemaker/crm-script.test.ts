@@ -19,6 +19,7 @@ test.each([
   `CRM="sudo crm"\nfor VIP in 192.0.2.10; do $CRM configure ${withVariable}; done`,
   `VIP=192.0.2.10\nsudo crm configure <<EOF\n${withVariable}\ncommit\nEOF`,
   `crm -F <<-'END'\n\tconfigure\n\t${vip}\n\tcommit\n\tup\n\tstatus\n\tEND`,
+  `crm -c live <<EOF\ncd configure\n${vip}\nEOF`,
   `crm configure load update - <<EOF\n${vip.replace(' op', ' \\\n  op')}\nEOF`,
 ])('a script means the same as its statements: %j', (script) => {
   const { config, notes } = read(script);

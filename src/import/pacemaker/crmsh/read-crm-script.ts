@@ -10,7 +10,8 @@ const withoutEffect =
   /^(?:(?:status|help|verify)\b|cluster (?:start|stop|restart|status)|resource (?:cleanup|refresh|restart|status)|configure (?:show|verify|commit|save)|$)/;
 
 /** The arguments with which crm takes commands from its input. */
-const readsInput = /^(?:-\S*(?: |$))*$|^configure(?: load (?:update|replace|push) -)?$/;
+const readsInput =
+  /^(?:(?:-[cD] [^-\s]\S*|-\S*)(?: |$))*$|^configure(?: load (?:update|replace|push) -)?$/;
 
 /** Reads a shell script of `crm configure` commands as the configuration that they make. Throws NotCib. */
 export function readCrmScript(text: string): Element {
@@ -70,7 +71,8 @@ function commandsIn(
 ): readonly { readonly words: readonly string[]; readonly statement: Statement }[] {
   let level = first;
   return statementsOf('\n'.repeat(line - 1) + text).flatMap((statement) => {
-    const words = statement.words.map((word) => word.text);
+    const typed = statement.words.map((word) => word.text);
+    const words = typed[0] === 'cd' && typed[1] === 'configure' ? typed.slice(1) : typed;
     const [name = ''] = words;
     if (
       words.length > 1 ||
