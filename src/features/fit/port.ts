@@ -5,8 +5,8 @@ import { type FitCheck, fitProtocol } from './model/protocol.ts';
 export const featurePort: FeaturePort = { open: fitPort };
 
 /** Measures the copies on this host. */
-function fitPort({ self, feed }: PortAround): Port<FitCheck> {
-  const checker = new FitChecker(self);
+function fitPort({ self, feed, directories }: PortAround): Port<FitCheck> {
+  const checker = new FitChecker(self, directories.state);
   return {
     protocol: fitProtocol,
     perform(copy): void {

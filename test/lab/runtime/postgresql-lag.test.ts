@@ -1,6 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { FitChecker } from '../../../src/features/fit/host/fit-checker.ts';
+import { noGap, ReplicaGaps } from '../../../src/features/fit/host/replica-gaps.ts';
 import { PostgresqlLag } from '../../../src/features/postgresql/host/postgresql-lag.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Server } from './postgresql-server.ts';
@@ -57,5 +59,44 @@ describe('the lag of a real replica of PostgreSQL', { timeout: 60_000 }, () => {
     expect(await lag.measure(primary.directory, false)).toBe(
       `no PostgreSQL server runs in ${primary.directory}`,
     );
+  });
+});
+
+describe('what a replica lacks', { timeout: 60_000 }, () => {
+  const missed = 'it had no connection while the primary of another site worked';
+  /** Each checker stands for one run of the agent. */
+  const newAgent = () => {
+    const checker = new FitChecker('alpha', root);
+    return async (hasPrimary) => {
+      const { lag } = await checker.check({
+        ...{ instance: 'db:0', assignment: 1, agent: 'ocf:heartbeat:pgsql', parameters: {} },
+        fit: { lag: '16MB', path: replica.directory },
+        ...{ hasPrimary, isPrimaryElsewhere: hasPrimary },
+      });
+      return lag;
+    };
+  };
+
+  test('is still known after a restart of the agent, until it connects again', async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    onTestFinished(() => vi.useRealTimers());
+    const check = newAgent();
+    await check(true);
+    vi.advanceTimersByTime(30_000);
+    await check(true);
+    vi.useRealTimers();
+    await expect.poll(() => newAgent()(false), { timeout: 10_000 }).toBe(missed);
+
+    primary.start();
+    onTestFinished(() => primary.stop());
+    await expect.poll(() => check(true), { timeout: 30_000 }).toMatchObject({ missingBytes: 0 });
+    await expect.poll(() => new ReplicaGaps(root).of(replica.directory)).toEqual(noGap);
+  });
+
+  test('includes the end of a log that it has not received', async () => {
+    await expect.poll(() => newAgent()(false)).toMatchObject({ missingBytes: 0 });
+    const own = Number(replica.sql("select pg_wal_lsn_diff(pg_last_wal_receive_lsn(), '0/0')"));
+    new ReplicaGaps(root).keep(replica.directory, { primaryEnd: own + 64 * MB, hasMissed: false });
+    await expect.poll(() => newAgent()(false)).toMatchObject({ missingBytes: 64 * MB });
   });
 });

@@ -1,12 +1,13 @@
 import { freemem, totalmem } from 'node:os';
 import { howEnded } from '../../../base/program-end.ts';
-import type { InstanceId, NodeId } from '../../../model/ids.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { PostgresqlLag } from '../../postgresql/host/postgresql-lag.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
 import { dataDirectory } from './data-directory.ts';
+import { ReplicaGaps } from './replica-gaps.ts';
 
 /** A longer check counts as a bad one. */
 const CHECK_MS = 5000;
@@ -15,10 +16,13 @@ const LINE_MAX = 300;
 /** Measures what the conditions of copies on this host are about. */
 export class FitChecker {
   readonly #node: NodeId;
-  readonly #lags = new Map<InstanceId, PostgresqlLag>();
+  /** By data directory, because a copy can get another number at its next start. */
+  readonly #lags = new Map<string, PostgresqlLag>();
+  readonly #gaps: ReplicaGaps;
 
-  constructor(node: NodeId) {
+  constructor(node: NodeId, stateDirectory: string) {
     this.#node = node;
+    this.#gaps = new ReplicaGaps(stateDirectory);
   }
 
   async check(copy: FitCheck): Promise<FitSample> {
@@ -41,13 +45,15 @@ export class FitChecker {
   }
 
   async #lagOf(
-    { instance, hasPrimary, isPrimaryElsewhere }: FitCheck,
+    { hasPrimary, isPrimaryElsewhere }: FitCheck,
     directory: string | undefined,
   ): Promise<FitSample['lag']> {
     if (directory === undefined) return 'its data directory is not known: set path';
-    const known = this.#lags.get(instance) ?? new PostgresqlLag();
-    this.#lags.set(instance, known);
-    return await known.measure(directory, hasPrimary, isPrimaryElsewhere);
+    const known = this.#lags.get(directory) ?? new PostgresqlLag(this.#gaps.of(directory));
+    this.#lags.set(directory, known);
+    const lag = await known.measure(directory, hasPrimary, isPrimaryElsewhere);
+    this.#gaps.keep(directory, known.gap);
+    return lag;
   }
 
   async #run(line: string, { instance }: FitCheck): Promise<CheckEnd | string> {

@@ -7,7 +7,15 @@ const MISSED_MS = 30_000;
  */
 export class MissedPrimary {
   #since: number | undefined;
-  #hasMissed = false;
+  #hasMissed: boolean;
+
+  constructor(hasMissed: boolean = false) {
+    this.#hasMissed = hasMissed;
+  }
+
+  get hasMissed(): boolean {
+    return this.#hasMissed;
+  }
 
   /** Notes a check, and returns whether the replica has missed data. `nowMs` never goes back. */
   checked(isConnected: boolean, hasPrimaryElsewhere: boolean, nowMs: number): boolean {

@@ -36,7 +36,7 @@ export type FitFinding =
   | { readonly kind: 'bad' | 'unknown'; readonly reason: string; readonly isBehind: boolean };
 
 /** A busy primary always has some of its log on the way to a replica that is connected. */
-const ON_THE_WAY_BYTES = 1 << 20;
+export const ON_THE_WAY_BYTES: number = 1 << 20;
 
 /** Exit codes of /bin/sh for a command that cannot be run. */
 const notRun: readonly number[] = [126, 127];

@@ -5,7 +5,8 @@ import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { MissedPrimary } from '../../fit/host/missed-primary.ts';
-import type { ReplicaLag } from '../../fit/model/fit-finding.ts';
+import { type Gap, noGap } from '../../fit/host/replica-gaps.ts';
+import { ON_THE_WAY_BYTES, type ReplicaLag } from '../../fit/model/fit-finding.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -34,8 +35,21 @@ interface Server {
 /** How far a database on this host is behind its primary. */
 export class PostgresqlLag {
   /** Position in the log of the primary, as it was last known: what is missing counts also when the primary is gone. */
-  #primaryEnd = 0;
-  readonly #missed = new MissedPrimary();
+  #primaryEnd: number;
+  #arrived = 0;
+  readonly #missed: MissedPrimary;
+
+  /** `gap`: what an earlier run of the agent has found. */
+  constructor(gap: Gap = noGap) {
+    this.#primaryEnd = gap.primaryEnd;
+    this.#missed = new MissedPrimary(gap.hasMissed);
+  }
+
+  /** What is always on the way from a busy primary is left out, so that a healthy replica causes no writes. */
+  get gap(): Gap {
+    const isFar = this.#primaryEnd - this.#arrived > ON_THE_WAY_BYTES;
+    return { primaryEnd: isFar ? this.#primaryEnd : 0, hasMissed: this.#missed.hasMissed };
+  }
 
   /** `hasPrimary`: there is a primary to which a replica should be connected. A text says why nothing is known. */
   async measure(
@@ -55,11 +69,15 @@ export class PostgresqlLag {
     if (end.exitCode !== 0) return endText(end);
     const [isReplica, ...figures] = end.stdout.trim().split(' ');
     const [primaryEnd = 0, arrived = 0, replayed = 0, ageMs = 0] = figures.map(Number);
+    this.#arrived = arrived;
     const isConnected = isReplica !== 't' || primaryEnd > 0;
     if (this.#missed.checked(isConnected, isElsewhere, performance.now()) && !hasPrimary) {
       return 'it had no connection while the primary of another site worked';
     }
-    if (isReplica !== 't') return { bytes: 0, ms: 0, missingBytes: 0 };
+    if (isReplica !== 't') {
+      this.#primaryEnd = 0;
+      return { bytes: 0, ms: 0, missingBytes: 0 };
+    }
     // A former primary may have been ahead of the present one, so the newest position counts and not the greatest.
     if (primaryEnd > 0) this.#primaryEnd = primaryEnd;
     else if (hasPrimary) return 'it has no connection to its primary';

@@ -11,7 +11,7 @@ import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
 import { warmGroupOf } from '../../../model/resources/warm-standby.ts';
 import { influencesOf } from '../../../model/runs/neighbours.ts';
-import { ListFile } from '../host/list-file.ts';
+import { ListFile } from '../../../runtime/list-file.ts';
 
 /** Keeps what the host must know about the units even while no agent runs: which wait at boot, and which may run anywhere. */
 export class UnitLists {

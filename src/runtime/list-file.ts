@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { readText } from '../../../runtime/gate/proc.ts';
-import { replaceFileAsync } from '../../../runtime/replace-file.ts';
+import { readText } from './gate/proc.ts';
+import { replaceFileAsync } from './replace-file.ts';
 
 /** A set of lines on the disk. The agent never waits for it, and a write that has failed is repeated with the next `set`. */
 export class ListFile {
