@@ -29,7 +29,7 @@ import { assert } from '../../base/assert.ts';
 import { addMs, type Instant } from '../../base/instant.ts';
 import type { MonitorConfig } from '../../model/config.ts';
 import type { InstanceId } from '../../model/ids.ts';
-import { unitOf } from '../../model/kinds/kinds.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { monitorsOf } from '../../model/resources/monitors.ts';
 import { beginnings, type Order } from '../../model/status.ts';
@@ -396,8 +396,9 @@ export class InstanceQueue {
   }
 
   #giveUp({ operation }: Running, now: Instant): ExecutorEffect[] {
-    // The monitor of a unit never asks the service, so only this agent can have been too slow.
-    const isOwnDelay = operation.action === 'monitor' && unitOf(operation.agent) !== undefined;
+    // The monitor of a unit or an address never asks a service, so only this agent can have been too slow.
+    const { isInstant, unit } = kindOf(operation.agent);
+    const isOwnDelay = operation.action === 'monitor' && (isInstant || unit !== undefined);
     const result: OperationResult = {
       status: isOwnDelay ? 'cancelled' : 'timed-out',
       exitCode: 1,

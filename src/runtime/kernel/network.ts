@@ -28,17 +28,26 @@ export type NetworkChange = DeviceChange | RouteChange;
 /** The kernel's reason for each change that has failed, by its position. */
 export type ChangeErrors = ReadonlyMap<number, string>;
 
+type Listed = NonNullable<ReturnType<typeof decodeAddress>>;
+
 /** Another round finds a device that an earlier change has made, or that another program has made again. */
 const LOOKUPS_MAX = 2;
 
 /**
  * The devices, addresses, routes and neighbours of this host. Requests are carried out in the order of the calls, and none blocks the
  * calling thread. A pending request keeps the process alive.
+ *
+ * A request takes up to three turns of the event loop, and a turn of an overloaded agent can take seconds. So equal questions that
+ * wait share one answer, and the queue does not grow with the number of resources.
  */
 export class Network {
   /** The path of a network namespace, for tests. */
   readonly namespace: string | undefined;
   #socket: NetlinkSocket | undefined;
+  /** Lists the addresses while the first socket lists the devices. */
+  #addressSocket: NetlinkSocket | undefined;
+  /** The questions that have not begun, and that no change follows. */
+  readonly #waiting = new Map<string, Promise<unknown>>();
   #last: Promise<unknown> = Promise.resolve();
   /** The index of each name of a device, as of the last list. */
   #indexes = new Map<string, number>();
@@ -49,16 +58,28 @@ export class Network {
 
   /** All devices with their addresses. */
   devices(): Promise<readonly Link[]> {
-    return this.#inTurn(async (socket) => withAddresses(socket, await this.#links(socket)));
+    return this.#ask('devices', async (socket) => {
+      this.#addressSocket ??= new NetlinkSocket('route', this.namespace);
+      const lists = [this.#links(socket), listAddresses(this.#addressSocket)] as const;
+      await Promise.allSettled(lists); // No socket may be closed while it is read.
+      return withAddresses(await lists[0], await lists[1]);
+    });
   }
 
-  /** The same for some devices, which is quick on a host with thousands. Those that are gone are left out. */
+  /** One device, without its addresses. Undefined: it is gone. */
+  link(name: string): Promise<Link | undefined> {
+    return this.#ask(`link ${name}`, (socket) => this.#link(socket, name));
+  }
+
+  /** Some devices with their addresses, which is quick on a host with thousands. Those that are gone are left out. */
   someDevices(names: Iterable<string>): Promise<readonly Link[]> {
-    return this.#inTurn(async (socket) => {
+    const asked = [...names];
+    return this.#ask(`devices ${asked.join(' ')}`, async (socket) => {
       const found: Link[] = [];
-      for (const name of names) {
+      for (const name of asked) {
         const link = await this.#link(socket, name);
-        if (link !== undefined) found.push(...(await withAddresses(socket, [link], link.index)));
+        if (link === undefined) continue;
+        found.push(...withAddresses([link], await listAddresses(socket, link.index)));
       }
       return found;
     });
@@ -67,21 +88,21 @@ export class Network {
   /** The routes of all tables and both families, without those that `decodeRoute` leaves out. */
   routes(): Promise<readonly Route[]> {
     const nameOf = this.#namer();
-    return this.#inTurn((socket) =>
+    return this.#ask('routes', (socket) =>
       socket.list(RTM.getRoute, words(0, 0, 0), (body) => decodeRoute(body, nameOf)),
     );
   }
 
   /** Undefined: the host has no route to the address. */
   wayTo(address: string): Promise<Way | undefined> {
-    return this.#inTurn((socket) =>
+    return this.#ask(`way ${address}`, (socket) =>
       socket.get(routeQuestion(address), (body) => decodeWay(body, this.#namer())).catch(ifRefused),
     );
   }
 
   neighbours(): Promise<readonly Neighbour[]> {
     const nameOf = this.#namer();
-    return this.#inTurn((socket) =>
+    return this.#ask('neighbours', (socket) =>
       socket.list(RTM.getNeighbour, words(0, 0, 0), (body) => decodeNeighbour(body, nameOf)),
     );
   }
@@ -93,6 +114,7 @@ export class Network {
   change(
     changes: readonly NetworkChange[] | (() => readonly NetworkChange[]),
   ): Promise<ChangeErrors> {
+    this.#waiting.clear();
     return this.#inTurn(async (socket) => {
       const errors = new Map<number, string>();
       let left = [...(typeof changes === 'function' ? changes() : changes).entries()];
@@ -187,6 +209,18 @@ export class Network {
     };
   }
 
+  #ask<T>(question: string, work: (socket: NetlinkSocket) => Promise<T>): Promise<T> {
+    const waiting = this.#waiting.get(question) as Promise<T> | undefined;
+    if (waiting !== undefined) return waiting;
+    // This runs just before the work, even if no socket can be opened.
+    void this.#last.then(() => {
+      if (this.#waiting.get(question) === answer) this.#waiting.delete(question);
+    });
+    const answer = this.#inTurn(work);
+    this.#waiting.set(question, answer);
+    return answer;
+  }
+
   #inTurn<T>(work: (socket: NetlinkSocket) => Promise<T>): Promise<T> {
     const turn = this.#last.then(() => {
       this.#socket ??= new NetlinkSocket('route', this.namespace);
@@ -199,7 +233,8 @@ export class Network {
 
   #disconnect(): void {
     this.#socket?.close();
-    this.#socket = undefined;
+    this.#addressSocket?.close();
+    [this.#socket, this.#addressSocket] = [undefined, undefined];
   }
 }
 
@@ -219,15 +254,14 @@ export function nameOfDevice(index: number, namespace?: string): string {
 }
 
 /** `only`: the index of one device. Kernels before 4.20 ignore it, and list all addresses. */
-async function withAddresses(
-  socket: NetlinkSocket,
-  links: readonly Link[],
-  only: number = 0,
-): Promise<readonly Link[]> {
-  const all = await socket.list(RTM.getAddress, words(0, only), decodeAddress).catch((error) => {
+function listAddresses(socket: NetlinkSocket, only: number = 0): Promise<readonly Listed[]> {
+  return socket.list(RTM.getAddress, words(0, only), decodeAddress).catch((error) => {
     if (only === 0 || !(error instanceof KernelError)) throw error;
     return []; // The device has just been deleted.
   });
+}
+
+function withAddresses(links: readonly Link[], all: readonly Listed[]): readonly Link[] {
   const byDevice = Map.groupBy(all, ({ index }) => index);
   return links.map((link) => ({
     ...link,

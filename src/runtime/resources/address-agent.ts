@@ -29,7 +29,7 @@ import { pause } from './command.ts';
 import { ConflictWatch } from './conflict-watch.ts';
 import { ConnectionWatch } from './connection-watch.ts';
 import { HolderCheck } from './holder-check.ts';
-import { HostDevices } from './host-devices.ts';
+import type { HostDevices } from './host-devices.ts';
 import { type OutsideAddresses, outsideAddresses } from './outside-addresses.ts';
 import { PreparedLooks } from './prepared-looks.ts';
 import { ocf, result } from './result.ts';
@@ -76,6 +76,8 @@ export class AddressAgent {
   readonly #network: Network;
   /** A list of a million routes must not delay the start of an address. */
   readonly #routing: Network;
+  /** The questions for other holders change the table of neighbours, which would keep looks at the devices from being shared. */
+  readonly #asking: Network;
   readonly #devices: HostDevices;
   readonly #looks: PreparedLooks;
   readonly #holders: HolderCheck;
@@ -98,9 +100,10 @@ export class AddressAgent {
     const doubt = options.onDoubt ?? (() => {});
     const network = new Network(namespace);
     [this.#network, this.#routing] = [network, new Network(namespace)];
-    this.#devices = new HostDevices(network);
+    this.#devices = { look: () => network.devices() };
     this.#looks = new PreparedLooks(this.#devices);
-    this.#holders = new HolderCheck(network);
+    this.#asking = new Network(namespace);
+    this.#holders = new HolderCheck(this.#asking);
     this.#announcements = new Announcements({
       network,
       onChange: ({ instance, address }, trouble) =>
@@ -208,7 +211,7 @@ export class AddressAgent {
     this.#conflicts.close();
     this.#connections.close();
     for (const timer of this.#periodic.values()) clearInterval(timer);
-    for (const network of [this.#network, this.#routing]) void network.close();
+    for (const network of [this.#network, this.#routing, this.#asking]) void network.close();
   }
 
   async #answer(operation: Operation, signal: AbortSignal | undefined): Promise<Answer> {

@@ -26,7 +26,7 @@ export class Announcer {
     const forAll = (cause: string): Map<string, string> =>
       new Map(addresses.map((it) => [it, cause]));
     try {
-      const [link] = await this.#network.someDevices([device]);
+      const link = await this.#network.link(device);
       if (link === undefined) return forAll(`${device} is missing`);
       return link.hasNeighbours && link.mac && !this.#isClosed
         ? this.#send(link, addresses)

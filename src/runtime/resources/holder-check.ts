@@ -35,6 +35,8 @@ export class HolderCheck {
   readonly #prepared = new Map<string, Prepared>();
   /** Addresses to be asked for in advance with the next question, by how long that may take. */
   readonly #waiting = new Map<number, HeldAddress[]>();
+  /** The changes of all questions that wait for the kernel, which it gets in one request. */
+  #unsent: { readonly changes: NetworkChange[]; readonly sent: Promise<unknown> } | undefined;
 
   constructor(network: Network) {
     this.#network = network;
@@ -98,7 +100,7 @@ export class HolderCheck {
     const [forget, ask, keys] = [each('forget'), each('resolve'), new Set(asked.map(keyOf))];
     const begun = performance.now();
     const holders = new Map<string, string>();
-    await this.#network.change([...forget, ...ask]);
+    await this.#change([...forget, ...ask]);
     for (let round = 1; ; ) {
       for (const it of await this.#network.neighbours()) {
         if (it.mac !== undefined && it.state === 'answered' && keys.has(keyOf(it)))
@@ -107,15 +109,28 @@ export class HolderCheck {
       const isKnown = asked.every((item) => holders.has(addressIdentity(item)));
       const elapsedMs = performance.now() - begun;
       if (isKnown || elapsedMs >= patienceMs) {
-        this.#network.post(forget);
+        this.#change(forget).catch(() => {});
         return holders;
       }
       if (round === 1 && elapsedMs >= patienceMs / 2) {
         round = 2;
-        await this.#network.change([...forget, ...ask]);
+        await this.#change([...forget, ...ask]);
       }
       await pause(Math.max(1, Math.min(askPollMs, begun + patienceMs - performance.now())));
     }
+  }
+
+  #change(more: readonly NetworkChange[]): Promise<unknown> {
+    if (this.#unsent === undefined) {
+      const changes: NetworkChange[] = [];
+      const take = (): readonly NetworkChange[] => {
+        if (this.#unsent?.changes === changes) this.#unsent = undefined;
+        return changes;
+      };
+      this.#unsent = { changes, sent: this.#network.change(take).finally(take) };
+    }
+    this.#unsent.changes.push(...more);
+    return this.#unsent.sent;
   }
 
   /** IPv6 resolves no address until the device's own link-local address is checked, up to two seconds after link up. */

@@ -681,6 +681,22 @@ describe('an order behind a check that is never answered', () => {
   });
 });
 
+describe('a check that this agent does not answer in time', () => {
+  it.each([
+    [{ kind: 'address' }, 0],
+    [{ kind: 'systemd', unit: 'web' }, 0],
+    [{ kind: 'process' }, 1],
+  ])('of %o reports %i failures', (agent, count) => {
+    const all = duties({ owned: [[web, 1]] });
+    const owned = all.owned.map((it) => ({
+      ...it,
+      work: { ...it.work, primitive: { ...it.work.primitive, agent } },
+    }));
+    begun(executor.step({ kind: 'duties', duties: { ...all, owned } }, now));
+    expect(sleep().filter(({ kind }) => kind === 'failure')).toHaveLength(count);
+  });
+});
+
 describe('what this node owns', () => {
   it('is watched, and checked at its interval, counted from the end of each check', () => {
     const operation = begun(give({ orders: [order(1, 'start')] }));
