@@ -46,6 +46,7 @@ import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
 import { seenStatus } from './seen-status.ts';
+import { slowDiskProblems } from './slow-disks.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { timeProblems } from './time-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
@@ -105,6 +106,7 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...survivalProblems(status),
     ...promotionProblems(status),
     ...behindProblems(status),
+    ...slowDiskProblems(status),
     ...memberProblems(status),
     ...connectionProblems(status),
     ...missingNodeProblems(status),

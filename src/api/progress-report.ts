@@ -17,6 +17,8 @@ export interface ProgressReport {
   readonly behind?: BehindCause | undefined;
   /** For how long a result or a failure has been waiting on it for the log. */
   readonly waitingMs?: number | undefined;
+  /** Its recent writes to the disk took a second or more each. */
+  readonly hasSlowDisk?: true | undefined;
 }
 
 /** Whether the facts about the resources of that node may be shown as the present. */

@@ -40,6 +40,7 @@ export type CoreProblemCode =
   | 'node-silent'
   | 'reports-late'
   | 'node-behind'
+  | 'slow-disk'
   | 'resource-blocked'
   | 'resource-failed'
   | 'resource-started-outside'

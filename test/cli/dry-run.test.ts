@@ -118,6 +118,19 @@ test('what would run nowhere is named with its reason', async () => {
   expect(out).toMatch(/^ {2}db would not run: .*alpha is on standby/m);
 });
 
+test('a move warns of slow disks only if the log has to wait for them', async () => {
+  const dryMove = async (slow) => {
+    for (const at of slow)
+      served.cluster.host(at).disk.quality = { syncMinMs: 1000, syncMaxMs: 1200 };
+    served.cluster.run(15_000);
+    return (await served.run('resource', 'move', 'site', '--dry-run')).out;
+  };
+  expect(await dryMove([0])).toMatch(/^(?!.*writes).*start web/s);
+  expect(await dryMove([1])).toContain(
+    'four writes, and the disks of alpha and bravo need a second',
+  );
+});
+
 test('the removal of a node and the stop of the cluster announce their steps', async () => {
   const { out } = await served.run('node', 'remove', 'charlie', '--leave', '--dry-run');
   expect(out).toMatch(/^ {2}stop cache:\d on charlie$/m);

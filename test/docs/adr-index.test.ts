@@ -6,7 +6,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Leases, heartbeats and pauses': [
     3, 4, 7, 8, 11, 13, 16, 24, 33, 78, 79, 108, 132, 134, 135, 136, 156, 157, 158,
   ],
-  'The log and the votes': [2, 12, 22, 31, 32, 61, 74, 83, 84, 96, 97, 143, 151],
+  'The log and the votes': [2, 12, 22, 31, 32, 61, 74, 83, 84, 96, 97, 143, 151, 165],
   'Nodes that are behind': [104, 105, 106],
   'Two nodes and witnesses': [23, 53, 54, 56, 76, 130, 144],
   'Fencing and watchdogs': [75, 90, 113, 116],

@@ -3,7 +3,7 @@ import { ControlClient } from '../../src/client/control-client.ts';
 import { instanceId } from '../../src/model/ids.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import { FitHost } from '../sim/features/fit.ts';
-import { grayFaults } from '../sim/gray-faults.ts';
+import { grayFaults, mildFaults } from '../sim/gray-faults.ts';
 import { goodAgents } from '../sim/operation-script.ts';
 import { primitive } from '../sim/sample-cluster.ts';
 import type { RemedyCase, Scene } from './scene.ts';
@@ -258,6 +258,14 @@ export const ofStatus: readonly RemedyCase[] = [
   {
     status: 'node-behind',
     cause: (scene) => scene.host('charlie').disk.hang(),
+    proposes: 'on charlie: journalctl --dmesg -e',
+  },
+  {
+    status: 'slow-disk',
+    cause: ({ cluster }) => {
+      mildFaults['disk takes seconds'](cluster.simulation, cluster.host(2));
+      cluster.run(15_000);
+    },
     proposes: 'on charlie: journalctl --dmesg -e',
   },
   {

@@ -1,5 +1,6 @@
 import { featureStatuses } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { slowLogNotes } from '../../api/slow-disks.ts';
 import { waitRemedy } from '../../api/update-problems.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { Unstamped } from '../../forecast/dry-run.ts';
@@ -80,6 +81,7 @@ async function effectsOf(
   const notes = featureStatuses.flatMap(
     (feature) => (status && config && feature.previewed?.(status, config, steps)) ?? [],
   );
+  const isInterrupting = steps.some(({ action }) => action === 'start');
   const unforeseen = featureStatuses.flatMap(
     (feature) => (status && config && feature.unforeseen?.(status, config)) ?? [],
   );
@@ -89,6 +91,7 @@ async function effectsOf(
       ...steps.filter(({ action }) => action !== 'probe').map(stepText),
       ...retries.map(retryText),
       ...notes,
+      ...(status && isInterrupting ? slowLogNotes(status) : []),
     ],
     notRunning: unfulfilled
       .filter(({ instance }) => !unforeseen.includes(instance))

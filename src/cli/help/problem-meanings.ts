@@ -19,6 +19,7 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'node-silent': 'this node receives no heartbeats from another one.',
   'reports-late': 'the reports of a node do not reach the log, so its resources are unknown.',
   'node-behind': 'a node sends heartbeats, but cannot work: its disk or its TCP connection fails.',
+  'slow-disk': 'the disk of a node needs a second or more for each write.',
   'resource-blocked': 'a resource could not be stopped and may still be running.',
   'resource-failed': 'a resource failed and is being recovered.',
   'resource-started-outside':

@@ -115,6 +115,7 @@ export interface AgentProgress {
   readonly behind: BehindCause | undefined;
   readonly waitingSince: Instant | undefined;
   readonly asksForWay?: true | undefined;
+  readonly hasSlowDisk?: true | undefined;
 }
 
 export type AgentToHeart =

@@ -42,6 +42,7 @@ export class OwnProgress {
       behind: hasChecked ? behind : (behind ?? before.behind),
       waitingSince: isSteady && hasChecked ? waitingSince : (before.waitingSince ?? waitingSince),
       asksForWay: said.asksForWay,
+      hasSlowDisk: said.hasSlowDisk,
     };
   }
 
@@ -66,6 +67,7 @@ export function inAges(progress: Progress, now: Instant): StatedProgress {
     waitingMs: waitingSince === undefined ? undefined : agoMs(waitingSince),
     asksForWay: progress.asksForWay,
     isBusy: progress.isBusy,
+    hasSlowDisk: progress.hasSlowDisk,
   };
 }
 

@@ -65,6 +65,7 @@ export interface StatedProgress {
   readonly waitingMs: number | undefined;
   readonly asksForWay?: true | undefined;
   readonly isBusy?: true | undefined;
+  readonly hasSlowDisk?: true | undefined;
 }
 
 /** A voter's answer to one heartbeat, on the link on which that came. */

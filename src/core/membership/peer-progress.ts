@@ -68,6 +68,7 @@ export function inInstants(stated: StatedProgress, at: Instant): Progress {
     waitingSince: waitingMs === undefined ? undefined : addMs(at, -waitingMs),
     asksForWay: stated.asksForWay,
     isBusy: stated.isBusy,
+    hasSlowDisk: stated.hasSlowDisk,
   };
 }
 

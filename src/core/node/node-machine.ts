@@ -205,7 +205,7 @@ export class NodeMachine implements Machine<NodeInput, NodeEffect> {
         return this.#raftStep({ ...input, kind: 'snapshot', dropsTail });
       }
       case 'persisted':
-        this.#parts.progress.disk.written(this.#now);
+        this.#parts.progress.disk.written(this.#context);
         return this.#disk.persisted(input.ticket);
       case 'disk-checked':
         return this.#parts.progress.diskChecked(input.error, this.#context);

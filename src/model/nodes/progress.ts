@@ -42,12 +42,18 @@ export interface Progress {
   readonly asksForWay?: true | undefined;
   /** Its agent computes or waits for a processor nearly all the time, so its answers may be late. */
   readonly isBusy?: true | undefined;
+  /** Its disk completes writes, but each takes `SLOW_WRITE_MS` or more. */
+  readonly hasSlowDisk?: true | undefined;
 }
 
 /** The testimony of a working node is never older, unless its heartbeats are slow or the cluster is large. */
 export const AGE_LIMIT_MS = 2000;
 /** The longest wait for a busy agent. A fault that hides behind the load is noticed after this time. */
 export const BUSY_MAX_MS = 15_000;
+/** The same for its own disk. A snapshot or a new file of the log takes a dozen steps, and each waits for the agent. */
+export const BUSY_DISK_MAX_MS = 60_000;
+/** A recovery waits for 4 to 15 writes, so from here on it takes many times as long as usual. */
+export const SLOW_WRITE_MS = 1000;
 /** Time between two checks of a witness that runs in one process with its heart. */
 export const WITNESS_CHECK_MS = 4000;
 

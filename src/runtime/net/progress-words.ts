@@ -6,8 +6,9 @@ import { behindCauses } from '../../model/nodes/progress.ts';
  * or further bytes, but ignore numbers of unknown nodes; and no feature level shows that all hearts are new.
  *
  *   word:     1110 | 1 if the number continues | its next 11 bits, the lowest first
- *   numbers:  flags | applied | ms since it was able | [index of the testimony | its age in ms] | [ms of waiting] | [1: it asks for way, or 0] | [1: it is busy]
+ *   numbers:  flags | applied | ms since it was able | [index of the testimony | its age in ms] | [ms of waiting] | [1: it asks for way, or 0] | [load]
  *   flags:    1: with a testimony | 2: something waits | 4 × (1 + position of the cause); further numbers are ignored
+ *   load:     1: it is busy | 2: its disk is slow
  */
 
 /** Node numbers from here on would be read as words. */
@@ -17,6 +18,8 @@ const LAST_WORD = FIRST_WORD + 2 * CONTINUES - 1;
 const testimonyFlag = 1;
 const waitingFlag = 2;
 const causeUnit = 4;
+const busyFlag = 1;
+const slowDiskFlag = 2;
 /** An index has up to 48 bits, and an age is cut at 44. */
 export const WORDS_MAX: number = 1 + 2 * 5 + 3 * 4 + 2;
 const AGE_MAX_MS = 2 ** 44 - 1;
@@ -47,8 +50,9 @@ export function progressWords(stated: StatedProgress): readonly number[] {
     add(Math.min(testimony.agoMs, AGE_MAX_MS));
   }
   if (waitingMs !== undefined) add(Math.min(waitingMs, AGE_MAX_MS));
-  if (stated.asksForWay || stated.isBusy) add(stated.asksForWay ? 1 : 0);
-  if (stated.isBusy) add(1);
+  const load = (stated.isBusy ? busyFlag : 0) + (stated.hasSlowDisk ? slowDiskFlag : 0);
+  if (stated.asksForWay || load > 0) add(stated.asksForWay ? 1 : 0);
+  if (load > 0) add(load);
   return words;
 }
 
@@ -63,6 +67,7 @@ export function readProgress(words: readonly number[]): StatedProgress | undefin
   const askingAt = waitingAt + (isWaiting ? 1 : 0);
   if (numbers.length < askingAt) return undefined;
   const cause = Math.floor(flags / causeUnit);
+  const load = numbers[askingAt + 1] ?? 0;
   return {
     applied,
     testimony: hasTestimony ? { index: index ?? 0, agoMs: agoMs ?? 0 } : undefined,
@@ -70,7 +75,8 @@ export function readProgress(words: readonly number[]): StatedProgress | undefin
     behind: cause === 0 ? undefined : (behindCauses[cause - 1] ?? 'log'),
     waitingMs: isWaiting ? numbers[waitingAt] : undefined,
     ...(numbers[askingAt] === 1 && { asksForWay: true }),
-    ...(numbers[askingAt + 1] === 1 && { isBusy: true }),
+    ...((load & busyFlag) !== 0 && { isBusy: true }),
+    ...((load & slowDiskFlag) !== 0 && { hasSlowDisk: true }),
   };
 }
 

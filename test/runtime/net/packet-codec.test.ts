@@ -40,6 +40,7 @@ const statements: fc.Arbitrary<StatedProgress> = fc.record({
   waitingMs: fc.option(uint32, { nil: undefined }),
   asksForWay: fc.constantFrom(undefined, true as const),
   isBusy: fc.constantFrom(undefined, true as const),
+  hasSlowDisk: fc.constantFrom(undefined, true as const),
 });
 
 /** With the marks of a witness, of a node without a vote, of late reports and of a slow heartbeat, or without. */

@@ -19,6 +19,7 @@ import { startsWithoutSource } from './copy-sources.ts';
 import { Drains } from './drains.ts';
 import { goingNodes } from './leave-check.ts';
 import { planNow } from './planning.ts';
+import { SlowVoter } from './slow-voter.ts';
 import { handedOver, nextConfiguration } from './voter-policy.ts';
 
 /** Time between two attempts to change the voter set. */
@@ -54,6 +55,7 @@ const [REST_EACH_MS, REST_MIN_MS, REST_MAX_MS] = [0.5, 25, 1000] as const;
 /** What a node does while it leads: it schedules, and it maintains the voter set. */
 export class Leadership implements NodePart {
   readonly #decisions = new Decisions();
+  readonly #slowVoter = new SlowVoter();
   /** The term that this node leads; undefined otherwise. */
   #term: number | undefined;
   /** All entries of earlier terms are applied: the facts are complete. */
@@ -166,6 +168,7 @@ export class Leadership implements NodePart {
       isHeard: heard,
       isInStep: (node) => inStep.has(node) && !isBehind(context, node),
       going: leavers,
+      slow: this.#slowVoter.look(context),
       wallMs: context.wallMs,
     });
     if (next !== undefined) return next;

@@ -21,6 +21,8 @@ export interface VoterFacts {
   readonly isInStep: (node: NodeId) => boolean;
   /** Nodes that no longer want a vote: they leave, have left, or cannot write. */
   readonly going: readonly NodeId[];
+  /** The node of a pair whose disk is slow, while that of the other one is not. */
+  readonly slow?: NodeId | undefined;
   /** The time by the clock of the state, so that a new leader continues the waits of the former one. */
   readonly wallMs: number;
 }

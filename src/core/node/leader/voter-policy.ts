@@ -70,7 +70,8 @@ function changedVoters(
   };
   const demoted = voters.find((node) => roleOf(node, facts) === 'learner');
   if (demoted !== undefined && isDispensable(demoted)) return withoutVote(present, demoted);
-  const leaver = voters.find((node) => going.includes(node)) ?? demoted;
+  const leaver =
+    voters.find((node) => going.includes(node)) ?? demoted ?? slowVoter(present, facts);
   if (leaver !== undefined && voters.length % 2 === 0 && isDispensable(leaver)) {
     return withoutVote(present, leaver);
   }
@@ -128,6 +129,20 @@ function exchanged(
   const isRequested = roleOf(next, facts) !== 'auto';
   const isBetter = chosen.some((node) => isRequested || beside(node) > beside(next));
   return isBetter ? withVote(present, next) : undefined;
+}
+
+/** A voter that was asked for keeps its vote, and so do both in the two-node mode. */
+function slowVoter({ voters }: RaftConfiguration, facts: VoterFacts): NodeId | undefined {
+  const { slow, members } = facts;
+  if (slow === undefined || !voters.includes(slow) || isTwoNode(facts)) return undefined;
+  const hasHeir = members.some(
+    ({ node }) =>
+      node !== slow &&
+      isStayingNode(node, facts) &&
+      facts.isInStep(node) &&
+      ['auto', 'voter'].includes(roleOf(node, facts)),
+  );
+  return hasHeir && roleOf(slow, facts) === 'auto' ? slow : undefined;
 }
 
 /** Whether a voter can schedule resources: a shared witness does not know them. */

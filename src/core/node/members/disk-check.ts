@@ -1,14 +1,20 @@
-import type { Instant } from '../../../base/instant.ts';
-import type { BehindCause } from '../../../model/nodes/progress.ts';
+import { type BehindCause, BUSY_DISK_MAX_MS } from '../../../model/nodes/progress.ts';
 import type { NodeContext } from '../context.ts';
+import { SlowWrites } from './slow-writes.ts';
 import { type Slowness, TimedCheck } from './timed-check.ts';
 
 /** A disk that stalls now and then, for example during each backup, is to be reported only the first time. */
-const slowness: Slowness = { maxMs: 5000, rememberedMs: 600_000, leastCount: 1 };
+const slowness: Slowness = {
+  maxMs: 5000,
+  rememberedMs: 600_000,
+  leastCount: 1,
+  busyMaxMs: BUSY_DISK_MAX_MS,
+};
 
 /** Whether the disk completes durable writes. Those of the log show that; without any, the node makes one of its own. */
 export class DiskCheck {
   readonly times: TimedCheck = new TimedCheck(slowness);
+  readonly #slowWrites = new SlowWrites();
   #isUnderWay = false;
   #hasFailed = false;
   #logTrouble: string | undefined;
@@ -18,6 +24,10 @@ export class DiskCheck {
   get cause(): BehindCause | undefined {
     if (this.#hasFailed || this.#logTrouble !== undefined) return 'disk-fails';
     return this.times.isOverdue || this.#wasTooSlow ? 'disk-hangs' : undefined;
+  }
+
+  get isSlow(): boolean {
+    return this.#slowWrites.isSlow;
   }
 
   /** A write has ended since this agent has started, with or without an error. */
@@ -45,12 +55,15 @@ export class DiskCheck {
       context.emit({ kind: 'note', note: { kind: 'disk-check', error } });
     }
     this.#hasFailed = error !== undefined;
-    if (error === undefined) this.written(context.now);
+    if (error === undefined) this.written(context);
     else this.times.fail();
   }
 
   /** A write is durable. */
-  written(now: Instant): void {
+  written({ now, view }: Pick<NodeContext, 'now' | 'view'>): void {
+    const writeMs = this.times.openMs(now);
+    // A busy agent learns late of the end of each write.
+    if (writeMs !== undefined && !view?.progress?.isBusy) this.#slowWrites.add(writeMs, now);
     this.#wasTooSlow = this.times.pass(now);
   }
 

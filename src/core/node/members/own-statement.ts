@@ -166,6 +166,7 @@ export class OwnStatement implements NodePart {
       behind: this.#cause(context),
       waitingSince: earliest(resultsSince, outages.since(context.self, context)),
       asksForWay: outages.since(onlyVoterOf(context), context) !== undefined || undefined,
+      hasSlowDisk: this.disk.isSlow || undefined,
     };
     const { applied: index, completeUntil: until } = progress;
     if (until !== undefined) this.#testimony = { index, until };

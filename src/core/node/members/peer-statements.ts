@@ -117,5 +117,6 @@ function reportOf(
     ableAgoMs: agoMs(progress?.ableAt),
     behind: progress?.behind,
     waitingMs: agoMs(progress?.waitingSince),
+    ...(progress?.hasSlowDisk && { hasSlowDisk: true }),
   };
 }

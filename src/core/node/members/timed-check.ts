@@ -19,6 +19,8 @@ export interface Slowness {
   readonly rememberedMs: number;
   /** Number of slow checks within that time from which on the next ones get more time. */
   readonly leastCount: number;
+  /** The longest wait that load explains. Default: `BUSY_MAX_MS`. */
+  readonly busyMaxMs?: number;
 }
 
 /** The times of a check that is repeated: when it has last passed, and whether the present one takes too long. */
@@ -58,6 +60,11 @@ export class TimedCheck {
     return this.#isOverdue ? undefined : this.#open?.overdueAt;
   }
 
+  /** How long the present check has taken; undefined: none is open. */
+  openMs(now: Instant): number | undefined {
+    return this.#open && msBetween(this.#open.since, now);
+  }
+
   isDue(now: Instant): boolean {
     const agoMs = this.#passedAt === undefined ? AGAIN_MS : msBetween(this.#passedAt, now);
     return this.#open === undefined && agoMs >= AGAIN_MS;
@@ -78,7 +85,8 @@ export class TimedCheck {
   wake(now: Instant, isDelayed = false): void {
     const open = this.#open;
     if (open === undefined || now < open.overdueAt) return;
-    if (isDelayed && !this.#isOverdue && msBetween(open.since, now) < BUSY_MAX_MS) {
+    const { busyMaxMs = BUSY_MAX_MS } = this.#slowness;
+    if (isDelayed && !this.#isOverdue && msBetween(open.since, now) < busyMaxMs) {
       open.overdueAt = addMs(now, BUSY_LOOK_MS);
       return;
     }
