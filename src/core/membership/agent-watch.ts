@@ -22,6 +22,8 @@ const restartingCrashes = 2;
 const settledMs = 5000;
 /** An agent still counts as busy for this long, because the kernel adds a wait to its figures only when that has ended. */
 const busyMs = 1500;
+/** After a longer load it counts as busy for as long again, up to this time, because its late work still has to end. */
+const afterLoadMaxMs = 5000;
 
 interface Ping {
   readonly kind: 'ping';
@@ -58,7 +60,7 @@ export class AgentWatch {
   #pingedAt: Instant = never;
   #pingAt: Instant = never;
   #ping = 0;
-  #busyAt: Instant | undefined;
+  #busy: { readonly since: Instant; readonly until: Instant } | undefined;
   /** The agent runs in the same process: it cannot hang alone. */
   readonly #isEmbedded: boolean;
 
@@ -101,7 +103,7 @@ export class AgentWatch {
     this.#pingedAt = now;
     this.#pingAt = never;
     this.#leaving = false;
-    this.#busyAt = undefined;
+    this.#busy = undefined;
     this.reportsLate = false;
   }
 
@@ -155,11 +157,14 @@ export class AgentWatch {
 
   /** The agent has hardly slept since the last look. That is usual while it starts. */
   busy(now: Instant): void {
-    if (this.working) this.#busyAt = now;
+    if (!this.working) return;
+    const since = (this.isBusy(now) ? this.#busy?.since : undefined) ?? now;
+    const afterMs = Math.min(Math.max(busyMs, msBetween(since, now)), afterLoadMaxMs);
+    this.#busy = { since, until: addMs(now, afterMs) };
   }
 
   isBusy(now: Instant): boolean {
-    return this.working && this.#busyAt !== undefined && msBetween(this.#busyAt, now) < busyMs;
+    return this.working && this.#busy !== undefined && now < this.#busy.until;
   }
 
   /** This heart was stalled: messages of the agent may be waiting to be read. */

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Prng } from '../../base/prng.ts';
 import type { NodeId } from '../../model/ids.ts';
-import { BUSY_MAX_MS } from '../../model/nodes/progress.ts';
+import { BUSY_DISK_MAX_MS, BUSY_MAX_MS } from '../../model/nodes/progress.ts';
 import { Acknowledgements } from './acknowledgements.ts';
 import type { RaftStart } from './contract.ts';
 import type { Entry, RaftSnapshot, SnapshotData } from './entry.ts';
@@ -56,7 +56,8 @@ export class RaftCore {
 
   /** Whether load explains that this node has waited so long for a peer, or for its own disk. */
   excuses(node: NodeId, waitedMs: number): boolean {
-    return waitedMs < BUSY_MAX_MS && this.busy.includes(node);
+    const limitMs = node === this.self ? BUSY_DISK_MAX_MS : BUSY_MAX_MS;
+    return waitedMs < limitMs && this.busy.includes(node);
   }
 
   /** The term only grows. */

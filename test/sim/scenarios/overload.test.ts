@@ -32,6 +32,34 @@ test.each(['the leader', 'one follower', 'both followers', 'all'])(
   },
 );
 
+/** The leader has a processor for a moment every two seconds, and a write is under way. */
+function starvedWithOpenWrite(seconds) {
+  const { cluster, leader, lines, term } = watched();
+  leader.starveAgent(1900);
+  cluster.run(2000);
+  leader.disk.hang();
+  cluster.ask(leader.index, { kind: 'cleanup', by: 'test' });
+  for (let second = 0; second < seconds; second += 2) {
+    leader.starveAgent(1900);
+    cluster.run(2000);
+  }
+  return { cluster, leader, lines, term };
+}
+
+test('a write of many steps, which ends just after the load, is no fault of the disk', () => {
+  const { cluster, leader, lines, term } = starvedWithOpenWrite(24);
+  cluster.run(3000);
+  leader.disk.repair();
+  cluster.run(5000);
+  expect(statusOf(cluster, leader).raft).toMatchObject({ role: 'leader', term });
+  expect(lines.filter((line) => /\bbehind\b/.test(line))).toEqual([]);
+});
+
+test('a hanging disk is found behind a load that never ends', () => {
+  const { cluster, leader } = starvedWithOpenWrite(70);
+  expect(cluster.leader()).not.toBe(leader);
+});
+
 test('a leader that never gets a processor is replaced in the end', () => {
   const { cluster, leader } = watched();
   leader.starveAgent(60_000);
