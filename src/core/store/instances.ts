@@ -33,6 +33,7 @@ import { uncheckedCopy } from './fitness.ts';
 import { noteReprieve } from './health.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
+import { takeChangedRole } from './maintenance/changed-roles.ts';
 import { probeBeforeRestoring } from './maintenance/former-probes.ts';
 import { noteRestored } from './maintenance/former-restoration.ts';
 import { noteKilled, noteSuccessor } from './maintenance/lease-kills.ts';
@@ -285,6 +286,7 @@ export function failure(state: State, command: Of<'failure'>): Outcome {
   const status = state.instances.get(instanceKey(command.instance, command.node));
   if (member?.incarnation !== command.incarnation || status === undefined) return unchanged;
   if (status.assignment !== command.assignment || status.failed !== undefined) return unchanged;
+  if (takeChangedRole(state, status, command)) return applied;
   const { instance, node, action, exitCode, reason, atMs, check } = command;
   const what = { instance, node, action, exitCode, reason, atMs, ...(check && { check }) };
   const found = marked(state, what, command);

@@ -169,10 +169,11 @@ function carryOut(state: State, status: InstanceStatus, { obstacle }: AdoptionVe
   else noteStatus(state, status);
 }
 
-/** A person has moved it in maintenance: its end on the former node was no failure. */
-function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): void {
-  if (!isExclusive(instance)) return;
-  for (const other of othersOf(state, instance, node)) {
+/** A person has moved it, or its promoted role, in maintenance: its end on the former node was no failure. */
+function forgetDeadOwners(state: State, status: InstanceStatus): void {
+  const { node } = status;
+  for (const other of formerOwnersOf(state, status)) {
+    const { instance } = other;
     const nodes = state.level < RELEASE_LEVEL ? [node] : [node, other.node];
     if (!nodes.some((it) => isLeftAlone(state.config, instance, it))) continue;
     const isDead = other.assignment !== undefined && other.blocked === undefined && !isAlive(other);
@@ -185,6 +186,17 @@ function forgetDeadOwners(state: State, { instance, node }: InstanceStatus): voi
       (it) => keyOf(it) !== keyOf(other) || it.atMs !== endedMs,
     );
   }
+}
+
+function formerOwnersOf(
+  state: State,
+  { instance, node, role }: InstanceStatus,
+): readonly InstanceStatus[] {
+  if (isExclusive(instance)) return othersOf(state, instance, node);
+  if (role !== 'promoted' || state.level < RELEASE_LEVEL) return [];
+  const copies = sortedBy(state.instances.of(primitiveOf(instance)), keyOf);
+  const isMember = (id: NodeId): boolean => state.members.get(id)?.presence === 'joined';
+  return copies.filter((it) => it.node !== node && it.role === 'promoted' && isMember(it.node));
 }
 
 /** The assignment takes the number of an order, so that it is newer than all before. */

@@ -72,8 +72,8 @@ export function sightingOf(instance: InstanceId, result: Probed): Sighting {
   return { instance, role, ...found, ...(reloadable && { reloadable }) };
 }
 
-/** A copy that a person has promoted fails its monitor, and keeps its former role in the log. */
-export function isFoundPromoted(failure: Failure | undefined): boolean {
+/** A copy that a person has promoted fails its monitor. Unless it is adopted (M8), it keeps its former role in the log. */
+export function isFoundPromoted(failure: Pick<Failure, 'exitCode'> | undefined): boolean {
   return failure !== undefined && PROMOTED.includes(failure.exitCode);
 }
 

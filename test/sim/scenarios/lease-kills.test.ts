@@ -172,6 +172,61 @@ it('does not promote a former primary that has missed the writes of its successo
   );
 });
 
+describe('a switchover by hand', () => {
+  const setManaged = (cluster, managed) =>
+    cluster.configure(({ resources }) => ({
+      resources: resources.map((it) => ({ ...it, meta: { ...it.meta, managed } })),
+    }));
+  const setNodes = (cluster, maintenance) =>
+    cluster.configure(({ nodes }) => ({
+      nodes: Object.fromEntries(
+        Object.entries(nodes).map(([id, it]) => [id, { ...it, maintenance }]),
+      ),
+    }));
+  const isPrimary = (cluster, { index }) =>
+    cluster.simulation.world.kernel(index).things.get(`pg:${index}`)?.isPromoted === true;
+
+  it.each([
+    ['unmanaged', 'demoted'],
+    ['unmanaged', 'stopped'],
+    ['node', 'demoted'],
+    ['node', 'stopped'],
+  ])('keeps the new primary running after the end (%s, the old one is %s)', (scope, how) => {
+    const cluster = leftAlone(layouts.primary, scope);
+    if (scope === 'node') setNodes(cluster, true);
+    const { world } = cluster.simulation;
+    const former = cluster.ownerOf('vip');
+    const next = cluster.otherThan(former);
+    if (how === 'stopped') cluster.stopByHand(former, [`pg:${former.index}`]);
+    else world.setPromoted(former.index, `pg:${former.index}`, false);
+    world.setPromoted(next.index, `pg:${next.index}`, true);
+    cluster.run(15_000);
+    cluster.changes.clear();
+    if (scope === 'node') setNodes(cluster, false);
+    else setManaged(cluster, true);
+    cluster.run(15_000);
+    expect(cluster.changes.inWorld.filter((it) => it.includes('pg:'))).toEqual(
+      how === 'stopped' ? [`pg:${former.index} on ${former.index}: start`] : [],
+    );
+    expect([isPrimary(cluster, next), serving(cluster)]).toEqual([true, [next.index]]);
+  });
+
+  it('does not displace a primary that the cluster manages', () => {
+    const cluster = leftAlone(layouts.primary, 'node');
+    setNodes(cluster, false);
+    const primary = cluster.ownerOf('vip');
+    const { id, index } = cluster.otherThan(primary);
+    cluster.configure(({ nodes }) => ({
+      nodes: { ...nodes, [id]: { ...nodes[id], maintenance: true } },
+    }));
+    cluster.simulation.world.setPromoted(index, `pg:${index}`, true);
+    cluster.run(15_000);
+    setNodes(cluster, false);
+    cluster.run(15_000);
+    expect([isPrimary(cluster, primary), isPrimary(cluster, { index })]).toEqual([true, false]);
+  });
+});
+
 describe('the status of a warm standby in maintenance', () => {
   it('does not advise to stop the server that has outlived a crash', () => {
     const cluster = leftAlone(layouts['warm standby'], 'unmanaged');
