@@ -47,6 +47,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   repository: async () => (await import('./repository.ts')).repository,
   create: async () => (await import('./create.ts')).create,
   adopt: async () => (await import('./adopt.ts')).adopt,
+  'side-by-side': async () => (await import('./side-by-side.ts')).sideBySide,
   peers: async () => (await import('./peers.ts')).peers,
   pair: async () => (await import('./pair.ts')).pair,
   providers: async () => (await import('./providers.ts')).providers,
@@ -81,6 +82,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   hiccups: machinePackages,
   handover: machinePackages,
   peers: machinePackages,
+  'side-by-side': machinePackages,
   postgresql: machinePackages,
   many: machinePackages,
   pair: [...demoPackages, 'keepalived'],
@@ -105,6 +107,7 @@ const defaultsOf: Readonly<
   Record<string, Partial<Pick<BenchOptions, 'runs' | 'minutes' | 'seconds'>>>
 > = {
   hiccups: { runs: 1 },
+  'side-by-side': { runs: 3, seconds: 30 },
   ageing: { minutes: 120 },
   many: { runs: 3, minutes: 2, seconds: 10 },
 };
