@@ -266,6 +266,8 @@ export const HAZARD_LEVEL = 28;
 export const PROMOTION_GUARD_LEVEL = 28;
 /** Maintenance releases runs from the lease. */
 export const RELEASE_LEVEL = 28;
+/** The rename of a member does not try a failed update again. */
+export const RENAMED_MEMBER_LEVEL = 28;
 /** A move of a promotable clone moves its promoted role. */
 export const SWITCHOVER_LEVEL = 28;
 /** A service is costly if the cluster has never seen it start. */

@@ -388,12 +388,31 @@ clones:
     expect(await apply(edit(pair('v1', 'webs', 'side')), '--wait')).toMatchObject({ exitCode: 0 });
   });
 
-  it('does not give a failed version to all copies after a rename of another member', async () => {
+  it('does not try a failed version again after a rename of another member', async () => {
     await begin(pair('v1', 'webs', 'side'), { observers: [] });
     await apply(pair('fails', 'webs', 'side'), '--wait');
+    news();
     await apply(pair('fails', 'webs', 'helper'), '--wait');
     served.cluster.run(10_000);
-    expect(versions()).toEqual(['v1', 'v1', 'v1']);
+    expect([webSteps(), versions()]).toEqual([[], ['v1', 'v1', 'v1']]);
+    expect(updates()[0]?.halt).toBeDefined();
+    expect(await apply(pair('v2', 'webs', 'helper'), '--wait')).toMatchObject({ exitCode: 0 });
+    expect(versions()).toEqual(['v2', 'v2', 'v2']);
+  });
+
+  it.each([
+    ['another command', (text: string) => text.replace('/opt/side', '/opt/helper')],
+    ['a longer time', (text: string) => text.replace('settle: 1s', 'settle: 1s, timeout: 9min')],
+  ])('tries a failed version again if the rename comes with %s', async (_, edit) => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await apply(pair('fails', 'webs', 'side'), '--wait');
+    news();
+    await apply(edit(pair('fails', 'webs', 'helper')), '--wait');
+    served.cluster.run(10_000);
+    expect([webSteps()[0], versions()]).toEqual([
+      expect.stringMatching('stop'),
+      ['v1', 'v1', 'v1'],
+    ]);
   });
 });
 

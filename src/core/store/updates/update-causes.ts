@@ -4,7 +4,12 @@ import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { CARRIED_UPDATES_LEVEL, PREPARATION_LEVEL, UPDATE_LEVEL } from '../../../model/levels.ts';
+import {
+  CARRIED_UPDATES_LEVEL,
+  PREPARATION_LEVEL,
+  RENAMED_MEMBER_LEVEL,
+  UPDATE_LEVEL,
+} from '../../../model/levels.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources/resources.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
@@ -49,6 +54,8 @@ export function followConfiguration(state: State, before: State): void {
     const update = updateFor(state, rule.resource);
     if (update === undefined) {
       if (own.some((status) => hasChanged(state, status))) changed.push(rule);
+    } else if (own.length > 0 && isOnlyRenamed(state, before, rule, update)) {
+      putUpdate(state, withNewNames(rule, update));
     } else if (!isSame(update.definitions[update.revision], definitionsOf(rule.primitives))) {
       // No copy works, so there is nothing to protect, and the change may be the repair.
       if (own.length === 0) removeUpdate(state, rule.resource);
@@ -82,6 +89,33 @@ function followNames(state: State, before: State): void {
     removeUpdate(state, update.resource);
     putUpdate(state, { ...update, resource: heir.resource });
   }
+}
+
+/** Whether the members of an update that has halted have other names, and nothing else has changed that could repair it. */
+function isOnlyRenamed(
+  state: State,
+  before: State,
+  rule: UpdateRule,
+  update: StoredUpdate,
+): boolean {
+  if (update.halt === undefined || state.level < RENAMED_MEMBER_LEVEL) return false;
+  const failed = update.definitions[update.revision] ?? [];
+  const wanted = definitionsOf(rule.primitives);
+  const unnamed = (all: readonly Definition[]): unknown => all.map(({ id: _, ...rest }) => rest);
+  const [names, formerNames] = [wanted.map(({ id }) => id), failed.map(({ id }) => id)];
+  return (
+    !isSame(names, formerNames) &&
+    isSame(unnamed(failed), unnamed(wanted)) &&
+    isSame(limitsOf(names, state.config), limitsOf(formerNames, before.config))
+  );
+}
+
+function withNewNames({ primitives }: UpdateRule, update: StoredUpdate): StoredUpdate {
+  return {
+    ...update,
+    primitives: primitives.map(({ id }) => id),
+    definitions: { ...update.definitions, [update.revision]: definitionsOf(primitives) },
+  };
 }
 
 /** A restart is owed by primitives. It outlasts a change that ends their update, or moves them to another resource. */
@@ -232,17 +266,20 @@ function hasOtherLimits(
   { primitives }: UpdateRule,
   ...configs: readonly (ClusterConfig | undefined)[]
 ): boolean {
-  const [now, before] = configs.map((config) =>
-    primitives.map(({ id }) => [
-      primitiveById(config, id)?.operations,
-      chainTo(config?.resources ?? [], id).map(({ meta }) => [
-        meta.update?.timeoutMs,
-        meta.health,
-        meta.fit,
-      ]),
-    ]),
-  );
+  const ids = primitives.map(({ id }) => id);
+  const [now, before] = configs.map((config) => limitsOf(ids, config));
   return !isSame(now, before);
+}
+
+function limitsOf(ids: readonly ResourceId[], config: ClusterConfig | undefined): unknown {
+  return ids.map((id) => [
+    primitiveById(config, id)?.operations,
+    chainTo(config?.resources ?? [], id).map(({ meta }) => [
+      meta.update?.timeoutMs,
+      meta.health,
+      meta.fit,
+    ]),
+  ]);
 }
 
 function addRestart(state: State, rule: UpdateRule, restart: UpdateRestart): boolean {
