@@ -262,6 +262,8 @@ export const DATABASE_LEVEL = 28;
 export const DRAIN_FIRST_LEVEL = 28;
 /** The log has the hazards. Below it, only the node of an instance acts on them. */
 export const HAZARD_LEVEL = 28;
+/** A start records that something which it needs was restarted in the meantime. */
+export const OVERTAKEN_START_LEVEL = 28;
 /** Every primary records which replica has caught up. */
 export const PROMOTION_GUARD_LEVEL = 28;
 /** Maintenance releases runs from the lease. */

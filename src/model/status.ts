@@ -195,6 +195,8 @@ export interface InstanceStatus {
   readonly sinceMs: number;
   /** Parameters that its agent takes over without a restart, as the agent said when it was started. */
   readonly reloadable?: readonly string[];
+  /** The newest order when its start ended, if something that it may need has a newer assignment. Since feature level 28. */
+  readonly startedAfterOrder?: number | undefined;
   /** The newest stop that ended it here, and why: what is active nowhere goes back to its last place. */
   readonly lastStop?: { readonly order: number; readonly reason: Reason };
   /** The instance runs, and its agent reports a problem (OCF 190, 191): the message. Reported, but not recovered. */

@@ -32,6 +32,7 @@ import { limitsOf } from './failures.ts';
 import { type Hold, holdBehind, readHolds } from './holds.ts';
 import { type LastingFailures, lastingFailures } from './lasting-failures.ts';
 import { type NodeView, readNodes } from './nodes.ts';
+import { overtakenStarts } from './overtaken-starts.ts';
 import { skippedProbes } from './skipped-probes.ts';
 import { type Instance, type Part, readUnits, type Units } from './units.ts';
 
@@ -66,6 +67,8 @@ export interface Situation extends Units {
   readonly holds: readonly Hold[];
   /** Instances that restart for a new definition, unless that has to wait for a hold. */
   readonly changed: ReadonlySet<InstanceId>;
+  /** Instances that restart because something that they need was restarted during their start. */
+  readonly overtaken: ReadonlyMap<InstanceId, Reason>;
   readonly reloads: ReadonlySet<InstanceId>;
   readonly revisions: readonly InstanceRevision[];
   /** Added primitives that have neither had a run, nor a probe on each node. */
@@ -115,12 +118,18 @@ export function readSituation(snapshot: Snapshot): Situation {
     wishes: snapshot.wishes,
     holds,
     changed: new Set(snapshot.changed?.filter(isFree)),
+    overtaken: new Map(),
     reloads: new Set(snapshot.reloads ?? []),
     revisions: snapshot.revisions ?? [],
     newcomers: new Set(snapshot.newcomers),
     orphans: findOrphans(units, nodes, facts),
   };
-  return { ...situation, limits: limitsOf(situation) };
+  const overtaken = [...overtakenStarts(situation, snapshot.status.instances)];
+  return {
+    ...situation,
+    limits: limitsOf(situation),
+    overtaken: new Map(overtaken.filter(([instance]) => isFree(instance))),
+  };
 }
 
 /** When a resource no longer waits for the return of the node that was shut down; wall clock, ms. */

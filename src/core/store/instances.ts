@@ -49,6 +49,7 @@ import {
   succeeded,
 } from './order-result.ts';
 import { isOutdated } from './outdated-failures.ts';
+import { withOvertaking } from './overtaken-starts.ts';
 import {
   hasFormerDefinition,
   keepsRuns,
@@ -167,7 +168,8 @@ export function settleAnswer(state: State, answered: Order, command: StampedAnsw
     noteUnprobed(state, answered);
     return applied;
   }
-  const checked = answered.action === 'start' ? uncheckedCopy(state, next) : next;
+  const checked =
+    answered.action === 'start' ? withOvertaking(state, uncheckedCopy(state, next)) : next;
   const isNew = checked.failed !== undefined && checked.failed !== before?.failed;
   const probe = hasProbeFailed(state, answered, command) ? ({ check: 'probe' } as const) : {};
   const after = isNew

@@ -448,6 +448,39 @@ groups:
     served.cluster.run(1500);
     expect(steps()).toContain('start web alpha');
   });
+
+  const ordered = (more: string) => (version: string) =>
+    `${group(version).replace(', last]', ']')}
+rules:
+  - together: { dependent: last, with: all }
+  - order: { first: all, then: last${more} }`;
+
+  it.each([
+    ['in a group', group, ['stop last alpha', 'start last alpha']],
+    [
+      'in a copy',
+      (version: string) => `${group(version)}\nclones:\n  alls: { of: all, max: 1, ${quick} }`,
+      ['stop last alpha', 'start last alpha'],
+    ],
+    ['by an order', ordered(''), ['stop last alpha', 'start last alpha']],
+    ['by an order without restarts', ordered(', restart: false'), []],
+  ])('follows a recovery that ends before its start, %s', async (_, text, restart) => {
+    await begin(text('v1'), { observers: [] });
+    const { hosts, world } = served.cluster.simulation;
+    const kill = (name: string): void =>
+      void world.kill(0, instanceId(text('v1').includes('clones:') ? `${name}:0` : name), true);
+    for (const host of hosts) host.quality = { ...goodAgents, startMs: 3000 };
+    kill('last');
+    until(() => steps().includes('start last alpha'));
+    served.cluster.run(200);
+    for (const host of hosts) host.quality = goodAgents;
+    kill('web');
+    served.cluster.run(8000);
+    expect(steps()).toEqual([
+      ...['stop middle alpha', 'stop web alpha', 'start web alpha', 'start middle alpha'],
+      ...restart,
+    ]);
+  });
 });
 
 describe('update with a switchover', { timeout: 120_000 }, () => {

@@ -107,7 +107,7 @@ function held({ node, reason, frozen }: Hold): Verdict {
   return { ...nothing, node, reason, frozen };
 }
 
-/** Why the instance itself needs a restart: it failed, a user requested it, or its definition changed. */
+/** Why the instance itself needs a restart: it failed, a user requested it, its definition changed, or its start was overtaken. */
 function ownRestart(
   situation: Situation,
   part: Part,
@@ -122,7 +122,7 @@ function ownRestart(
   }
   const asked = restartWish(situation, part, local);
   if (asked !== undefined) return asked;
-  if (!situation.changed.has(instance.id)) return undefined;
+  if (!situation.changed.has(instance.id)) return situation.overtaken.get(instance.id);
   const { id } = nodeAt(situation, node);
   const due = situation.revisions.find((it) => it.instance === instance.id && it.node === id)?.due;
   return due ?? { rule: 'config-changed', resource: part.primitive.id };

@@ -208,7 +208,7 @@ function failedInput(
 /** Whether the instance is stopped in any case: its stop is in progress, or it needs a restart. */
 function isRestarted(situation: Situation, part: Part, instance: Instance, local: Local): boolean {
   if (local.order?.action === 'stop' || situation.changed.has(instance.id)) return true;
-  return restartWish(situation, part, local) !== undefined;
+  return situation.overtaken.has(instance.id) || restartWish(situation, part, local) !== undefined;
 }
 
 /** The requested restart that this instance has not had yet. */
