@@ -260,6 +260,8 @@ export const BY_HAND_LEVEL = 28;
 export const DATABASE_LEVEL = 28;
 /** A server is stopped only after its drain, and a drain ends if its packets do not get through. */
 export const DRAIN_FIRST_LEVEL = 28;
+/** The port of a farm counts as closed even if it has never been open, and a farm has `watch-ports`. */
+export const FARM_PORT_LEVEL = 28;
 /** The log has the hazards. Below it, only the node of an instance acts on them. */
 export const HAZARD_LEVEL = 28;
 /** A start records that something which it needs was restarted in the meantime. */

@@ -93,6 +93,12 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, `status` and `check` warn of a [port of a farm](../concepts/watched-ports.md#farms) that other nodes cannot reach, even if they have never reached it',
+        remedy: 'open the port, or give the farm `watch-ports: false` if only clients may reach it',
+        concerns: 'farms',
+      },
+      {
+        change:
           'A [planned move](../guides/planned-moves.md#a-server-on-both-nodes) resets the clients of an address that has no server in the configuration, or a database or broker on both nodes',
         remedy: 'to keep the handover, set `drain: 30s` on the address',
         concerns: 'addresses',

@@ -77,7 +77,8 @@ function reportOf(exposedPort: ExposedPort, service: Service): PortReport {
   const needsCheck =
     declared === undefined && !kindOf(service.server.primitive.agent).watchesCopies;
   const health = needsCheck ? healthLine(exposedPort, service.server) : undefined;
-  return { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
+  const report = { server, address, port, wasOpen, holder, observers, cause, health, checkedBy };
+  return service.mustBeOpen ? { ...report, mustBeOpen: true } : report;
 }
 
 /** Puts the news of the port into the log. */

@@ -35,6 +35,8 @@ export interface PortReport extends Omit<ExposedPort, 'faults'> {
   readonly health?: string | undefined;
   /** The resource whose `health` checks the server by a command or a socket. */
   readonly checkedBy?: ResourceId | undefined;
+  /** It is the port of a farm, and fails even if it has never been open. */
+  readonly mustBeOpen?: true;
 }
 
 type ExposedProblemCode = 'port-fails';
@@ -108,10 +110,13 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
   const { server, holder, checkedBy, health } = first;
   const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
   const fault = `${faultText(first, first.cause)}${more}`;
-  if (health === undefined)
-    return [
-      problem('warning', 'port-fails', server, `${fault}. Nothing is moved`, listRules(holder)),
-    ];
+  if (health === undefined) {
+    const off = first.mustBeOpen
+      ? '. If only clients may reach the farm, give it `watch-ports: false` in the configuration'
+      : '';
+    const text = `${fault}. Nothing is moved${off}`;
+    return [problem('warning', 'port-fails', server, text, listRules(holder))];
+  }
   const effect =
     checkedBy === undefined
       ? `${server} has no health check, so nothing is restarted or moved`

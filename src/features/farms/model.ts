@@ -168,9 +168,9 @@ export const featureModel: FeatureModel = {
     return farm === undefined ? undefined : `farms.${farm}.on`;
   },
   ports: ({ farms = [] }) =>
-    farms.map(({ name, listen, mode }) => [
+    farms.map(({ name, listen, mode, watchPorts }) => [
       resourceId(balancerName(name)),
-      (mode === 'udp' ? [] : listen)
+      (mode === 'udp' || watchPorts === false ? [] : listen)
         .flatMap((text) => readListener(text) ?? [])
         .map(({ host: address, port }) => addressText({ address, port })),
     ]),

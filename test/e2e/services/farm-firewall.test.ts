@@ -62,7 +62,7 @@ it('names a closed port, also after a second address has come and gone', {
   await holdfast(other, ['node', 'standby', other.name, '--wait']);
   const text = `get no answer: check the firewall of ${closed.name} for TCP port 80`;
   const untilWarned = (end: string) =>
-    cluster.until(end, (status) => warnings(status).join().endsWith(`${text}${end}`), {
+    cluster.until(end, (status) => warnings(status).join().includes(`${text}${end}`), {
       timeoutMs: 100_000,
     });
   await untilWarned(' (and 1 more of its ports). Nothing is moved');
@@ -71,4 +71,22 @@ it('names a closed port, also after a second address has come and gone', {
   expect(await farm(cluster.host('alpha'), 'status')).toContain(text);
   await closed.execOrThrow(['nft', 'delete table inet wrong']);
   await cluster.until('no warning', (status) => warnings(status).length === 0);
+});
+
+it('reports a port that was closed from the start, until the farm says that this is intended', {
+  timeout: 240_000,
+}, async () => {
+  const rule = 'type filter hook input priority 0; tcp dport 81 drop;';
+  for (const host of cluster.hosts)
+    await host.execOrThrow(['nft', `table inet wrong { chain input { ${rule} }; }`]);
+  const apply = async (text: string): Promise<void> => {
+    await cluster.host('alpha').writeFile('/tmp/cluster.yaml', text.replaceAll('/24:80', '/24:81'));
+    await holdfast(cluster.host('alpha'), ['apply', '-f', '/tmp/cluster.yaml', '--yes']);
+  };
+  await apply(config);
+  const isWarned = (status: StatusReport): boolean =>
+    /TCP port 81.*`watch-ports: false`/.test(warnings(status).join());
+  await cluster.until('a warning', isWarned, { timeoutMs: 100_000 });
+  await apply(`${config}    watch-ports: false\n`);
+  await cluster.until('no watched port', ({ exposedPorts }) => exposedPorts === undefined);
 });

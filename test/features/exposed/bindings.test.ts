@@ -42,7 +42,14 @@ groups:
   site: { members: [ip, app, front] }`);
   const server = watchedServers({ config, level: BINDING_LEVEL }).get(app) ?? expect.fail('app');
   const addresses = ['192.0.2.10', '192.0.2.11'];
-  const service = { server, holder: nodeId('alpha'), addresses, run: 7, observers: [] };
+  const service = {
+    server,
+    holder: nodeId('alpha'),
+    addresses,
+    run: 7,
+    observers: [],
+    mustBeOpen: false,
+  };
   const state: Pick<ClusterState, 'config' | 'costs' | 'instancesOn'> = {
     config,
     costs: [{ resource: app, answer: [site.answerMs ?? 0] }],

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Reaction } from '../../../src/features/exposed/host/knock.ts';
 import type { Listening } from '../../../src/features/exposed/host/listening.ts';
 import { healthLine } from '../../../src/features/exposed/model/health-line.ts';
 import { watchedServers } from '../../../src/features/exposed/model/watched-servers.ts';
@@ -35,6 +36,7 @@ const service: Service = {
   addresses: [address],
   run: 7,
   observers: [beta, gamma],
+  mustBeOpen: false,
 };
 const known: ExposedPort = { address, port: 80, server: web, wasOpen: true, faults: [] };
 
@@ -70,6 +72,10 @@ farms:
   it('is watched at each entry of `listen`', () => {
     const [balancer] = watchedIn(farm('tcp')).values();
     expect(balancer?.declared?.map(({ port }) => port)).toEqual([80, 443]);
+  });
+
+  it('is not watched with `watch-ports: false`', () => {
+    expect(watchedIn(farm('tcp, watch-ports: false')).size).toBe(0);
   });
 
   it('is not watched for UDP, nor beside nodes that would ignore its ports in the log', () => {
@@ -120,14 +126,14 @@ describe('the holder', () => {
 
 describe('another node', () => {
   /** In five minutes with the same reaction. */
-  function course(self: typeof beta, port: ExposedPort, reaction: 'open' | 'dropped' | 'unknown') {
+  function course(self: typeof beta, port: ExposedPort, reaction: Reaction, asked = service) {
     const far = new FarPort(self);
     const result = { asked: 0, firstFaultMs: Infinity };
     for (let nowMs = 0; nowMs < 300_000; nowMs += 1000) {
-      if (!far.isDue(port, service, nowMs)) continue;
+      if (!far.isDue(port, asked, nowMs)) continue;
       far.asked(nowMs);
       result.asked += 1;
-      const isFault = far.reacted(reaction, port, service, nowMs).some((it) => it.kind === 'fault');
+      const isFault = far.reacted(reaction, port, asked, nowMs).some((it) => it.kind === 'fault');
       if (isFault) result.firstFaultMs = Math.min(result.firstFaultMs, nowMs);
     }
     return result;
@@ -144,6 +150,15 @@ describe('another node', () => {
       const closed = { ...database, wasOpen: false };
       expect(course(beta, closed, reaction)).toEqual({ asked: 3, firstFaultMs: Infinity });
     }
+  });
+
+  it('reports the port of a farm even if it was never open, unless it cannot ask', () => {
+    const [closed, farm] = [
+      { ...database, wasOpen: false },
+      { ...service, mustBeOpen: true },
+    ];
+    expect(course(beta, closed, 'dropped', farm).firstFaultMs).toBe(6000);
+    expect(course(beta, closed, 'unknown', farm)).toEqual({ asked: 3, firstFaultMs: Infinity });
   });
 
   it('reports a fault that lasts, and confirms that of another node immediately', () => {

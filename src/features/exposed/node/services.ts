@@ -1,7 +1,7 @@
 import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { Floating } from '../../../model/health/health-checks.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
-import { EXPOSED_LEVEL } from '../../../model/levels.ts';
+import { EXPOSED_LEVEL, FARM_PORT_LEVEL } from '../../../model/levels.ts';
 import { works } from '../../../model/status.ts';
 import { observersOf } from '../../health/node/targets.ts';
 import { type WatchedServer, watchedServers } from '../model/watched-servers.ts';
@@ -16,6 +16,8 @@ export interface Service {
   readonly run: number;
   /** The other nodes that ask it. */
   readonly observers: readonly NodeId[];
+  /** Its ports are declared for clients, so one that no node has ever reached is a fault too. */
+  readonly mustBeOpen: boolean;
 }
 
 export function servicesIn(state: ClusterState): readonly Service[] {
@@ -43,7 +45,8 @@ export function servicesIn(state: ClusterState): readonly Service[] {
     const here = held.filter(({ status }) => status.node === holder);
     const run = Math.max(copy.assignment ?? 0, ...here.map((it) => it.status.assignment ?? 0));
     const addresses = here.map(({ address }) => address);
-    return [{ server, holder, addresses, run, observers: observersOf(state, holder) }];
+    const mustBeOpen = server.declared !== undefined && state.level >= FARM_PORT_LEVEL;
+    return [{ server, holder, addresses, run, observers: observersOf(state, holder), mustBeOpen }];
   };
   // Each address of a farm moves by itself, and so has its own holder and its own run.
   return [...servers.values()].flatMap((server) =>

@@ -42,7 +42,7 @@ export class FarPort {
   }
 
   /** Undefined: all is well, so only the first observer asks. */
-  pauseMs(port: ExposedPort, { server, observers, run }: Service): number | undefined {
+  pauseMs(port: ExposedPort, { server, observers, run, mustBeOpen }: Service): number | undefined {
     const isFaulty = port.faults.some((fault) => fault.run === run);
     const hasReported = port.faults.some((it) => it.run === run && it.node === this.#self);
     if (port.wasOpen && !isFaulty && observers[0] !== this.#self) return undefined;
@@ -52,7 +52,7 @@ export class FarPort {
     if ((failures > 0 && !hasReported) || this.#unknowns > 0) pauseMs = pausesMs.suspect;
     if (this.#unknowns >= FIRST_TRIES)
       pauseMs = port.wasOpen ? pausesMs.knock.usual : pausesMs.closed;
-    if (!port.wasOpen && failures >= FIRST_TRIES) pauseMs = pausesMs.closed;
+    if (!port.wasOpen && !mustBeOpen && failures >= FIRST_TRIES) pauseMs = pausesMs.closed;
     return pauseMs;
   }
 
@@ -63,7 +63,7 @@ export class FarPort {
   reacted(
     reaction: Reaction,
     known: ExposedPort,
-    { run }: Service,
+    { run, mustBeOpen }: Service,
     nowMs: number,
   ): readonly PortNews[] {
     const { address, port, wasOpen, faults } = known;
@@ -76,7 +76,8 @@ export class FarPort {
     }
     const { sinceMs = this.#askedMs, count = 0 } = this.#failing ?? {};
     this.#failing = { sinceMs, count: count + 1 };
-    if (!wasOpen) return reaction === 'silent' ? [opened] : [];
+    if (!wasOpen && reaction === 'silent') return [opened];
+    if (!wasOpen && !mustBeOpen) return [];
     // Another node has seen it last already.
     const isLasting = nowMs - sinceMs >= LASTING_MS || faults.some((it) => it.run === run);
     return isLasting ? [{ kind: 'fault', ...place, run, cause: reaction }] : [];

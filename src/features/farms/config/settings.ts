@@ -1,4 +1,4 @@
-import { CHECK_KEYS_LEVEL } from '../../../model/levels.ts';
+import { CHECK_KEYS_LEVEL, FARM_PORT_LEVEL } from '../../../model/levels.ts';
 import { listCheckSettings } from '../../../model/settings/health.ts';
 
 /** Settings of a load balancer farm: `farms:` in the file. */
@@ -236,6 +236,15 @@ export const farmSettings = {
     since: 16,
     means:
       '`allowed`: two nodes may have its addresses for a moment, so [one node of a pair](../guides/two-nodes.md#stateless-services) continues alone',
+  },
+  watchPorts: {
+    key: 'watch-ports',
+    type: 'flag',
+    default: true,
+    omitted: true,
+    since: FARM_PORT_LEVEL as number,
+    means:
+      '`false`: other nodes do not [test its ports](../concepts/watched-ports.md#farms), because a firewall admits only the clients',
   },
   stopped: { type: 'flag', default: false, omitted: true, means: '`true`: it does not run' },
   managed: {
