@@ -5,7 +5,7 @@ import type {
   ResourceConfig,
 } from '../model/config.ts';
 import type { ClusterEvent } from '../model/event.ts';
-import { workingCopies } from '../model/health/health-status.ts';
+import { isSilent, workingCopies } from '../model/health/health-status.ts';
 import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { nextStep } from '../model/next-step.ts';
 import { nextTryText } from '../model/next-try.ts';
@@ -158,7 +158,8 @@ function explainWarm(
     .flatMap(({ candidates }) => candidates);
   const isForbidden = (node: NodeId): boolean =>
     candidates.some((item) => item.node === node && barsOf(item).length > 0);
-  const others = ready.filter((node) => node !== place && !isForbidden(node));
+  const answers = (node: NodeId): boolean => !servers.some((id) => isSilent(id, node, input.facts));
+  const others = ready.filter((node) => node !== place && !isForbidden(node) && answers(node));
   const next = ready.some((node) => node !== place)
     ? `holdfast why ${addresses[0]?.resource} --all-nodes`
     : `holdfast why ${servers[0]}`;

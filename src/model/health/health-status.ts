@@ -285,6 +285,16 @@ function findUnanswering(facts: Facts): readonly UnansweringCopy[] {
   });
 }
 
+/** Whether the copy on a node does not answer, also while a saturated node still gives it more time. */
+export function isSilent(server: ResourceId, node: NodeId, facts: Facts): boolean {
+  return (facts.health ?? []).some(
+    (status) =>
+      status.server === server &&
+      (failingCopies(status, facts).some((it) => it.node === node) ||
+        currentSightings(status, facts).some((it) => it.node === node && it.result === 'slow')),
+  );
+}
+
 /** The copies that do not answer, also if no other one does. */
 export function failingCopies(status: HealthStatus, facts: Facts): readonly UnansweringCopy[] {
   const sightings = currentSightings(status, facts);

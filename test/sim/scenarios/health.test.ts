@@ -87,6 +87,20 @@ describe('a service that runs and does not answer', () => {
     },
   );
 
+  it('is not called a ready standby while saturated processors delay the verdict', () => {
+    const { cluster, owner, other, everywhere, codes } = start(2, warm());
+    const why = (): string | undefined => {
+      const answer = cluster.ask(owner.index, { kind: 'why', resource: resourceId('front') });
+      return answer?.kind === 'why' ? answer.explanation?.statement : undefined;
+    };
+    expect(why()).toContain(`Its warm standby is ready on ${other.id}`);
+    everywhere({ isSaturated: true });
+    port(other).hang();
+    const isDoubted = (): boolean => codes().includes('warning check-doubtful');
+    expect(cluster.simulation.waitFor(10_000, isDoubted, 50)).toBe(true);
+    expect(why()).toContain('No other node is ready as its warm standby');
+  });
+
   it('is restarted where it is, and killed if it ignores the stop', () => {
     const { cluster, owner, front, steps } = start(3, cold());
     const timeouts: number[] = [];
