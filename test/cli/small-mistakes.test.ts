@@ -35,6 +35,11 @@ test('a switchover that no copy can make is refused with the reason', async () =
     expect((await run(line)).error).toContain('the agent has set no promotion score');
 });
 
+test('a parameter that resembles a setting gets the hint for parameters too', async () => {
+  await run('resource create ip address ip=10.0.0.100/24');
+  expect((await run('resource set ip mac=auto')).error).toContain('with.mac=… sets a parameter');
+});
+
 test('a second resource for a unit is refused', async () => {
   const message = 'job.service is also the unit of the resource job';
   await run('resource create job systemd:job');

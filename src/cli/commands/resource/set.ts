@@ -87,7 +87,7 @@ async function checkKeys(settings: readonly Setting[]): Promise<void> {
     );
   }
   const near = nearestWord(key, resourceKeys);
-  const hint =
-    near === undefined ? `with.${key}=… sets a parameter of its agent` : `did you mean '${near}'?`;
+  const parameter = `with.${key}=… sets a parameter of its agent`;
+  const hint = near === undefined ? parameter : `did you mean '${near}'? ${parameter}`;
   throw new UserError('invalid-config', `'${key}' is not a setting of a resource`, hint);
 }
