@@ -388,12 +388,31 @@ clones:
     expect(await apply(edit(pair('v1', 'webs', 'side')), '--wait')).toMatchObject({ exitCode: 0 });
   });
 
-  it('does not give a failed version to all copies after a rename of another member', async () => {
+  it('does not try a failed version again after a rename of another member', async () => {
     await begin(pair('v1', 'webs', 'side'), { observers: [] });
     await apply(pair('fails', 'webs', 'side'), '--wait');
+    news();
     await apply(pair('fails', 'webs', 'helper'), '--wait');
     served.cluster.run(10_000);
-    expect(versions()).toEqual(['v1', 'v1', 'v1']);
+    expect([webSteps(), versions()]).toEqual([[], ['v1', 'v1', 'v1']]);
+    expect(updates()[0]?.halt).toBeDefined();
+    expect(await apply(pair('v2', 'webs', 'helper'), '--wait')).toMatchObject({ exitCode: 0 });
+    expect(versions()).toEqual(['v2', 'v2', 'v2']);
+  });
+
+  it.each([
+    ['another command', (text: string) => text.replace('/opt/side', '/opt/helper')],
+    ['a longer time', (text: string) => text.replace('settle: 1s', 'settle: 1s, timeout: 9min')],
+  ])('tries a failed version again if the rename comes with %s', async (_, edit) => {
+    await begin(pair('v1', 'webs', 'side'), { observers: [] });
+    await apply(pair('fails', 'webs', 'side'), '--wait');
+    news();
+    await apply(edit(pair('fails', 'webs', 'helper')), '--wait');
+    served.cluster.run(10_000);
+    expect([webSteps()[0], versions()]).toEqual([
+      expect.stringMatching('stop'),
+      ['v1', 'v1', 'v1'],
+    ]);
   });
 });
 
@@ -428,6 +447,39 @@ groups:
     served.cluster.simulation.world.kill(0, instanceId('web'), true);
     served.cluster.run(1500);
     expect(steps()).toContain('start web alpha');
+  });
+
+  const ordered = (more: string) => (version: string) =>
+    `${group(version).replace(', last]', ']')}
+rules:
+  - together: { dependent: last, with: all }
+  - order: { first: all, then: last${more} }`;
+
+  it.each([
+    ['in a group', group, ['stop last alpha', 'start last alpha']],
+    [
+      'in a copy',
+      (version: string) => `${group(version)}\nclones:\n  alls: { of: all, max: 1, ${quick} }`,
+      ['stop last alpha', 'start last alpha'],
+    ],
+    ['by an order', ordered(''), ['stop last alpha', 'start last alpha']],
+    ['by an order without restarts', ordered(', restart: false'), []],
+  ])('follows a recovery that ends before its start, %s', async (_, text, restart) => {
+    await begin(text('v1'), { observers: [] });
+    const { hosts, world } = served.cluster.simulation;
+    const kill = (name: string): void =>
+      void world.kill(0, instanceId(text('v1').includes('clones:') ? `${name}:0` : name), true);
+    for (const host of hosts) host.quality = { ...goodAgents, startMs: 3000 };
+    kill('last');
+    until(() => steps().includes('start last alpha'));
+    served.cluster.run(200);
+    for (const host of hosts) host.quality = goodAgents;
+    kill('web');
+    served.cluster.run(8000);
+    expect(steps()).toEqual([
+      ...['stop middle alpha', 'stop web alpha', 'start web alpha', 'start middle alpha'],
+      ...restart,
+    ]);
   });
 });
 
