@@ -97,6 +97,7 @@ import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
 import { againstFailedDefinition } from './updates/failed-definitions.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
 import { needsOfJobs, preparationsOn, prepared } from './updates/preparations.ts';
+import { keptDefinitions } from './updates/stored-update.ts';
 import { followDoubts, restartTurnTimes, updateSteps } from './updates/update-turns.ts';
 
 /**
@@ -385,6 +386,11 @@ export class ClusterState {
   /** The definition of the resource when the start of this instance on this node was ordered. */
   definition(instance: InstanceId, node: NodeId): PrimitiveConfig | undefined {
     return this.#state.runs.definitions.get(instanceKey(instance, node));
+  }
+
+  /** The definitions that copies still have during an update, or may go back to. */
+  keptDefinitions(): ReturnType<typeof keptDefinitions> {
+    return keptDefinitions(this.#state);
   }
 
   /** Copies of clones that ran on a node before it joined again, and have not been probed since. */

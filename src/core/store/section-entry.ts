@@ -1,12 +1,11 @@
 import { primitiveOf } from '../../model/ids.ts';
-import { CARRIED_UPDATES_LEVEL } from '../../model/levels.ts';
 import { ownersOf } from '../../model/resources/owners.ts';
 import type { SectionEntry } from '../../sections/section.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';
 import { keepsRuns } from './runs/run-notes.ts';
 import type { State } from './state.ts';
-import { definitionsIn } from './updates/stored-update.ts';
+import { keptDefinitions } from './updates/stored-update.ts';
 import { followSecret, noteSecretHeld } from './updates/update-causes.ts';
 
 /** The part of the present entry, and of the rest of the state, that a section can read. */
@@ -32,8 +31,7 @@ export function entryOf(state: State): SectionEntry {
     stateOf: (section) =>
       state.sections.find(section.name)?.state as ReturnType<typeof section.empty>,
     record: (what) => record(state, atMs, what),
-    keptDefinitions: () =>
-      level < CARRIED_UPDATES_LEVEL ? [] : (state.updates ?? []).flatMap(definitionsIn),
+    keptDefinitions: () => keptDefinitions(state),
     secretChanged: (secret, users) => followSecret(state, secret, users),
     secretHeld: (secret, node) => noteSecretHeld(state, secret, node),
   };

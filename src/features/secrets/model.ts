@@ -17,11 +17,15 @@ export interface Secret {
   readonly nodes: readonly NodeId[];
 }
 
-/** A place in the configuration, or in its file, that needs a secret. */
-export interface SecretUse {
+export interface SecretUser {
+  /** Of the secret. */
   readonly name: string;
   /** The resource, device, alert or task. */
   readonly user: string;
+}
+
+/** A place in the configuration, or in its file, that needs a secret. */
+export interface SecretUse extends SecretUser {
   readonly path: readonly (string | number)[];
   /** It names the file of the secret, which may also be one that an administrator has put there. */
   readonly isByPath: boolean;
@@ -73,7 +77,16 @@ export function primitivesUsing(
     .map(({ id }) => id);
 }
 
+/** The uses in the definitions that copies keep during an update. The configuration may no longer have them. */
+export function keptUses(
+  definitions: readonly Pick<PrimitiveConfig, 'id' | 'parameters' | 'variants'>[],
+): readonly SecretUser[] {
+  return definitions.flatMap(({ id, parameters, variants }) =>
+    usesIn([parameters, variants]).map(({ name }) => ({ name, user: id })),
+  );
+}
+
 /** Those who use a secret, each once. */
-export function usersOf(uses: readonly SecretUse[], name: string): readonly string[] {
+export function usersOf(uses: readonly SecretUser[], name: string): readonly string[] {
   return [...new Set(uses.filter((use) => use.name === name).map(({ user }) => user))];
 }

@@ -1,5 +1,5 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
-import { secretUses, usersOf } from './model.ts';
+import { keptUses, secretUses, usersOf } from './model.ts';
 import type { MissingSecret } from './problems.ts';
 import { secrets } from './state.ts';
 
@@ -16,11 +16,15 @@ export const featureNode: FeatureNode = {
     const lost = [...all.values()]
       .filter(({ setAtMs }) => wallMs - setAtMs > REPORT_MS)
       .filter((secret) => !secret.nodes.some((node) => nodes.includes(node)));
+    const kept = keptUses(state.keptDefinitions());
     const missingSecrets: readonly MissingSecret[] = [
       ...[...unset].map((name) => ({ name, users: usersOf(uses, name) })),
-      ...lost.map(({ name }) => ({ name, users: usersOf(uses, name), nodes })),
+      ...lost.map(({ name }) => ({ name, users: usersOf([...uses, ...kept], name), nodes })),
     ];
-    return missingSecrets.length === 0 ? {} : { missingSecrets };
+    return {
+      ...(missingSecrets.length > 0 && { missingSecrets }),
+      ...(kept.length > 0 && { secretsOfUpdates: kept }),
+    };
   },
 };
 

@@ -2,6 +2,7 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import { problem } from '../../api/status-problem.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
+import type { SecretUser } from './model.ts';
 
 /** A secret that nodes need and cannot get. */
 export interface MissingSecret {
@@ -15,6 +16,8 @@ export interface MissingSecret {
 declare module '../../api/requests.ts' {
   interface StatusReport {
     readonly missingSecrets?: readonly MissingSecret[];
+    /** The secrets that copies need until their update has ended. Undefined: there are none. */
+    readonly secretsOfUpdates?: readonly SecretUser[];
   }
 }
 

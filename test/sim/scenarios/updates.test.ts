@@ -306,6 +306,14 @@ describe('the secret of a definition to which copies have gone back', { timeout:
     expect(steps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
   });
 
+  it('is listed as used until the update has ended', async () => {
+    await goBack();
+    expect((await type('secret list')).out).toMatch(/^ *key .* web$/m);
+    await apply(clone('v2'));
+    untilOver();
+    expect((await type('secret list')).out).toMatch(/^ *key .* -$/m);
+  });
+
   it('is removed only when no copy needs it for its next start', async () => {
     await goBack();
     expect((await type('secret remove key')).error).toContain('former definition of web');

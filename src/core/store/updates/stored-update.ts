@@ -1,5 +1,6 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
 import type { ResourceId } from '../../../model/ids.ts';
+import { CARRIED_UPDATES_LEVEL } from '../../../model/levels.ts';
 import { revisionOf, type UpdateStatus } from '../../../model/updates/update-status.ts';
 import type { State } from '../state.ts';
 
@@ -43,6 +44,11 @@ export function asOfRevision(
   if (definition === undefined) return primitive;
   const { variants: _, ...rest } = primitive;
   return { ...rest, ...definition };
+}
+
+/** The definitions that copies still have during an update, or may go back to. */
+export function keptDefinitions({ level, updates = [] }: State): readonly Definition[] {
+  return level < CARRIED_UPDATES_LEVEL ? [] : updates.flatMap(definitionsIn);
 }
 
 /** The definitions of all its revisions. */

@@ -38,10 +38,11 @@ class SecretList extends ClusterCommand {
     const stored = await readSecrets(this.client);
     const uses = secretUses(config);
     const names = [...stored, ...uses.filter(({ isByPath }) => !isByPath)].map(({ name }) => name);
+    const users = [...uses, ...(status.secretsOfUpdates ?? [])];
     const secrets = [...new Set(names)].toSorted().map((name): SecretView => {
       const secret = stored.find((item) => item.name === name);
       const missingOn = lacking(status, secret).map(({ node }) => node);
-      return { name, setAtMs: secret?.setAtMs, missingOn, usedBy: usersOf(uses, name) };
+      return { name, setAtMs: secret?.setAtMs, missingOn, usedBy: usersOf(users, name) };
     });
     const rows = secrets.map(({ name, setAtMs, missingOn, usedBy }) => [
       name,
