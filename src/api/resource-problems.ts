@@ -337,9 +337,17 @@ function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
   for (const instance of [...failing.map((it) => it.instance), ...pausedInstances(status)])
     units.delete(unitOfInstance(instance));
   const running = runningInstances(status);
+  // The first start of a copy on another node is not a part of the recovery.
+  const isAffected = (instance: InstanceId, node: NodeId): boolean =>
+    isExclusive(instance) ||
+    recovering.some(
+      (it) =>
+        it.instance === instance ||
+        (it.node === node && unitOfInstance(it.instance) === unitOfInstance(instance)),
+    );
   return assignments.flatMap(({ instance, resource, node }) => {
-    const isDue = node !== undefined && isExclusive(instance) && !running.has(instance);
-    // One problem is enough for a group.
+    const isDue = node !== undefined && !running.has(instance) && isAffected(instance, node);
+    // One problem is enough for a group or a clone.
     if (!isDue || !units.delete(unitOfInstance(instance))) return [];
     const text = `${instance} does not run yet: it is to start on ${node}`;
     return problem('warning', 'resource-not-running', instance, text, `holdfast why ${resource}`);

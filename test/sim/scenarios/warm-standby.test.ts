@@ -5,7 +5,7 @@ import { type InstanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { mildFaults } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
-import { frontGroup } from '../sample-cluster.ts';
+import { cachesClone, frontGroup } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 
 /** The rest of the lease, and nothing else. */
@@ -65,6 +65,35 @@ describe('a warm standby', () => {
     expect(cluster.simulation.waitFor(20_000, isBack, 100)).toBe(true);
     cluster.run(20_000);
     expect(problemsOf(statusOf(cluster, voter)).map(({ about }) => about)).not.toContain('vip');
+  });
+
+  it.each([
+    ['a standby server', front(true)],
+    ['a copy of a clone', [cachesClone()]],
+  ])('has a problem for as long as a slow log keeps %s from starting again', (_, resources) => {
+    const cluster = new Cluster({ seed: 1, nodes: 2, resources }).start();
+    const voter = cluster.leader();
+    const other = cluster.otherThan(voter);
+    const { world } = cluster.simulation;
+    const copies = () => world.running(other.index);
+    const outages = ['resource-failed', 'resource-not-running'];
+    const isReported = (host: Host) =>
+      problemsOf(statusOf(cluster, host)).some(({ code }) => outages.includes(code));
+    mildFaults['disk takes seconds'](cluster.simulation, voter);
+    // A node can repair a first death without the log.
+    for (const _death of [1, 2]) {
+      const [copy] = copies();
+      world.kill(other.index, copy, true);
+      expect(cluster.simulation.waitFor(20_000, () => isReported(other), 10)).toBe(true);
+      const isBack = () => {
+        if (copies().includes(copy)) return true;
+        expect(isReported(other)).toBe(true);
+        return false;
+      };
+      expect(cluster.simulation.waitFor(60_000, isBack, 100)).toBe(true);
+      cluster.run(20_000);
+      expect([voter, other].map(isReported)).toEqual([false, false]);
+    }
   });
 
   it('is restarted on a node that continues alone', () => {
