@@ -2,8 +2,8 @@ import { AUTHORITY_LEVEL } from '../model/levels.ts';
 import { listText } from '../model/reason-text.ts';
 import { keyKeepers } from '../model/security/authority.ts';
 import { apiError, type ErrorResponse } from './api-error.ts';
+import { awayAdvice } from './away-advice.ts';
 import { belowLevel } from './below-level.ts';
-import { awayAdvice } from './down-problem.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

@@ -7,7 +7,8 @@ import { primitivesOf } from '../model/resources/resources.ts';
 import { isLeftRunning } from '../model/runs/rivals.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
 import { spanText } from '../model/text/duration.ts';
-import { goneForGood, silentVoter } from './partner-problems.ts';
+import { goneForGood } from './away-advice.ts';
+import { silentVoter } from './partner-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 

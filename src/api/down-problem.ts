@@ -8,20 +8,10 @@ import { primitivesOf } from '../model/resources/resources.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
 import type { MemberStatus } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
-import { goneForGood } from './partner-problems.ts';
+import { awayAdvice, partnerRemedies, switchOn } from './away-advice.ts';
 import type { StatusReport } from './requests.ts';
 import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
-
-/** The beginning of the advice for a node that is away. A machine that sends no heartbeats may be off, and then takes no command. */
-export function switchOn({ peers }: StatusReport, node: string): string {
-  const isHeard = peers.some((peer) => peer.node === node && peer.heard);
-  return isHeard ? '' : 'switch it on if it is off; otherwise ';
-}
-
-export function awayAdvice(status: StatusReport, node: string): string {
-  return `${switchOn(status, node)}on ${node}: systemctl status holdfast`;
-}
 
 /**
  * Another node is down. Its silence does not show why, so the text says only as much about its resources as the proof
@@ -34,12 +24,7 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
   const isOfTwo = status.facts.members.length === 2 && switchOn(status, node) !== '';
   const said = (text: string, next: string): StatusProblem => {
     const lost = problem('critical', 'node-lost', node, `${down}${text}`, next);
-    if (!isOfTwo || next !== look) return lost;
-    const start = {
-      text: `${switchOn(status, node)}on ${node}`,
-      command: 'systemctl status holdfast',
-    };
-    return { ...lost, remedies: [start, ...goneForGood(node).remedies] };
+    return isOfTwo && next === look ? { ...lost, remedies: partnerRemedies(status, node) } : lost;
   };
   // Of two nodes, the other one cannot join without this one.
   if (isOutdated(status) && status.facts.members.length > 2 && outlasting.length === 0) {
@@ -65,7 +50,7 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     .flatMap(primitivesOf)
     .filter(({ id, agent }) => !kindOf(agent).expiresInKernel && isAtRisk(id));
   if (programs.length === 0 || watchdogMs !== undefined) {
-    return said(': switch it on, or repair its network', look);
+    return said(': it is off or cut off, or holdfast does not run there', look);
   }
   const text =
     '. If it is off or cut off, its exclusive resources have stopped; if holdfast and its guard were killed there, ' +

@@ -1,8 +1,8 @@
 import { sortedTexts } from '../base/order.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
-import type { Remedy } from '../model/quorum/survival.ts';
 import { listText } from '../model/reason-text.ts';
 import { works } from '../model/status.ts';
+import { awayAdvice, partnerRemedies } from './away-advice.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -25,29 +25,16 @@ export function silentVoter({ facts, raft, peers }: StatusReport): NodeId | unde
   return peers.find(({ node, heard }) => !heard && raft.voters.includes(node))?.node;
 }
 
-/** What to do about the other one of two nodes if it does not return. */
-export function goneForGood(node: NodeId): {
-  readonly next: string;
-  readonly remedies: readonly Remedy[];
-} {
-  const command = `holdfast node replace ${node} root@HOST`;
-  return {
-    next: `if ${node} is gone for good: ${command}`,
-    remedies: [
-      { text: 'if it is gone for good', command },
-      { text: 'or, to keep only this node', command: `holdfast node remove ${node}` },
-    ],
-  };
-}
-
 /** The loss of the other one of two nodes. In a stateless pair only the code shows which of them had the vote. */
 export function partnerProblem(status: StatusReport): StatusProblem | undefined {
   const node = missingPartner(status) ?? silentVoter(status);
   if (node === undefined) return undefined;
   const code = status.raft.voters.includes(node) ? 'no-quorum' : 'node-lost';
   const start = status.pair === undefined ? 'no quorum: ' : '';
-  const text = `${start}${node} is down or cut off: start it, or repair the network. ${consequence(status)}`;
-  return { ...problem('critical', code, node, text), ...goneForGood(node) };
+  // A host that cannot write when it boots sends no heartbeats either.
+  const text = `${start}${node} is down or cut off, or holdfast does not run there. ${consequence(status)}`;
+  const silent = problem('critical', code, node, text, awayAdvice(status, node));
+  return { ...silent, remedies: partnerRemedies(status, node) };
 }
 
 function consequence(status: StatusReport): string {

@@ -99,6 +99,9 @@ describe('the survivor of a stateless pair', () => {
     expect(life).toEqual(await lifeOf(0));
     expect(JSON.stringify(life)).not.toMatch(jargon);
     const { alone, booted, broken } = life;
+    // A host that cannot write when it boots is as silent as one that is off.
+    expect(alone.status).toContain('or holdfast does not run there');
+    expect(alone.status).toContain('otherwise on GONE: systemctl status holdfast');
     expect(alone.status).toContain('holdfast node replace GONE root@HOST');
     expect(alone.status).toContain('192.0.2.10 is on HERE; no other node could take over');
     expect(alone.check).toMatch(/^HOLDFAST CRITICAL - GONE is down .*=> 2$/);

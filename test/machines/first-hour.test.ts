@@ -97,7 +97,9 @@ test('after a power-off bravo serves, and keeps the address when alpha returns',
   await untilServedBy('bravo');
   await page.next('curl');
   await page.until('bravo', 'holdfast status', 'continues alone and runs ip and web');
-  await page.next('holdfast status', { shown: /^shop:|^! alpha|holdfast node re|could take over/ });
+  await page.next('holdfast status', {
+    shown: /^shop:|^! alpha|^ +- switch it on|holdfast node re|could take over/,
+  });
   await lab.host('alpha').powerOn();
   await untilWhole();
   expect(await page.next('holdfast status', summary)).toContain('is on bravo; alpha could');

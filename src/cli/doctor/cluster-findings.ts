@@ -1,4 +1,4 @@
-import { awayAdvice } from '../../api/down-problem.ts';
+import { awayAdvice } from '../../api/away-advice.ts';
 import { problemsOf } from '../../api/problems.ts';
 import type { ProblemCode } from '../../api/status-problem.ts';
 import { sortedTexts } from '../../base/order.ts';

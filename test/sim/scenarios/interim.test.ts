@@ -318,8 +318,8 @@ describe('the screens of the node that continues alone', () => {
     other.powerOff();
     cluster.run(4500);
     expect(problemsOf(statusOf(cluster, voter))[0]).toMatchObject({
-      text: 'bravo is down or cut off: start it, or repair the network. alpha continues alone and runs vip and web',
-      next: 'if bravo is gone for good: holdfast node replace bravo root@HOST',
+      text: 'bravo is down or cut off, or holdfast does not run there. alpha continues alone and runs vip and web',
+      next: 'switch it on if it is off; otherwise on bravo: systemctl status holdfast',
     });
   });
 });
