@@ -7,7 +7,7 @@ import { readInput } from '../input/config-input.ts';
 import { UserError } from '../user-error.ts';
 
 export default class Apply extends ApplyCommand {
-  static override summary = 'Apply a configuration file; remove what it does not have.';
+  static override summary = 'Apply a configuration file, and remove what is not in it.';
   static override description =
     'A file with `part: NAME` changes and removes only the things of this part. Settings made by commands stay if the file does not mention them: maintenance, standby, stops, bans, roles, fence devices, overlap and options.';
   static override examples: string[] = [

@@ -8,7 +8,7 @@ import type { CommandClass } from '../command-table.ts';
 import { durationFlag, switchFlag } from '../flags.ts';
 
 class MaintenanceOn extends ChangeCommand {
-  static override summary = 'Put the cluster into maintenance: nothing starts or stops.';
+  static override summary = 'Stop managing all resources, and leave them running.';
   static override examples = [
     'maintenance on',
     "maintenance on --reason='new switch' --for=2h",

@@ -126,7 +126,7 @@ async function waitUntilEmpty(
 }
 
 class NodeOnline extends NodeCommand {
-  static override summary = 'End standby and maintenance of a node.';
+  static override summary = 'Use a node again after standby or maintenance.';
   static override examples = ['node online alpha --wait'];
 
   async run(): Promise<ChangeReport> {

@@ -58,7 +58,7 @@ async function overview(width: number): Promise<readonly string[]> {
     '',
     ...(await summaries(usualCommands, width)),
     '',
-    'more (holdfast help WORD lists its commands):',
+    'More commands ("holdfast help WORD" explains each of these words):',
     ...entries(
       commandGroups.map(([subject, words]) => [
         subject,
@@ -66,12 +66,12 @@ async function overview(width: number): Promise<readonly string[]> {
       ]),
       width,
     ),
-    'all commands: holdfast help --all; topics: holdfast help words, rules, roles',
+    'All commands and topics: holdfast help --all. Glossary: holdfast help words.',
   ];
 }
 
 const head: readonly string[] = [
-  'holdfast keeps services running across a cluster of servers.',
+  'holdfast keeps resources, such as services and IP addresses, highly available.',
   'usage: holdfast COMMAND [NAME] [--json] [--wait[=60s]] [--dry-run]',
 ];
 
