@@ -72,7 +72,8 @@ function behindProblem(
 }
 
 function effectText(status: StatusReport, nodes: readonly NodeId[], areMost: boolean): string {
-  if (areMost) return 'resources keep running, but none may be recovered after a failure';
+  if (areMost)
+    return 'resources keep running, but the cluster may be unable to recover them after a failure';
   if (nodes.every((node) => status.nodes[node]?.role === 'witness')) {
     return 'nothing stops, but a vote is missing if a node fails';
   }

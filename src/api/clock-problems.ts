@@ -36,7 +36,7 @@ export function clockProblems(status: StatusReport): readonly StatusProblem[] {
     const side = byMs > 0 ? 'ahead of' : 'behind';
     const effect =
       node === raft.leader && followsLeader(byMs)
-        ? 'tasks and rules with dates follow it, because this node leads'
+        ? `tasks and rules with dates follow that clock, because ${node} is the leader`
         : 'times in its logs are misleading';
     const text = `the clock of ${node} is ${clockDifferenceText(byMs)} ${side} those of the other nodes: ${effect}`;
     return [problem('warning', 'clocks-differ', node, text, `on ${node}: ${SYNCHRONIZE_CLOCK}`)];

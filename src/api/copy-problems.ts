@@ -23,7 +23,7 @@ export function copyProblems(status: StatusReport): readonly StatusProblem[] {
     if (awaited?.rule !== 'copy-awaited') return [];
     const { nodes, untilMs } = awaited;
     if (untilMs === undefined) {
-      const text = `no copy of ${id} runs. Its data is on ${listText(nodes)}: other nodes get no copy, because that would be empty`;
+      const text = `no copy of ${id} runs. Its data is on ${listText(nodes)}: the cluster starts no copy on another node, because it would have no data`;
       return [problem('critical', 'resource-not-running', id, text, next)];
     }
     const left = spanText(Math.max(0, untilMs - status.wallMs));

@@ -34,7 +34,7 @@ export function awaitedDataRemedies(
       command: `holdfast resource data ${unit} --on NODE`,
     },
     {
-      text: 'if the data is gone for good, begin without it',
+      text: 'if the data is gone for good, start without it',
       command: `holdfast resource data ${unit} --forget`,
     },
   ];

@@ -48,7 +48,8 @@ export function disarmProblems(status: StatusReport, disarmed: Disarmed): readon
     ...(holding.length === 0 ? [] : [`the resources of ${listText(holding)}`]),
     ...unreleased.map(({ instance, node }) => `${instance} on ${node}`),
   ];
-  const except = bound.length === 0 ? '' : `; not released from the lease: ${bound.join(', ')}`;
+  const except =
+    bound.length === 0 ? '' : `; these still stop if their node is cut off: ${bound.join(', ')}`;
   return [problem('warning', 'disarmed', undefined, `${what}${except}`, next)];
 }
 
@@ -57,12 +58,12 @@ function armingProblems(status: StatusReport, { unarmed }: Disarmed): readonly S
     ({ node, presence, behind }) => unarmed.includes(node) && (presence !== 'joined' || behind),
   );
   if (silent.length === 0) {
-    const text = `the cluster is being armed: it starts nothing before the probes on ${listText(unarmed)} have ended`;
+    const text = `the cluster is being armed: it starts nothing until it has checked what runs on ${listText(unarmed)}`;
     return [problem('warning', 'disarmed', undefined, text, 'holdfast wait')];
   }
   return silent.map(({ node, presence }) => {
     const [state, end] = presence === 'joined' ? ['behind', 'repaired'] : ['away', 'back'];
-    const text = `${node} is ${state}, and may run resources outside the lease: the cluster starts and recovers nothing until it is ${end}, or known to be off`;
+    const text = `${node} is ${state}, and its resources may still be running, because it is still disarmed. The cluster starts and recovers nothing until ${node} is ${end}, or known to be off`;
     return unarmedProblem(status, node, text);
   });
 }
@@ -79,7 +80,7 @@ export function outsideProblems(status: StatusReport): readonly StatusProblem[] 
   });
   return [...Map.groupBy(left, ({ node }) => node)].map(([node, own]) => {
     const names = listText(own.map(({ instance }) => instance));
-    const text = `${node} is away, and may run ${names} outside the lease: no other node takes over until it is back, or known to be off`;
+    const text = `${node} is away, and may still be running ${names}, which the cluster could not stop there. No other node takes over until ${node} is back, or known to be off`;
     return unarmedProblem(status, node, text);
   });
 }
@@ -91,7 +92,7 @@ export function leftRunningProblems({ facts }: StatusReport): readonly StatusPro
   );
   return [...Map.groupBy(runs, ({ node }) => node)].map(([node, own]) => {
     const names = listText(own.map(({ instance }) => instance));
-    const text = `${node} is away, and may still run ${names} in maintenance: do not start a second copy`;
+    const text = `${node} is away, and may still be running ${names} in maintenance: do not start a second copy`;
     return problem('warning', 'node-unarmed', node, text);
   });
 }

@@ -53,7 +53,7 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
     return said(': it is off or cut off, or holdfast does not run there', look);
   }
   const text =
-    '. If it is off or cut off, its exclusive resources have stopped; if holdfast and its guard were killed there, ' +
-    'they keep running until holdfast starts again';
+    '. If it is off or cut off, the resources that must run only once have stopped there. ' +
+    'If all processes of holdfast were killed instead, those resources keep running until holdfast starts again';
   return said(text, look);
 }

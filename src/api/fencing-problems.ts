@@ -51,7 +51,7 @@ function requestProblem(
   const who = at === undefined ? '' : ` by ${at.device}`;
   const span = spanText(status.wallMs - sinceMs);
   const why = 'instance' in cause ? ` (${causeText(cause, by)})` : '';
-  const text = `${node} is being fenced${who}, since ${span}${why}${said}${waiting}`;
+  const text = `${node} is being fenced${who}, for ${span} so far${why}${said}${waiting}`;
   return [{ severity: 'warning', code: 'fencing', about, text, next: 'holdfast fence status' }];
 }
 
@@ -81,8 +81,8 @@ function abandonedOrders(
     const isWanted = requests.some((request) => request.node === node && isPending(request));
     if (check === undefined || presence !== 'joined' || isWanted) return [];
     const text =
-      `${node} will reset itself as soon as it can read the fence device ${check.device} again: the order of a fencing ` +
-      'that was given up could not be removed. Stop and start holdfast there before you repair its disk';
+      `${node} will reset itself as soon as it can read the fence device ${check.device} again, because a cancelled ` +
+      'fence request could not be erased from it. Stop and start holdfast there before you repair its disk';
     const next = `on ${node}: systemctl stop holdfast && systemctl start holdfast`;
     return [{ severity: 'critical', code: 'fence-order', about: node, text, next }];
   });

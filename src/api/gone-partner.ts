@@ -23,7 +23,7 @@ export function removalProblem({ self, removedBy }: StatusReport): StatusProblem
   if (removedBy === undefined) return undefined;
   const text =
     `this machine was removed from the cluster while it was away, so it starts nothing. ` +
-    `To use it again, clear it, and then add it as a new node on ${removedBy}`;
+    `To use it again, delete its cluster data with this command, and then add it as a new node from ${removedBy}`;
   const clear =
     'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*';
   return problem('critical', 'own-trouble', self, text, clear);

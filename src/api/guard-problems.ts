@@ -19,6 +19,6 @@ export function guardProblems({
   });
   found.push(...spared.map((it) => problem('note', 'not-evicted', it.node, sparedText(it))));
   if (holder === undefined) return found;
-  const text = `${reasonText(disruptionReason(holder))}, so other voluntary stops wait for at most a minute`;
+  const text = `${reasonText(disruptionReason(holder))}, so other commands that stop resources wait for at most a minute`;
   return [...found, problem('note', 'guard-held', undefined, text, undefined)];
 }

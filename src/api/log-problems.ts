@@ -46,13 +46,13 @@ function logProblem({ node, condition }: LogTrouble, status: StatusReport): Stat
   if (condition === 'damaged') return damageProblem(node, status);
   if (condition === 'disputed') {
     const text =
-      `${node} has another history in its log than the leader, so they may disagree about the configuration. ` +
-      'The one that a majority of the voters contradicts will stop: all voters must run';
+      `the cluster log of ${node} differs from that of the leader, so they may disagree about the configuration. ` +
+      'Start all voters: the node that disagrees with the majority will then stop';
     return problem('critical', 'log-differs', node, text, 'holdfast quorum status');
   }
   const text =
-    `${node} has another history in its log than the majority, so it neither votes nor runs resources. ` +
-    'A restart moves its log aside and fetches that of the majority';
+    `the cluster log of ${node} differs from that of the majority, so ${node} neither votes nor runs resources. ` +
+    'When you restart holdfast there, it moves its log aside and fetches that of the majority';
   const next = isSharedWitness(node, status)
     ? `on ${node}: systemctl restart holdfast-witness`
     : `on ${node}: systemctl restart holdfast`;
@@ -60,20 +60,20 @@ function logProblem({ node, condition }: LogTrouble, status: StatusReport): Stat
 }
 
 function damageProblem(node: NodeId, status: StatusReport): StatusProblem {
-  const damage = `the log of ${node} is damaged or in an older state`;
+  const damage = `the cluster log of ${node} is damaged or in an older state`;
   if (node === status.self) {
     const stage =
       status.raft.leader === undefined
         ? 'it waits for a repair, which needs a quorum of the other voters. "holdfast status" on another node shows the cluster'
         : `it is being repaired by ${status.raft.leader}`;
-    const text = `${damage}, so it does not vote: ${stage}`;
+    const text = `${damage}, so ${node} does not vote: ${stage}`;
     return problem('critical', 'log-damaged', node, text, 'journalctl -u holdfast -e');
   }
   const isQuorate = quorumState(status) === 'quorate';
   const stage =
     isQuorate && !hasOldLeader(status) ? 'it is being repaired' : 'it waits for a repair';
   const old = isQuorate && hasOldLeader(status) ? ', for which the leader must be upgraded' : '';
-  const text = `${damage}, so it does not vote: ${stage}${old}`;
+  const text = `${damage}, so ${node} does not vote: ${stage}${old}`;
   // The unit of a shared witness has another name.
   return problem('warning', 'log-damaged', node, text, `on ${node}: systemctl status 'holdfast*'`);
 }

@@ -71,7 +71,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
     const how =
       status.options.takeover === 'fencing'
         ? 'its resources start elsewhere after a fence device or an operator has confirmed that it is off'
-        : 'its resources start elsewhere as soon as its lease has ended';
+        : 'its resources start elsewhere as soon as it has had time to stop them';
     const text = `${node} was lost ${since} ago${why}: ${how}`;
     // While it is being fenced, it is meant to be off.
     const look =
@@ -108,7 +108,7 @@ function memberProblem(status: StatusReport, member: MemberStatus): readonly Sta
   }
   // No path is to blame if the log itself stands still, or for a node that is just back.
   if (peer.agent && peer.reportsLate && !peer.isReturning && !isOutdated(status)) {
-    const text = `the reports of ${node} do not reach the log, so its resources are unknown`;
+    const text = `the reports of ${node} do not reach the cluster, so the state of its resources is unknown`;
     return [problem('warning', 'reports-late', node, text, 'holdfast doctor')];
   }
   if (peer.agent) return [];
@@ -126,7 +126,7 @@ export function partialCutText({ self, peers }: StatusReport, node: NodeId): str
   const others = peers.filter(({ heard, hears }) => heard && hears.includes(node));
   if (others.length === 0) return undefined;
   const names = others.map((other) => other.node).join(', ');
-  return `${self} receives no heartbeats from ${node}, but ${names} does: the network is partly down`;
+  return `${self} receives no heartbeats from ${node}, but ${names} ${others.length === 1 ? 'does' : 'do'}: the network is partly down`;
 }
 
 /**

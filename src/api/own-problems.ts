@@ -15,6 +15,8 @@ import { problem, type StatusProblem } from './status-problem.ts';
 /** A node that joins has its first lease long before this, or something is wrong. */
 const FIRST_LEASE_MS = 5000;
 
+const UNHEARD = 'too few voters receive its heartbeats';
+
 /** Problems of the asked node itself. `status`: with its own knowledge (`seenStatus`). */
 export function ownProblems(status: StatusReport): readonly StatusProblem[] {
   return [...troubleProblems(status), ...leaseProblems(status), ...outdatedProblems(status)];
@@ -33,7 +35,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   if (lease.standing || member?.presence !== 'joined') return [];
   if (status.pair !== undefined && silentVoter(status) !== undefined) return [];
   if (raft.quorate && Math.abs(wallMs - member.sinceMs) < FIRST_LEASE_MS) {
-    const text = `${self} has just joined and has no lease yet: it starts no resources before that`;
+    const text = `${self} has just joined and has no lease yet: it can start resources as soon as the voters have answered its heartbeats`;
     return [problem('note', 'lease-awaited', self, text)];
   }
   const isDisarmed =
@@ -42,7 +44,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     it.node === self && (it.assignment ?? it.outside?.isPending) !== undefined;
   if (isDisarmed || (options.maintenance && facts.released && !facts.instances.some(isBound))) {
     if (silentVoter(status) !== undefined) return []; // Nothing stops, and the cause is a problem itself.
-    const text = `${self} has lost its lease, and keeps its resources because the cluster is ${isDisarmed ? 'disarmed' : 'in maintenance'}: too few voters receive its heartbeats`;
+    const text = `${lossText(self, UNHEARD)}. It keeps its resources, because the cluster is ${isDisarmed ? 'disarmed' : 'in maintenance'}`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }
   const own = facts.instances.filter(
@@ -61,15 +63,15 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
       ...(removed.length > 0 ? [`has removed the ${addresses} ${listText(removed)}`] : []),
     ];
     const sequel =
-      frozen.length > 0 ? 'The same processes continue' : `It sets the ${addresses} again`;
+      frozen.length > 0 ? 'the same processes continue' : `it sets the ${addresses} again`;
     const text =
-      `${self} has lost its lease and ${effects.join(', and ')}: too few voters receive its heartbeats. ` +
-      `${sequel} if that ends within ${spanText(leftMs)}, and no other node takes over`;
+      `${lossText(self, UNHEARD)}. It ${effects.join(', and ')}. ` +
+      `If contact returns within ${spanText(leftMs)} and no other node has taken over, ${sequel}`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }
   if (interim !== undefined) {
     if (stopped.length === 0) return [];
-    const text = `${self} has stopped ${namesOf(stopped)}: without a lease it runs only resources that may overlap`;
+    const text = `${self} has stopped ${namesOf(stopped)}: while it is alone, it runs only resources that may run on both nodes (overlap: allowed)`;
     return [problem('critical', 'lease-lost', self, text)];
   }
   const starting = facts.orders.filter(
@@ -80,14 +82,18 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
     keep: 'keeps its resources running',
-    demote: `has demoted its promoted copies and stopped its exclusive resources${except}`,
-    stop: `has stopped its exclusive resources${except}`,
+    demote: `has demoted its promoted copies and stopped the resources that run on only one node${except}`,
+    stop: `has stopped the resources that run on only one node${except}`,
   }[options.onLeaseLost === 'pause' ? 'stop' : options.onLeaseLost];
   const [cause, advice] = isOnlyBehind(status)
     ? ['it is behind', 'holdfast doctor']
-    : ['too few voters receive its heartbeats', 'holdfast link status'];
-  const text = `${self} has lost its lease and ${what}: ${cause}`;
+    : [UNHEARD, 'holdfast link status'];
+  const text = `${lossText(self, cause)}. It ${what}`;
   return [problem('critical', 'lease-lost', self, text, advice)];
+}
+
+function lossText(node: string, cause: string): string {
+  return `${node} has lost its lease (the right to run resources), because ${cause}`;
 }
 
 /** The node has a working link to each peer, so the voters have refused its lease on purpose. */
@@ -101,7 +107,7 @@ function isOnlyBehind(status: StatusReport): boolean {
 function outdatedProblems(status: StatusReport): readonly StatusProblem[] {
   const { raft, self } = status;
   if (raft.outdated !== true || quorumState(status) !== 'quorate') return [];
-  const text = `${self} waits for the log of the cluster, so it does not know what runs on other nodes now. Is a disk or the network slow?`;
+  const text = `${self} has not received the latest changes of the cluster, so it does not know what runs on other nodes now. Is a disk or the network slow?`;
   return [problem('warning', 'outdated', self, text, 'holdfast doctor')];
 }
 

@@ -40,14 +40,14 @@ export function partnerProblem(status: StatusReport): StatusProblem | undefined 
 function consequence(status: StatusReport): string {
   const { self, facts, interim, pair } = status;
   if (interim === undefined && missingPartner(status) === undefined) {
-    return `Without it ${self} starts and changes nothing, and this status may be out of date`;
+    return `Until it is back, ${self} cannot start or change anything, and this status may be out of date`;
   }
   const own = facts.instances.filter((item) => item.node === self && works(item));
   const names = sortedTexts(
     new Set(interim?.resources ?? own.map(({ instance }) => primitiveOf(instance))),
   );
   const alone = `${self} continues alone and runs ${names.length === 0 ? 'nothing' : listText(names)}`;
-  return pair === undefined ? `${alone}. Resources that must run only once wait` : alone;
+  return pair === undefined ? `${alone}. It starts no resource that must run only once` : alone;
 }
 
 /** The peer is back, and the asked node still acts by itself. */
@@ -56,6 +56,6 @@ export function returnProblem(status: StatusReport): StatusProblem | undefined {
   const node = peers.find((peer) => peer.heard && raft.voters.includes(peer.node))?.node;
   if (interim === undefined || node === undefined || quorumState(status) !== 'quorate')
     return undefined;
-  const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
+  const text = `${node} is back: the cluster is deciding where to place the resources that ${self} ran alone`;
   return problem('warning', 'peer-back', node, text, 'holdfast wait');
 }

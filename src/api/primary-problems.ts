@@ -51,7 +51,7 @@ function promotedByHand(status: StatusReport, clone: ResourceConfig): StatusProb
       isMember(it.node),
   );
   if (copy === undefined || !options.maintenance || facts.disarmed !== undefined) return undefined;
-  const text = `${clone.id} is promoted on ${copy.node}, but not by the cluster. The end of maintenance restarts that copy and what depends on it, and waits until the agent chooses a primary`;
+  const text = `${clone.id} is promoted on ${copy.node}, but not by the cluster. When maintenance ends, the cluster restarts that copy and the resources that depend on it. There is then no primary until the resource agent chooses one`;
   return problem('critical', 'not-promoted', clone.id, text, 'holdfast maintenance off --dry-run');
 }
 
@@ -116,7 +116,7 @@ function causeOf(status: StatusReport, clone: ResourceConfig): readonly [string,
     const { node, inFlight, blockedBy } = promotion;
     if (inFlight) return [`the copy on ${node} is being promoted`, why];
     const wait = blockedBy === undefined ? '' : `, but ${reasonText(blockedBy)}`;
-    return [`the copy on ${node} is promoted next${wait}`, why];
+    return [`the copy on ${node} will be promoted next${wait}`, why];
   }
   if (status.options.maintenance) {
     return ['in maintenance the cluster promotes no copy', endOfMaintenance(status)];
@@ -129,7 +129,7 @@ function causeOf(status: StatusReport, clone: ResourceConfig): readonly [string,
     ({ resource, notPromoted }) =>
       notPromoted?.rule === 'unfit' && settingsOf(status, resource).fit !== undefined,
   )
-    ? `. To promote one without the data that it lacks, remove its conditions: holdfast resource set ${clone.id} fit=`
+    ? `. To promote a copy even though it lacks data, remove the conditions: holdfast resource set ${clone.id} fit=`
     : '';
   return [`${refusals}${way}`, `holdfast logs --resource=${own[0]?.resource ?? clone.id}`];
 }

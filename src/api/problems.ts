@@ -170,7 +170,7 @@ function haltProblems({ facts, wallMs }: StatusReport): readonly StatusProblem[]
   if (halt === undefined) return [];
   const joined = members.filter(({ presence }) => presence === 'joined').map(({ node }) => node);
   const state =
-    joined.length > 0 ? `${joined.join(', ')} still stop what they run` : 'nothing runs';
+    joined.length > 0 ? `resources are still stopping on ${joined.join(', ')}` : 'nothing runs';
   const text = `the cluster was stopped by ${halt.by} ${spanText(wallMs - halt.sinceMs)} ago: ${state}`;
   return [problem('warning', 'cluster-stopped', undefined, text, 'holdfast cluster start')];
 }
@@ -240,7 +240,7 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
     if (!isIdle) continue;
     const text =
       `${node} was lost ${losses} times in the last hour, so it gets no resources except replicas for another ` +
-      `${spanText(untilMs - wallMs)}; after a repair, allow it now`;
+      `${spanText(untilMs - wallMs)}. If you have repaired it, you can end this wait`;
     const next = `holdfast resource cleanup --node ${node}`;
     found.push(problem('warning', 'node-unsteady', node, text, next));
   }
@@ -314,7 +314,7 @@ function upgradeProblems({ facts, raft }: StatusReport): readonly StatusProblem[
   const { level = 1, members } = facts;
   const known = Math.min(...members.map((member) => member.level ?? 1));
   if (!raft.quorate || members.length === 0 || known <= level) return [];
-  const text = `the upgrade is not finished: all nodes know feature level ${known}, and the cluster has ${level}, so newer features and fixes are off`;
+  const text = `the upgrade is not finished: all nodes support feature level ${known}, but the cluster still uses level ${level}, so newer features and fixes are off`;
   const next = 'holdfast cluster upgrade --finish';
   return [problem('note', 'upgrade-unfinished', undefined, text, next)];
 }
@@ -355,7 +355,7 @@ function unstoppableProblems(status: StatusReport): readonly StatusProblem[] {
   const names = found.map(({ resource }) => resource).join(', ');
   const whys = new Set(found.map(({ why }) => why));
   const why = whys.size === 1 ? first.why : [...whys].join('; ');
-  const text = `split brain is possible: after a network partition two nodes may run ${names}, because ${why}, and the end of the lease does not stop it`;
+  const text = `split brain is possible: after a network partition two nodes may run ${names}, because ${why}, and a node that is cut off does not stop it`;
   return [problem('note', 'unstoppable', first.resource, text, 'holdfast help protection')];
 }
 

@@ -195,7 +195,7 @@ function startedOutside(
     !isExclusive(instance) &&
     !actions.some((it) => it.instance === instance)
   ) {
-    const text = `${instance} was found running on ${node}, and restarts when the cluster may change it again`;
+    const text = `${instance} was found running on ${node}, where the cluster has not started it. It will be restarted when the cluster manages it again`;
     return problem('critical', 'resource-started-outside', instance, text, `holdfast why ${id}`);
   }
   const twice = other === undefined ? '' : `, and a second time on ${other.node}`;
@@ -310,7 +310,7 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
         'note',
         'resource-stopped',
         name,
-        `${name} is stopped`,
+        `${name} is stopped on request`,
         `holdfast resource start ${name}`,
       ),
     );
@@ -349,7 +349,7 @@ function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
     const isDue = node !== undefined && !running.has(instance) && isAffected(instance, node);
     // One problem is enough for a group or a clone.
     if (!isDue || !units.delete(unitOfInstance(instance))) return [];
-    const text = `${instance} does not run yet: it is to start on ${node}`;
+    const text = `${instance} does not run yet: the cluster will start it on ${node}`;
     return problem('warning', 'resource-not-running', instance, text, `holdfast why ${resource}`);
   });
 }
@@ -447,10 +447,10 @@ function aloneText(status: StatusReport, resource: ResourceId): string {
   if (peer.presence === 'joined' && status.interim === undefined) return '';
   if (!mayOverlap(settingsOf(status, resource), level)) return '';
   if (peer.presence !== 'left' && peer.presence !== 'absent') {
-    return `. If ${peer.node} is only cut off, it may run ${resource} alone`;
+    return `. If ${peer.node} is only cut off, it may be running ${resource} alone`;
   }
   if (!unseenPlaces(status, resource).includes(peer.node)) return '';
-  return `. If ${peer.node} has started again and is cut off, it may run ${resource} alone`;
+  return `. If ${peer.node} has started again and is cut off, it may be running ${resource} alone`;
 }
 
 /** A copy of a clone whose node is not there, or not to be used. */

@@ -16,7 +16,7 @@ export function timeProblems(status: StatusReport): readonly StatusProblem[] {
 function riskOf(status: StatusReport): string | undefined {
   const { members } = status.facts;
   if (members.length > 2) {
-    return `that is meant for two nodes. With ${members.length}, a node that pauses for this time stops its resources`;
+    return `that is meant for two nodes. With ${members.length} nodes, one that stalls for that long stops its resources`;
   }
   const ordinary = members.filter(({ attributes }) =>
     weaknessesIn(attributes).some(({ kind }) => kind === 'no-real-time'),
@@ -26,5 +26,5 @@ function riskOf(status: StatusReport): string | undefined {
   }
   const stopped = members.length === 2 ? stoppedByPause(status) : [];
   if (stopped.length === 0) return undefined;
-  return `a pause of a node for this time restarts ${namesText(stopped)}, which must not overlap`;
+  return `a node that stalls for that long causes a restart of ${namesText(stopped)}, which must not run twice`;
 }

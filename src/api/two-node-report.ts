@@ -44,11 +44,11 @@ export function twoNodeText({ peer, why }: TwoNodeReport): string {
     case 'no-pledge':
       return `it has had no contact with ${other} since it started, and ${other} may have continued alone`;
     case 'delays':
-      return `no contact with ${other}, which may run more important resources: it gets a head start in fencing`;
+      return `no contact with ${other}, which may run more important resources, so ${other} gets a head start in fencing`;
     case 'fencing':
       return `${other} is being fenced${why.said === undefined ? '' : `; ${why.said}`}`;
     case 'waits':
-      return `it was alone before it started, and waits for ${other}, which may have continued alone (holdfast quorum override)`;
+      return `it ran alone before its restart, and waits for ${other}, which may have continued alone (holdfast quorum override)`;
     case 'other-history':
       return `split brain: ${other} continued alone and lacks changes of this node; one of them must be removed and join again`;
   }

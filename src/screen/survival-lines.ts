@@ -6,7 +6,7 @@ export function survivalLines({ text, remedies }: Survival, width: number): read
   return [...wrap(safeText(text), width), ...remedyLines(remedies, width)];
 }
 
-/** Each way out on its own line: `a witness: holdfast node add …`. */
+/** Each way out on its own line: `add a witness: holdfast node add …`. */
 export function remedyLines(remedies: readonly Remedy[], width: number): readonly string[] {
   return remedies.flatMap(({ text, command }) =>
     wrapRemedy(safeText(`${text}: ${command}`), width - 4).map(

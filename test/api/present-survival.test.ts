@@ -56,11 +56,12 @@ describe('two nodes of which one votes', () => {
     const text = 'if alpha fails, all services stop until it is back';
     expect(lines.filter((line) => line.includes(text))).toEqual([`note: ${text}`]);
     const at = lines.indexOf(`note: ${text}`);
-    expect(lines.slice(at + 1, at + 5)).toEqual([
-      '  - a witness: holdfast node add root@HOST, then holdfast node role HOST witness',
-      '  - a fence device for each node: holdfast fence create --help',
+    expect(lines.slice(at + 1, at + 6)).toEqual([
+      '  - add a witness: holdfast node add root@HOST,',
+      '    then holdfast node role HOST witness',
+      '  - add a fence device for each node: holdfast fence create --help',
       '  - if site writes no shared data: holdfast resource set site overlap=allowed',
-      '  - accept it: holdfast set accept-outage=true',
+      '  - accept this risk: holdfast set accept-outage=true',
     ]);
   });
 

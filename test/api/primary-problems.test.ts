@@ -129,7 +129,7 @@ describe('a service without a primary', () => {
       expect(why?.statement).not.toContain('is promoted on');
     }
     expect([...seen]).toEqual([
-      'critical: database has no primary: the copy on bravo is promoted next → holdfast why database',
+      'critical: database has no primary: the copy on bravo will be promoted next → holdfast why database',
     ]);
     const steps = state
       .eventsAfter(after, 1000)

@@ -492,7 +492,7 @@ rules: [{ ticket: { name: west, resource: shop } }]
       return found.filter(({ code }) => code === 'unstoppable').map(({ text }) => text);
     };
     expect(noted('')).toEqual([
-      'split brain is possible: after a network partition two nodes may run vm, because libvirt runs the virtual machine, and the end of the lease does not stop it',
+      'split brain is possible: after a network partition two nodes may run vm, because libvirt runs the virtual machine, and a node that is cut off does not stop it',
     ]);
     expect(noted(', accept-split-brain: true')).toEqual([]);
     expect(noted(', needs: fencing')).toEqual([]);
@@ -518,13 +518,13 @@ rules: [{ ticket: { name: west, resource: shop } }]
     const found = problemsOf({ ...base, resources, facts }).find(
       ({ code }) => code === 'lease-lost',
     );
-    expect(found?.text).toContain('has stopped its exclusive resources except vm:');
+    expect(found?.text).toContain('has stopped the resources that run on only one node except vm');
     const { instance, node } = running('vm', 'alpha', 0);
     const reason = { rule: 'node-lost', node } as const;
     const order = { id: 1, decision: 1, incarnation: 1, takeover: false, atMs: 0, reason };
     const own = { instances: [], orders: [{ ...order, instance, node, action: 'start' as const }] };
     const starting = problemsOf({ ...base, resources, own }).map(({ text }) => text);
-    expect(starting).toContainEqual(expect.stringContaining('resources except vm:'));
+    expect(starting).toContainEqual(expect.stringContaining('one node except vm'));
   });
 });
 

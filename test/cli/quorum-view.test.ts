@@ -59,7 +59,7 @@ describe('problems of two nodes', () => {
       'no quorum: alpha will continue alone soon: bravo is being fenced; ipmi said: wrong password → holdfast fence status',
     );
     expect(said(two({ kind: 'waits' }, false, { raft }), 'no-quorum')).toMatch(
-      /must not continue alone: it was alone before it started.* → once bravo is off for certain: holdfast quorum override bravo$/,
+      /must not continue alone: it ran alone before its restart.* → once bravo is off for certain: holdfast quorum override bravo$/,
     );
   });
 

@@ -57,7 +57,7 @@ describe('two nodes with a fence device each', () => {
       /^if (alpha|the node that votes) fails, all services stop until it is back$/m,
     );
     expect(out).toContain(
-      '  - your fence devices: holdfast set two-node=true takeover=fencing on-lease-lost=keep\n',
+      '  - use your fence devices: holdfast set two-node=true takeover=fencing on-lease-lost=keep\n',
     );
     expect(until(() => voters().length === 1)).toBe(true);
     // The ways out are named once.

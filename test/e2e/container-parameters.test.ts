@@ -185,7 +185,7 @@ describe('the agent container', () => {
     expect(await failureOf('limited', () => configure({ limited }))).toContain(text);
     await expect
       .poll(() => holdfast(host, ['status', '--all']).catch(String))
-      .toContain(`limited could not start on alpha: ${text}`);
+      .toContain(`limited cannot start on alpha: ${text}`);
   });
 
   it('names a missing image, and downloads it only as `pull` says', async () => {

@@ -134,7 +134,7 @@ test('programs that are removed are named, also where their resource runs', asyn
   await expect
     .poll(async () => (await named()).toSorted(), promised)
     .toEqual([
-      'app could not start on beta: the program /var/lib/app does not exist',
+      'app cannot start on beta: the program /var/lib/app does not exist',
       'app on alpha: the program /var/lib/app does not exist, so a restart would fail',
       'lan on alpha: net.ipv4.conf.net0.forwarding is 0, so the gateway does not forward',
       expect.stringMatching(/^lan on alpha: .*ping.*, so reach is not checked$/),

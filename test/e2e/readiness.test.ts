@@ -46,7 +46,7 @@ async function problems(): Promise<readonly string[]> {
 }
 
 describe('a node that could not run a resource', { timeout: 240_000 }, () => {
-  const missing = `app could not start on beta: the program ${program} does not exist`;
+  const missing = `app cannot start on beta: the program ${program} does not exist`;
 
   test('is named before it is needed', async () => {
     await expect.poll(problems, soon).toEqual([missing]);
@@ -68,7 +68,7 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
       .host('gamma')
       .exec([...cli, 'apply', '-f', '-', '--dry-run'], { input });
     expect(stderr).toContain(
-      'warning: other could not start on alpha, beta and gamma: the program no-such does not exist',
+      'warning: other cannot start on alpha, beta and gamma: the program no-such does not exist',
     );
   });
 
@@ -96,7 +96,7 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
       .poll(async () => (await ofOther())?.[0], soon)
       .toMatchObject({
         code: 'resource-not-running',
-        text: expect.stringContaining('other could not start on alpha, beta and gamma'),
+        text: expect.stringContaining('other cannot start on alpha, beta and gamma'),
         next: expect.stringContaining(remedy),
       });
     expect(await problems()).toEqual([]);
@@ -112,7 +112,7 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
     await beta.startUnit({ name: 'other', argv: [nodePath, '-e', listen] });
     await expect
       .poll(problems, soon)
-      .toEqual([expect.stringMatching(/^app could not start on beta: port 8080 is in use/)]);
+      .toEqual([expect.stringMatching(/^app cannot start on beta: port 8080 is in use/)]);
     await alpha.powerOff();
     const { facts } = await cluster.until('gamma runs it', (status) =>
       status.facts.instances.some(({ node, role }) => node === 'gamma' && role === 'started'),

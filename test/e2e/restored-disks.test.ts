@@ -149,7 +149,9 @@ describe('two nodes', { timeout: 240_000 }, () => {
       .poll(() => remedies(beta), inTime)
       .toContainEqual(expect.stringContaining(recover));
     const screen = await holdfast(alpha, ['status']);
-    expect(screen).toMatch(/^alpha takes no part in its cluster.*the log of alpha is damaged/s);
+    expect(screen).toMatch(
+      /^alpha takes no part in its cluster.*the cluster log of alpha is damaged/s,
+    );
     expect(screen).not.toContain('no resources yet');
     expect(await holdfast(beta, ['quorum', 'status']).catch(String)).toMatch(
       /alpha +voter +log needs a repair/,

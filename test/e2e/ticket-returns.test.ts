@@ -54,7 +54,7 @@ it(
     const grant = (...flags: readonly string[]): Promise<string> =>
       group.holdfast('oslo', 'ticket', 'grant', 'shop', '--is-off', 'paris', ...flags);
     await expect(grant()).rejects.toThrow(
-      /keep paris off until the line to oslo works[\s\S]*--typed/,
+      /keep paris off until the network connection to oslo works[\s\S]*--typed/,
     );
     await grant('--typed', 'paris', '--wait');
     await follow(group.hostOf('oslo'), {

@@ -128,7 +128,7 @@ describe.each(debianReleases)('maintenance on %s', (release) => {
     await sh(beta, 'systemctl stop redis-server');
     await shows(/ db stopped by hand /);
     await sh(beta, 'holdfast maintenance on; systemctl stop holdfast');
-    await shows(/beta is away, and may still run db/);
+    await shows(/beta is away, and may still be running db/);
     await sh(beta, 'systemctl start holdfast');
     await shows(/ beta maintenance .* db stopped by hand /);
     await sh(alpha, 'holdfast maintenance off');

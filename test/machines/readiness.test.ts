@@ -48,14 +48,14 @@ describe('on hosts with systemd and a journal', () => {
     const others = cluster.lab.hosts.map(({ name }) => name).filter((name) => name !== web);
     await holdfast(alpha, 'resource', 'move', 'chatty', web, '--wait');
     const farm = `farms: { shop: { on: [alpha, beta, gamma], listen: [10.77.0.101/24:80], to: [10.77.0.1:8080] } }\n`;
-    const taken = `shop-balancer could not start on ${web}: port 80 is in use by nginx.service`;
+    const taken = `shop-balancer cannot start on ${web}: port 80 is in use by nginx.service`;
     expect(await apply(base + farm, '--dry-run')).toContain(taken);
     await apply(base + farm);
-    const blocked = `web could not start on ${others.join(' and ')}: port 80 is in use by shop-balancer`;
+    const blocked = `web cannot start on ${others.join(' and ')}: port 80 is in use by shop-balancer`;
     await expect.poll(() => says('status', '--all'), soon).toContain(blocked);
     expect(await says('status', '--all')).toContain(taken);
     expect(await says('doctor')).toContain(blocked);
-    expect(await says('simulate', `--fail=${web}`)).toMatch(/not ready: web could not start on/);
+    expect(await says('simulate', `--fail=${web}`)).toMatch(/not ready: web cannot start on/);
     await expect.poll(() => says('events'), soon).toMatch(/exit code 1: .*cannot bind socket/);
     const logs = await says('logs', '--resource=shop-balancer', `--node=${web}`);
     expect(logs).toMatch(/holdfast.shop-balancer.* cannot bind socket/);
@@ -71,7 +71,7 @@ describe('on hosts with systemd and a journal', () => {
       await host.execOrThrow(['sh', '-c', repository]);
       if (host !== gamma) await host.execOrThrow(['apt-get', 'install', '-y', 'demo']);
     }
-    const missing = 'demo could not start on gamma: there is no unit demo.service';
+    const missing = 'demo cannot start on gamma: there is no unit demo.service';
     expect(
       await apply(base.replace('groups:', '  demo: { agent: "systemd:demo" }\ngroups:')),
     ).toContain(missing);

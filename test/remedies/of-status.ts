@@ -252,7 +252,7 @@ export const ofStatus: readonly RemedyCase[] = [
     isBrief: true,
     proposes: 'holdfast doctor',
     // That it finds a closed port needs hosts: `test/e2e/late-reports.test.ts`.
-    shows: /do not reach the log/,
+    shows: /do not reach the cluster/,
     repair: (scene) => scene.wait(6000),
   },
   {
@@ -563,7 +563,7 @@ export const ofStatus: readonly RemedyCase[] = [
     },
     isBrief: true,
     proposes: 'holdfast doctor',
-    shows: /waits for the log/,
+    shows: /has not received the latest changes/,
     repair: (scene) => scene.slowDisks(1, 'alpha', 'bravo', 'charlie'),
   },
   {

@@ -303,7 +303,7 @@ export const onHosts: readonly HostCase[] = [
     code: 'node-not-ready',
     everywhere: `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /lib/systemd/system/hidden.service`,
     cause: 'systemctl mask hidden && holdfast resource create hidden systemd:hidden',
-    finds: /hidden could not start on gamma: the unit hidden.service is masked/,
+    finds: /hidden cannot start on gamma: the unit hidden.service is masked/,
     proposes: 'on gamma: systemctl unmask hidden.service',
     after: usual,
   },
@@ -313,7 +313,7 @@ export const onHosts: readonly HostCase[] = [
     everywhere: `${redis}\ndpkg -i p.deb`,
     cause:
       'dpkg -r redis-server && apt-get update && holdfast resource create cache process command=redis-server',
-    finds: /cache could not start on gamma: the program redis-server does not exist/,
+    finds: /cache cannot start on gamma: the program redis-server does not exist/,
     proposes: 'on gamma: apt-get install redis-server && systemctl disable --now redis-server',
     after: usual,
   },

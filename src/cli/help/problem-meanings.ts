@@ -43,7 +43,7 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'node-not-ready':
     'a node lacks something that a resource needs: a program, unit, port, path or device.',
   'last-node': 'all other nodes of a resource have a fault, so none could take it over.',
-  'not-evicted': 'a node is behind, and keeps its lease because no other node could take over.',
+  'not-evicted': 'a node is behind, and keeps its resources because no other node could take over.',
   'guard-held': 'a command is beginning a voluntary stop, and others wait for it.',
   'links-differ': 'a node has other addresses than the configuration.',
   'node-unsteady': 'a node was lost several times and gets no resources for a while.',

@@ -108,7 +108,7 @@ function closedProblem(
   const cleanup = `holdfast resource cleanup ${resource}`;
   const fact = isAsked
     ? `the copy of ${resource} on ${node} does not answer other nodes: ${found}`
-    : `${resource} has left ${node}, where it could not be reached (${found}), and no check has shown a repair`;
+    : `${resource} has left ${node}, where it could not be reached (${found}), and the cluster cannot check whether that is repaired`;
   const text = `${fact}. Check the firewall of ${node}${hasOpenNode ? '' : ': a failover would leave clients without answers'}`;
   const next = isAsked
     ? `if only the floating address is meant to be open: ${cleanup} --node ${node}`
@@ -127,7 +127,7 @@ function incidentProblem(check: CheckReport, incident: Incident): StatusProblem 
   const { node, isCopy, isDown, isBraked, hold } = incident;
   const cleanup = `holdfast resource cleanup ${resource}`;
   if (!isDown) {
-    const text = `${subjectText({ resource, isCopy })} answers again on ${node}. Repairs did not help, so they are not repeated until it has answered for 5 min`;
+    const text = `${subjectText({ resource, isCopy })} answers again on ${node}. Restarts and moves did not help, so the cluster does not try them again until it has answered for 5 min`;
     return isBraked ? problem('note', 'service-braked', resource, text, cleanup) : undefined;
   }
   const text = verdictText({ ...incident, resource });
@@ -146,7 +146,7 @@ function incidentProblem(check: CheckReport, incident: Incident): StatusProblem 
 /** A server that has passed at loopback may since have been configured to listen at its floating address alone. */
 function whereAsked({ node: holder }: CheckReport, { text }: Incident): string {
   return holder !== undefined && text.includes('connection refused')
-    ? '. A copy without the floating address is asked at loopback, so it must listen there too'
+    ? '. A copy without the floating address is checked at the loopback address, so it must listen there too'
     : '';
 }
 
@@ -166,7 +166,7 @@ function sightingProblems(
         'check-doubtful',
         resource,
         result === 'slow'
-          ? `${resource} on ${node} is slow or hangs: ${text}. The processors of ${by} are saturated, so it waits longer`
+          ? `${resource} on ${node} is slow or hangs: ${text}. The CPUs of ${by} are saturated, so the cluster waits longer before it acts`
           : `${by} cannot check ${resource} at ${target}: ${text}`,
         by === node || result === 'slow' ? logs : networkOf(by),
       ),
@@ -190,10 +190,10 @@ function sightingProblems(
     const suspect = passed.includes('others') || answered !== undefined ? first.by : node;
     const because =
       answered !== undefined
-        ? `${answered.by} does, so look at the firewall and the routes of ${askers}`
+        ? `${answered.by} gets an answer, so look at the firewall and the routes of ${askers}`
         : passed.includes('others')
-          ? `${node} itself does, so look at the firewalls and the routes of these nodes`
-          : `${node} itself does, and no other node ever did, so it does not move. Open the port in the firewall of ${node}`;
+          ? `${node} itself gets an answer, so look at the firewalls and the routes of these nodes`
+          : `${node} itself gets an answer, and no other node ever got one, so ${resource} is not moved. Open the port in the firewall of ${node}`;
     const text = `${askers} ${failing.length > 1 ? 'get' : 'gets'} no answer from ${resource} at ${target}: ${first.text}. ${because}`;
     return [...blind, problem('warning', 'check-doubtful', resource, text, networkOf(suspect))];
   }

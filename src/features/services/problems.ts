@@ -108,7 +108,7 @@ function opennessProblems({
   const joined = services
     .filter(({ isKeptOpen }) => isKeptOpen)
     .map(({ service }) => {
-      const text = `programs have joined the service ${service}, so every user of a node can`;
+      const text = `programs have joined the service ${service}, so every local user of a node is still allowed to join it`;
       return note('service-open', service, text, 'give it "open: true" or "open: false"');
     });
   if (discoveryListen === undefined) return joined;
@@ -116,7 +116,7 @@ function opennessProblems({
   const text = `machines that reach ${listText(listen)} can read ${listText(parts.map((part) => partTexts[part]))} without a token`;
   return [
     ...joined,
-    note('discovery-open', undefined, text, 'choose with "listen-for" in place of "listen"'),
+    note('discovery-open', undefined, text, 'to limit that, use "listen-for" instead of "listen"'),
   ];
 }
 

@@ -120,7 +120,7 @@ function siteProblem(status: SiteStatus, self: string, wallMs: number): StatusPr
       return problem('warning', 'site-silent', site, text, STATUS);
     }
     case 'differs': {
-      const text = `${site} and ${self} have different entries in sites:`;
+      const text = `${site} and ${self} have different entries under "sites:" in their configurations`;
       return problem('warning', 'sites-differ', site, text, 'holdfast config edit');
     }
     case 'connected':
@@ -129,7 +129,7 @@ function siteProblem(status: SiteStatus, self: string, wallMs: number): StatusPr
 }
 
 function leftOverProblem(site: string): StatusProblem {
-  const text = `${site} was taken out of sites:, and its vote counts until you confirm that it takes no ticket`;
+  const text = `${site} was removed from "sites:", but its vote still counts until you confirm that it can no longer take a ticket`;
   return problem('warning', 'sites-differ', site, text, `holdfast site remove ${site}`);
 }
 
@@ -140,7 +140,7 @@ function ticketProblems(shared: SharedTicket, report: SitesReport): readonly Sta
     ({ site }) => sites.find((it) => it.site === site)?.isManual !== (failover === 'manual'),
   );
   const problems = differing.map(({ site }) => {
-    const text = `${site} does not have ticket ${ticket} with failover: ${failover} in its tickets:`;
+    const text = `the configuration of ${site} does not have ticket ${ticket} with "failover: ${failover}"`;
     return problem('warning', 'sites-differ', site, text, 'holdfast config edit');
   });
   const unheld = unheldProblem(shared, report) ?? unbackedProblem(shared, report);
@@ -164,7 +164,7 @@ function unbackedProblem(
 
 /** The warning about a confirmation after which the sites cannot prevent a split brain. */
 export function keepOffText(off: readonly string[], self: string): string {
-  return `keep ${off.join(' and ')} off until the line to ${self} works, or both sites may run the resources`;
+  return `keep ${off.join(' and ')} off until the network connection to ${self} works, or both sites may run the resources`;
 }
 
 function unheldProblem(shared: SharedTicket, report: SitesReport): StatusProblem | undefined {
@@ -186,7 +186,7 @@ function unheldProblem(shared: SharedTicket, report: SitesReport): StatusProblem
   if (clusters.length > 0 && (shared.isUninformed === true || isUnbacked(last))) {
     const why = isUnbacked(last)
       ? `${last.site} took it with --is-off, and may still run it`
-      : `the sites that answer were all down, and ${clusters.join(' or ')} may have taken it meanwhile`;
+      : `the sites that answer now have all been down, and ${clusters.join(' or ')} may have taken it meanwhile`;
     return unheld(`${state}; this site does not take it by itself: ${why}`, grant);
   }
   const unfit = hasNewestData(last, report.self) ? undefined : sites[0]?.unfit;

@@ -40,7 +40,7 @@ function stepText({ step, hold, patience, refusal }: HealthVerdict): string {
   if (hold === undefined) return step === 'move' ? 'It moves' : 'It is restarted';
   const more =
     step === 'brake' ? '. Look for an overload, or a fault in something that it needs' : '';
-  return `It stays as it is, because ${holdTexts[hold]}${more}`;
+  return `The cluster leaves it as it is, because ${holdTexts[hold]}${more}`;
 }
 
 export function healthEventText(what: HealthHappening): string {

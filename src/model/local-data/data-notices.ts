@@ -30,7 +30,7 @@ export function dataNotices(config: DataConfig, facts: DataFacts): readonly Data
     const names = dataNamesText(own.flatMap((user) => (isMovable ? user.written : user.tied)));
     const fact = `${listText(writers)} ${own.length === 1 ? 'writes' : 'write'} to ${names}`;
     if (isMovable) {
-      const text = `${unit} begins without its data after a failover or a move, as before the upgrade: ${fact}`;
+      const text = `${unit} starts without its data after a failover or a move, as before the upgrade: ${fact}`;
       const remedies =
         (facts.level ?? 1) < DATA_LEVEL
           ? [finishing]
@@ -72,7 +72,7 @@ function choices(unit: ResourceId, staying: string): readonly Remedy[] {
 
 function disposing(resource: ResourceId): Remedy {
   const command = `holdfast resource set ${resource} data=disposable`;
-  return { text: 'if it may begin empty', command };
+  return { text: 'if it may start empty', command };
 }
 
 /** The notice in one line for the author of a file. */
@@ -83,5 +83,5 @@ export function noticeHint({ kind, remedies }: DataNotice): string {
 
 /** `local`: the purpose of `data: local`. */
 export function choicesText(local: string): string {
-  return `write \`data: local\` ${local}, \`data: shared\` if it is on shared or replicated storage, or \`data: disposable\` if it may begin empty`;
+  return `write \`data: local\` ${local}, \`data: shared\` if it is on shared or replicated storage, or \`data: disposable\` if it may start empty`;
 }

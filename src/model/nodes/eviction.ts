@@ -11,14 +11,14 @@ export interface Eviction {
 }
 
 const waitTexts: Readonly<Record<Eviction['waited'], string>> = {
-  order: 'an order has waited too long',
-  report: 'a failure or a result has waited too long',
+  order: 'an action on it has waited too long',
+  report: 'it could not report a failure or a result in time',
   agent: 'its resources are not monitored',
   arming: 'the cluster cannot be armed without its report',
   clients: 'a service on it does not answer',
 };
 
-/** `its disk does not complete writes, and an order has waited too long`. */
+/** `its disk does not complete writes, and an action on it has waited too long`. */
 export function evictionText({ cause, waited }: Eviction): string {
   return `${behindText(cause)}, and ${waitTexts[waited]}`;
 }

@@ -57,7 +57,7 @@ const causeTexts: Readonly<Record<BehindCause, string>> = {
   stream: 'it has no working TCP connection',
   'leader-stream': 'it has no working TCP connection to the leader',
   'no-leader': 'it finds no leader',
-  log: 'it has not applied the log',
+  log: 'it has not caught up with the changes of the cluster',
   'agent-down': 'its agent does not answer',
   'agent-restarts': 'its agent is restarted again and again',
 };

@@ -182,21 +182,21 @@ function isOverlapping(resource: ResourceConfig, { config, level }: SurvivalFact
 }
 
 export const acceptOutage: Remedy = {
-  text: 'accept it',
+  text: 'accept this risk',
   command: 'holdfast set accept-outage=true',
 };
-const secondNode: Remedy = { text: 'another node', command: 'holdfast node add root@HOST' };
-const moreVoters: Remedy = { text: 'more voters', command: 'holdfast node role NODE auto' };
+const secondNode: Remedy = { text: 'add another node', command: 'holdfast node add root@HOST' };
+const moreVoters: Remedy = { text: 'let more nodes vote', command: 'holdfast node role NODE auto' };
 const witness: Remedy = {
-  text: 'a witness',
+  text: 'add a witness',
   command: 'holdfast node add root@HOST, then holdfast node role HOST witness',
 };
 const devices: Remedy = {
-  text: 'a fence device for each node',
+  text: 'add a fence device for each node',
   command: 'holdfast fence create --help',
 };
 const twoNodeMode: Remedy = {
-  text: 'your fence devices',
+  text: 'use your fence devices',
   command: 'holdfast set two-node=true takeover=fencing on-lease-lost=keep',
 };
 

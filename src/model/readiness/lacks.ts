@@ -76,7 +76,7 @@ export function lacksOf(members: readonly MemberStatus[]): readonly NodeLack[] {
 /** A lack as people read it. */
 export interface LackNotice {
   readonly resource: ResourceId | undefined;
-  /** `web could not start on charlie: there is no unit nginx.service` */
+  /** `web cannot start on charlie: there is no unit nginx.service` */
   readonly text: string;
   /** `on charlie: apt-get install nginx` */
   readonly next: string;
@@ -89,7 +89,7 @@ export function lackNotices(lacks: readonly NodeLack[]): readonly LackNotice[] {
     const nodes = namesText(group.map(({ node }) => node));
     return group.slice(0, 1).map(({ resources, text, fix, isOfFiles }) => ({
       resource: resources[0],
-      text: `${namesText(resources)} ${isOfFiles ? 'is not ready' : 'could not start'} on ${nodes}: ${text}`,
+      text: `${namesText(resources)} ${isOfFiles ? 'is not ready' : 'cannot start'} on ${nodes}: ${text}`,
       next: isOfFiles ? fix : `on ${nodes}: ${fix}`,
     }));
   });

@@ -40,7 +40,7 @@ export function refusalText({ stopped, demoted, doubled, causes }: Harm): string
 }
 
 export function sparedText({ node, harm }: SparedNode): string {
-  return `${node} is behind, and keeps its lease even if a resource fails there: without it ${refusalText(harm)}`;
+  return `${node} is behind, but keeps its resources even if one of them fails: without ${node}, ${refusalText(harm)}`;
 }
 
 export function lastNodeText({ resource, node, causes }: LastNode): string {

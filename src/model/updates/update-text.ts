@@ -82,7 +82,7 @@ export function waitText(wait: UpdateWait): string {
     case 'last-copy':
       return `it waits for the copy on ${wait.node}, because no other one could serve the clients`;
     case 'first-copy':
-      return `it waits for the copy on ${wait.node}, which has the new definition and has not proven it`;
+      return `it waits for the copy on ${wait.node}, which has the new definition and has not shown yet that it works`;
   }
 }
 

@@ -174,7 +174,7 @@ describe('a container with data on one node', { timeout: 60_000 }, () => {
 });
 
 test('a container from before the upgrade moves, and each command warns', async () => {
-  const warning = 'shop begins without its data after a failover or a move';
+  const warning = 'shop starts without its data after a failover or a move';
   expect(await start({ level: DATA_LEVEL - 1 })).toContain(warning);
   expect(await said('resource set shop data=local', 65)).toContain('needs feature level 15');
   await said('cluster upgrade --finish');

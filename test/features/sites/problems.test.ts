@@ -30,7 +30,7 @@ const grant = 'holdfast ticket grant shop';
 test('status promises a takeover only if the site will make it without a person', () => {
   expect(problemWith({})[0]).toContain('a site takes it as soon as that is safe');
   expect(problemWith({ isUninformed: true })).toEqual([
-    expect.stringContaining('were all down, and oslo may have taken it meanwhile'),
+    expect.stringContaining('have all been down, and oslo may have taken it meanwhile'),
     grant,
   ]);
   const seized = { epoch: 9, site: 'oslo', sinceMs: 1, basis: 'confirmation' } as const;

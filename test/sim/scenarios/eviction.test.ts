@@ -134,7 +134,7 @@ describe('a service that dies on a node that cannot work', () => {
     kill(cluster, cluster.host(1), 'db');
     cluster.run(RECOVERY_MS);
     expect(problemsOn(cluster, cluster.host(0))).toMatch(
-      /bravo was lost .* ago \(its disk does not complete writes, and .* has waited too long\); it joins again by itself/,
+      /bravo was lost .* ago \(its disk does not complete writes, and .* (?:has waited too long|in time)\); it joins again by itself/,
     );
   });
 });
@@ -148,7 +148,7 @@ describe('a node that cannot work', () => {
     cluster.calmly(() => cluster.run(30_000));
     cluster.configure(() => ({ nodes: { [gray.id]: { ...defaultNode, standby: true } } }));
     expect(cluster.simulation.waitFor(RECOVERY_MS, () => haveLeft(cluster, gray))).toBe(true);
-    expect(historyOf(cluster, leader)).toContain('an order has waited too long');
+    expect(historyOf(cluster, leader)).toContain('an action on it has waited too long');
   });
 
   it('has its silence in the history if it fails during its eviction', () => {

@@ -523,7 +523,9 @@ describe('the brake', () => {
     }
     expect(steps()).toEqual(['restart', 'move', 'move-did-not-help']);
     expect(front.starts('web')).toHaveLength(2);
-    expect(front.problems()[0]?.text).toContain('It stays as it is, because a move did not help');
+    expect(front.problems()[0]?.text).toContain(
+      'The cluster leaves it as it is, because a move did not help',
+    );
     everywhere({});
     expect(front.untilServed(10)).toBe(true);
     cluster.run(7000);
@@ -646,7 +648,7 @@ describe('the cluster only reports', () => {
     cluster.configure(() => ({ resources: [warm()] }));
     cluster.calmly(() => cluster.run(20_000));
     expect(front.problems()).toMatchObject([
-      { text: expect.stringContaining('no other node ever did') },
+      { text: expect.stringContaining('no other node ever got one') },
     ]);
   });
 

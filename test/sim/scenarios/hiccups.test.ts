@@ -87,7 +87,7 @@ describe('a cut between all nodes', () => {
     const status = statusOf(cluster, owner);
     expect(resourceViews(status).map(stateText)).toEqual(['unknown', 'removed here']);
     const { text } = problemsOf(status).find(({ code }) => code === 'lease-lost');
-    expect(text).toContain('has lost its lease and has removed the floating address vip:');
+    expect(text).toContain('It has removed the floating address vip.');
     expect(text).not.toMatch(/paused|processes/);
   });
 

@@ -271,7 +271,7 @@ describe('the screens of the node that continues alone', () => {
     voter.powerOff();
     cluster.run(3000);
     const text = statusScreen(statusOf(cluster, other), screen);
-    expect(text).toContain('! bravo has lost its lease and has paused db');
+    expect(text).toMatch(/! bravo has lost its lease [^!]*It\s+has\s+paused\s+db/);
     expect(text).toMatch(/^bravo \(here\) .* {2}vip web +-$/m);
   });
 
@@ -552,7 +552,7 @@ describe('a node that loses its lease behind a blocked port', () => {
     expect(cluster.simulation.world.kill(other.index, instanceId('db'), true)).toBe(true);
     cluster.run(20_000);
     const lost = problemsOf(statusOf(cluster, other)).find(({ code }) => code === 'lease-lost');
-    expect(lost?.text).toMatch(/resources: it is behind$/);
+    expect(lost?.text).toMatch(/has lost its lease .*, because it is behind\. /);
   });
 });
 

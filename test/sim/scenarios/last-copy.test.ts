@@ -226,7 +226,7 @@ describe('the guard', () => {
     cluster.run(9000);
     for (const line of ['status', 'why front'])
       expect(await type(line)).toMatch(
-        /alpha is behind, and keeps its lease .* because no carrier/,
+        /alpha is behind, but keeps its resources .* because no carrier/,
       );
   });
 

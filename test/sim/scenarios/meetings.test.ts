@@ -264,7 +264,9 @@ describe('a disarmed time', () => {
     cluster.askAndWait(ALPHA, { kind: 'disarm', forMs: 1000, by: '' } as never, 2000);
     cluster.run(15_000);
     expect(changes.inWorld).toEqual([]);
-    expect(problems()).toMatch(/bravo is behind, and may run .*fence confirm bravo/);
+    expect(problems()).toMatch(
+      /bravo is behind, and its resources may still be running.*fence confirm bravo/,
+    );
   });
 });
 
@@ -354,7 +356,9 @@ describe('a take-over', () => {
     else cluster.host(BRAVO).powerOff();
     until(() => things().includes('db'), 4000);
     if (how === 'dies') return;
-    expect(problems()).toMatch(/bravo is away, and may run ledger outside.*fence confirm bravo/);
+    expect(problems()).toMatch(
+      /bravo is away, and may still be running ledger, .*fence confirm bravo/,
+    );
   });
 });
 

@@ -69,10 +69,10 @@ describe('the outlook of a cluster that watches', () => {
       '  alpha: with keepalived all services continue; with holdfast vip, web and db stop',
       '  bravo: with keepalived all services continue; with holdfast all services continue',
       'holdfast would survive less than keepalived. Choose one way, and type its command on a node:',
-      '  - a witness: holdfast node add root@HOST, then holdfast node role HOST witness',
-      '  - a fence device for each node: holdfast fence create --help',
+      '  - add a witness: holdfast node add root@HOST, then holdfast node role HOST witness',
+      '  - add a fence device for each node: holdfast fence create --help',
       '  - if front and db write no shared data: holdfast resource set front overlap=allowed && holdfast resource set db overlap=allowed',
-      '  - accept it: holdfast adopt finish --accept-outage',
+      '  - accept this risk: holdfast adopt finish --accept-outage',
     ]);
   });
 

@@ -60,7 +60,7 @@ describe('a node with a damaged log', () => {
     cluster.run(20_000);
     expect(services.flatMap((name) => cluster.ownersOf(name))).toEqual([]);
     expect(screen(cluster, bravo)).toEqual([
-      expect.stringMatching(/^the log of bravo is damaged.*waits for a repair/),
+      expect.stringMatching(/^the cluster log of bravo is damaged.*waits for a repair/),
     ]);
     expect(screen(cluster, charlie)[0]).toMatch(
       /^no quorum: bravo cannot vote.* => on alpha: systemctl start holdfast$/,
@@ -134,7 +134,7 @@ describe('a node with another history', () => {
     cluster.run(5000);
     expect(cluster.ownerOf('db')).not.toBe(host);
     const line = expect.stringMatching(
-      `^${host.id} has another history.* => on ${host.id}: systemctl restart holdfast$`,
+      `^the cluster log of ${host.id} differs.* => on ${host.id}: systemctl restart holdfast$`,
     );
     for (const asked of cluster.simulation.hosts)
       expect(screen(cluster, asked)).toContainEqual(line);

@@ -107,7 +107,7 @@ describe('the status', () => {
     const status = statusOf(cluster, voter);
     expect(resourceViews(status).find(({ name }) => name === 'web')?.state).toBe('unknown');
     const problem = problemsOf(status).find(({ code }) => code === 'resource-not-running');
-    expect(problem?.text).toMatch(/has started again and is cut off, it may run vip alone$/);
+    expect(problem?.text).toMatch(/has started again and is cut off, it may be running vip alone$/);
     heal();
     cluster.simulation.waitFor(2000, () => statusOf(cluster, voter).peers[0]?.heard === true, 0.1);
     expect(cluster.ownerOf('web')).toBe(host);
@@ -177,7 +177,7 @@ describe('the status', () => {
     expect(cluster.ownersOf('backup')).toContain(owner.index);
     const problems = problemsOf(statusOf(cluster, cluster.otherThan(owner)));
     expect(problems.find(({ about }) => about === owner.id)?.text).toContain(
-      'if holdfast and its guard were killed there, they keep running until holdfast starts again',
+      'If all processes of holdfast were killed instead, those resources keep running until holdfast starts again',
     );
   });
 

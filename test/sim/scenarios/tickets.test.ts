@@ -192,7 +192,9 @@ it('a manual ticket that was taken with --is-off has a warning until that site a
   for (const host of sites.paris.simulation.hosts) host.powerOff();
   sites.request('oslo', 'seize', { ticket: 'shop', off: ['paris'] });
   sites.untilUsing('oslo', 5000);
-  expect(problems(sites.oslo).join()).toContain('keep paris off until the line to oslo works');
+  expect(problems(sites.oslo).join()).toContain(
+    'keep paris off until the network connection to oslo works',
+  );
   sites.cutOff.clear();
   sites.paris.simulation.powerOnAll();
   sites.run(8000);

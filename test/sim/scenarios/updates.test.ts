@@ -573,7 +573,7 @@ describe('preparation of an update', { timeout: 120_000 }, () => {
   it('keeps a single resource while its node lacks the new version, also through a failover', async () => {
     await begin(single('v1'));
     const waits = await apply(single('absent'), '--wait');
-    const reason = 'it waits, because web could not start on alpha: this version is absent';
+    const reason = 'it waits, because web cannot start on alpha: this version is absent';
     expect(waits).toMatchObject({ exitCode: UNSATISFIED, error: expect.stringContaining(reason) });
     for (const line of ['status', 'why web'])
       expect((await type(line)).out.replace(/\s+/g, ' ')).toContain(reason);

@@ -208,9 +208,10 @@ function problemStatements(status: StatusReport): readonly Statement[] {
     if (alone !== undefined) claims.push(...each('runs', namesIn(alone, all), status.self));
     const [, stopped] = /^\S+ has stopped ([^:]+)/.exec(text) ?? [];
     if (stopped !== undefined) claims.push(...each('absent', namesIn(stopped, all), about));
-    const ended = /(?:stopped its exclusive resources|; its resources have stopped)([^:]*)/.exec(
-      text,
-    );
+    const ended =
+      /(?:stopped the resources that run on only one node|; its resources have stopped)([^:]*)/.exec(
+        text,
+      );
     // A long list of exceptions is shortened, and then says nothing about a single resource.
     if (ended !== null && !/\d others/.test(ended[1] ?? '')) {
       const left = namesIn(ended[1] ?? '', all);

@@ -10,7 +10,7 @@ export function outlookLines(
     ...(remedies.length > 0
       ? remedies
       : [{ text: 'other rules', command: 'holdfast config edit' }]),
-    { text: 'accept it', command: 'holdfast adopt finish --accept-outage' },
+    { text: 'accept this risk', command: 'holdfast adopt finish --accept-outage' },
   ];
   const choice = [
     `holdfast would survive less than ${title}. Choose one way, and type its command on a node:`,

@@ -27,7 +27,7 @@ export function bindingProblems(report: BindingReport): readonly StatusProblem[]
   const instead = sockets.length === 0 ? '' : `, only at ${socketsText(sockets)}`;
   const why = isLoopback
     ? ''
-    : ': a server that binds single addresses misses one that arrives after its start';
+    : ': a server that binds to specific addresses misses one that is added after it has started';
   const text = `${server} runs on ${holder}, but does not listen at ${listText(addresses)}${instead}. Clients get no answer, and nothing is restarted or moved. Let it listen on all addresses${why}`;
   const restart = {
     // The address leaves a copy before its restart, so a restart alone repairs nothing.

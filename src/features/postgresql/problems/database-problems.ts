@@ -67,7 +67,7 @@ export function copyProblem(
 ): StatusProblem | undefined {
   const { name } = database;
   if (state === 'blocked') {
-    const text = `${name} on ${node} cannot become a replica: ${trouble}. A new copy keeps its present data in a directory beside it`;
+    const text = `${name} on ${node} cannot become a replica: ${trouble}. If you copy it again from the primary, its present data is kept in a directory beside the new data`;
     return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
   }
   if (trouble === undefined) return undefined;
