@@ -53,6 +53,8 @@ describe('times below 100 ms', () => {
       expect.stringContaining('meant for two nodes'),
     ]);
     const resources = [stateless, primitive('db', { kind: 'process' })];
-    expect(warningsOf({ nodes: 2, resources })).toEqual([expect.stringContaining('a restart of db,')]);
+    expect(warningsOf({ nodes: 2, resources })).toEqual([
+      expect.stringContaining('a restart of db,'),
+    ]);
   });
 });

@@ -72,7 +72,7 @@ describe('a cut between all nodes', () => {
       problemsOf(status)
         .map(({ text }) => text)
         .join(),
-    ).toContain('has paused db and web, and has removed the floating address vip:');
+    ).toContain('has paused db and web, and has removed the floating address vip.');
     const why = (resource) => cluster.ask(owner.index, { kind: 'why', resource }).explanation;
     expect(why('db').statement).toContain('where it is paused');
     expect(why('vip').statement).toContain('where it was removed');

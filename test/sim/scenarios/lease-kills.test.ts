@@ -182,7 +182,7 @@ describe('the status of a warm standby in maintenance', () => {
       ({ code }) => code === 'resource-started-outside',
     );
     expect(found).toMatchObject({
-      text: expect.stringContaining('restarts'),
+      text: expect.stringContaining('will be restarted'),
       next: 'holdfast why web',
     });
   });
