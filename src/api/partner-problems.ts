@@ -1,8 +1,8 @@
 import { sortedTexts } from '../base/order.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
-import type { Remedy } from '../model/quorum/survival.ts';
 import { listText } from '../model/reason-text.ts';
 import { works } from '../model/status.ts';
+import { awayAdvice, partnerRemedies } from './away-advice.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
@@ -25,42 +25,29 @@ export function silentVoter({ facts, raft, peers }: StatusReport): NodeId | unde
   return peers.find(({ node, heard }) => !heard && raft.voters.includes(node))?.node;
 }
 
-/** What to do about the other one of two nodes if it does not return. */
-export function goneForGood(node: NodeId): {
-  readonly next: string;
-  readonly remedies: readonly Remedy[];
-} {
-  const command = `holdfast node replace ${node} root@HOST`;
-  return {
-    next: `if ${node} is gone for good: ${command}`,
-    remedies: [
-      { text: 'if it is gone for good', command },
-      { text: 'or, to keep only this node', command: `holdfast node remove ${node}` },
-    ],
-  };
-}
-
 /** The loss of the other one of two nodes. In a stateless pair only the code shows which of them had the vote. */
 export function partnerProblem(status: StatusReport): StatusProblem | undefined {
   const node = missingPartner(status) ?? silentVoter(status);
   if (node === undefined) return undefined;
   const code = status.raft.voters.includes(node) ? 'no-quorum' : 'node-lost';
   const start = status.pair === undefined ? 'no quorum: ' : '';
-  const text = `${start}${node} is down or cut off: start it, or repair the network. ${consequence(status)}`;
-  return { ...problem('critical', code, node, text), ...goneForGood(node) };
+  // A host that cannot write when it boots sends no heartbeats either.
+  const text = `${start}${node} is down or cut off, or holdfast does not run there. ${consequence(status)}`;
+  const silent = problem('critical', code, node, text, awayAdvice(status, node));
+  return { ...silent, remedies: partnerRemedies(status, node) };
 }
 
 function consequence(status: StatusReport): string {
   const { self, facts, interim, pair } = status;
   if (interim === undefined && missingPartner(status) === undefined) {
-    return `Without it ${self} starts and changes nothing, and this status may be out of date`;
+    return `Until it is back, ${self} cannot start or change anything, and this status may be out of date`;
   }
   const own = facts.instances.filter((item) => item.node === self && works(item));
   const names = sortedTexts(
     new Set(interim?.resources ?? own.map(({ instance }) => primitiveOf(instance))),
   );
   const alone = `${self} continues alone and runs ${names.length === 0 ? 'nothing' : listText(names)}`;
-  return pair === undefined ? `${alone}. Resources that must run only once wait` : alone;
+  return pair === undefined ? `${alone}. It starts no resource that must run only once` : alone;
 }
 
 /** The peer is back, and the asked node still acts by itself. */
@@ -69,6 +56,6 @@ export function returnProblem(status: StatusReport): StatusProblem | undefined {
   const node = peers.find((peer) => peer.heard && raft.voters.includes(peer.node))?.node;
   if (interim === undefined || node === undefined || quorumState(status) !== 'quorate')
     return undefined;
-  const text = `${node} is back: the cluster is deciding about the resources that ${self} has run alone`;
+  const text = `${node} is back: the cluster is deciding where to place the resources that ${self} ran alone`;
   return problem('warning', 'peer-back', node, text, 'holdfast wait');
 }

@@ -306,6 +306,14 @@ describe('the secret of a definition to which copies have gone back', { timeout:
     expect(steps()).toEqual(restarts('alpha', 'bravo', 'charlie'));
   });
 
+  it('is listed as used until the update has ended', async () => {
+    await goBack();
+    expect((await type('secret list')).out).toMatch(/^ *key .* web$/m);
+    await apply(clone('v2'));
+    untilOver();
+    expect((await type('secret list')).out).toMatch(/^ *key .* -$/m);
+  });
+
   it('is removed only when no copy needs it for its next start', async () => {
     await goBack();
     expect((await type('secret remove key')).error).toContain('former definition of web');
@@ -617,7 +625,7 @@ describe('preparation of an update', { timeout: 120_000 }, () => {
   it('keeps a single resource while its node lacks the new version, also through a failover', async () => {
     await begin(single('v1'));
     const waits = await apply(single('absent'), '--wait');
-    const reason = 'it waits, because web could not start on alpha: this version is absent';
+    const reason = 'it waits, because web cannot start on alpha: this version is absent';
     expect(waits).toMatchObject({ exitCode: UNSATISFIED, error: expect.stringContaining(reason) });
     for (const line of ['status', 'why web'])
       expect((await type(line)).out.replace(/\s+/g, ' ')).toContain(reason);
