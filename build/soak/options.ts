@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runProgram } from '../../src/programs/run-program.ts';
@@ -8,13 +9,16 @@ import { type Piece, partAliases } from './pieces.ts';
 import { SoakRecord } from './record.ts';
 import { SoakError } from './soak-error.ts';
 
+/** Tests on hosts mostly wait, and each uses up to one CPU. */
+const lanesDefault: number = Math.min(2, availableParallelism());
+
 export const usage: string = `usage: npm run soak [-- OPTION…]
   --only NAME,NAME      these parts or pieces
   --folders PATH,PATH   the pieces that cover these folders or files
   --since REF           the pieces that cover the changes since a commit or branch
   --failed              the pieces whose last run failed
   --minutes N           the time of the whole call
-  --lanes N             pieces that run side by side; default 1
+  --lanes N             pieces that run side by side; default ${lanesDefault}
   --record DIR          the place of results and outputs; default .cache/soak
   --list                show the pieces in their turn, and run nothing`;
 
@@ -47,7 +51,7 @@ export async function readOptions(
   all: readonly Piece[],
 ): Promise<SoakOptions> {
   const values = parsed(args);
-  const { only, folders, since, minutes = 'Infinity', lanes = '1' } = values;
+  const { only, folders, since, minutes = 'Infinity', lanes = String(lanesDefault) } = values;
   if (!(Number(minutes) > 0)) refuse(`--minutes ${minutes}: must be more than 0`);
   if (!/^[1-9]\d*$/.test(lanes)) refuse(`--lanes ${lanes}: must be a whole number from 1`);
   if (values.record === '') refuse('--record: must name a directory');

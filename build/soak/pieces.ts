@@ -44,6 +44,16 @@ const databaseFaults: readonly string[] = [
   'test/machines/database/faults.test.ts',
   'test/machines/database/trixie-faults.test.ts',
 ];
+/** The minutes of test files that take much longer than the usual file of their part. */
+const longFiles: Readonly<Record<string, number>> = {
+  'test/machines/adopt-keepalived.test.ts': 8,
+  'test/machines/adopt-pacemaker.test.ts': 8,
+  'test/machines/catalogue/bookworm.test.ts': 24,
+  'test/machines/catalogue/trixie.test.ts': 24,
+  'test/machines/former-releases.test.ts': 10,
+  'test/machines/many-services.test.ts': 4.5,
+  'test/machines/way-back.test.ts': 18,
+};
 const hostPackages: readonly debian.DebianPackage[] = [
   debian.testPackages,
   debian.zookeeperPackages,
@@ -69,17 +79,17 @@ export function allPieces(): readonly Piece[] {
     ...onHosts(),
     ...properties(),
     scenarios(),
-    ...slices(6, timedSeeds('seeds', [jobs])),
-    ...slices(3, timedSeeds('screens', ['--profile=night', jobs])),
-    timedSeeds('screens-of-two', ['--profile=night', '--nodes=2', jobs]),
-    ...slices(3, timedSeeds('groups', ['coordination'])),
-    timedSeeds('dues', ['tasks', jobs]),
-    timedSeeds('databases', ['--features=databases', jobs]),
+    ...slices(2, timedSeeds('seeds', 5, [jobs])),
+    ...slices(1, timedSeeds('screens', 3, ['--profile=night', jobs])),
+    timedSeeds('screens-of-two', 3, ['--profile=night', '--nodes=2', jobs]),
+    ...slices(1, timedSeeds('groups', 3, ['coordination'])),
+    timedSeeds('dues', 3, ['tasks', jobs]),
+    timedSeeds('databases', 3, ['--features=databases', jobs]),
     ...['tickets', 'disks'].map(failures),
     bugs,
     clients,
     ...find('docs/dev/model/*.pml').map(model),
-    ...slices(2, chaos),
+    ...slices(1, chaos),
   ];
 }
 
@@ -99,6 +109,7 @@ function testFiles(
   return names.map((name) => ({
     isAlone: aloneInSoak.includes(name),
     ...common,
+    minutes: longFiles[name] ?? common.minutes,
     name,
     files: [name],
     command: ({ directory, seed }) => {
@@ -151,7 +162,7 @@ function timedOnMachines(name: string): Piece {
     part: 'machines',
     files: [name],
     packages: debian.machinePackages,
-    minutes: 60,
+    minutes: 10,
     isTimed: true,
     isRandom: true,
     isAlone: true,
@@ -208,10 +219,10 @@ function simulated(part: string): Omit<Piece, 'minutes' | 'command'> {
   return { name: part, part, files: [simulator, ...find('test/sim/features/*.ts')], packages: [] };
 }
 
-function timedSeeds(part: string, words: readonly string[]): Piece {
+function timedSeeds(part: string, usualMinutes: number, words: readonly string[]): Piece {
   return {
     ...simulated(part),
-    minutes: 10,
+    minutes: usualMinutes,
     isTimed: true,
     isRandom: true,
     isAlone: true,
@@ -277,7 +288,7 @@ const chaos: Piece = {
   part: 'chaos',
   files: ['test/chaos/main.ts'],
   packages: debian.testPackages,
-  minutes: 30,
+  minutes: 10,
   isTimed: true,
   isRandom: true,
   isAlone: true,

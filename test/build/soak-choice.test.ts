@@ -66,7 +66,7 @@ test.each([
 
 test('--only takes parts, their former names and pieces, and other options narrow it', async () => {
   expect(await chosen('--only updates')).toEqual(await chosen('--only seeds'));
-  expect(await chosen('--only chaos,seeds/2')).toEqual(['seeds/2', 'chaos/1', 'chaos/2']);
+  expect(await chosen('--only chaos,seeds/2')).toEqual(['seeds/2', 'chaos/1']);
   expect(await chosen('--only bugs,models --folders ./src/core/')).toEqual(['bugs']);
 });
 

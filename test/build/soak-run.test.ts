@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { PartRunner } from '../../build/parts.ts';
+import { estimateMinutes, hoursText } from '../../build/soak/estimate.ts';
 import type { Attempt, Piece } from '../../build/soak/pieces.ts';
 import { SoakRecord } from '../../build/soak/record.ts';
 import { SoakRun, type SoakRunOptions } from '../../build/soak/soak-run.ts';
@@ -137,6 +138,18 @@ test('lanes are filled, except beside a piece that must run alone', async () => 
     },
   });
   expect(seen).toEqual(['a', 'ab', 'bc', 'X', 'd', 'de']);
+});
+
+test('the estimate fills the lanes too, and prefers the duration of a passed run', () => {
+  const minutes = { a: 6, b: 2, c: 3, X: 60, d: 1 };
+  const pieces = Object.entries(minutes).map(([name, minutes]) =>
+    piece(name, '', { minutes, isAlone: name === 'X' }),
+  );
+  expect([1, 2].map((lanes) => estimateMinutes(pieces, record, lanes))).toEqual([72, 67]);
+  const last = { commit: 'abc', endedAt: '2026-01-01T00:00:00Z', seconds: 180 };
+  record.write(piece('d'), { last: { ...last, result: 'passed' } });
+  record.write(piece('X'), { last: { ...last, result: 'failed' } });
+  expect(hoursText(estimateMinutes(pieces, record, 1))).toBe('1 h 14 min');
 });
 
 test.each(['{"last', '{"last":{"result":"good"}}'])('the damaged result %s is named', (text) => {

@@ -1,0 +1,41 @@
+import { assert } from '../../src/base/assert.ts';
+import { lastRelease } from '../../test/machines/former-release.ts';
+import { allPieces, type Piece } from '../soak/pieces.ts';
+
+/** A new machine first builds the package and the systems that the hosts boot. */
+export const PREPARATION_MINUTES = 11;
+
+/** The pieces of the soak that a release must pass. The short ones come first, so that a broken commit fails early. */
+export function releasePieces(): readonly Piece[] {
+  const all = allPieces();
+  const piece = (name: string): Piece => {
+    const found = all.find((it) => it.name === name);
+    assert(found !== undefined, `the soak has no piece ${name}`);
+    return found;
+  };
+  return [
+    piece('seeds/1'),
+    piece('test/machines/many-services.test.ts'),
+    piece('test/machines/former-releases.test.ts'),
+    narrowed(piece('test/machines/way-back.test.ts'), `release ${lastRelease}`, 6),
+    piece('test/machines/adopt-keepalived.test.ts'),
+    piece('test/machines/adopt-pacemaker.test.ts'),
+    piece('test/machines/database/faults.test.ts'),
+    narrowed(piece('test/kernels/watchdogs.test.ts'), 'when their hearts are stopped', 8),
+    piece('test/machines/catalogue/bookworm.test.ts'),
+    piece('test/machines/catalogue/trixie.test.ts'),
+  ];
+}
+
+/** A test file with only the tests that have these words in their titles. */
+function narrowed(piece: Piece, words: string, minutes: number): Piece {
+  return {
+    ...piece,
+    name: `${piece.name} (${words})`,
+    minutes,
+    command: (attempt) => {
+      const part = piece.command(attempt);
+      return { ...part, argv: [...part.argv, `--testNamePattern=${words}`] };
+    },
+  };
+}
