@@ -17,37 +17,12 @@ export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait']
 /** `.ci/run` upgrades a cluster of this one. */
 export const lastRelease = '9d26eb08';
 
-/** The first release, and at least one of each feature level that was released, with the last one. */
-const releases: readonly string[] = [
-  firstRelease,
-  '66a263e6',
-  '9e9f891d',
-  '6b90429f',
-  '41ca2274',
-  '0014426a',
-  'ea724139',
-  '4adcda0e',
-  '6d952ebb',
-  '816e21c3',
-  '5ab42cbb',
-  '7db2c0f2',
-  'f8e31fba',
-  '46364c98',
-  '47531e9c',
-  'a3e6bded',
-  '7961a4d9',
-  '111af4bf',
-  '0f65c0ac',
-  '3a5f6b18',
-  '6ab6c2ab',
-  '41eb275a',
-  '8c302bbd',
-  lastRelease,
-];
-
-/** What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else all releases above. */
+/**
+ * What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else the oldest and the
+ * last release. test/core/store/recorded.test.ts replays the logs of those in between.
+ */
 export function formerReleases(): readonly string[] {
-  return process.env.HOLDFAST_UPGRADE_FROM?.split(',') ?? releases;
+  return process.env.HOLDFAST_UPGRADE_FROM?.split(',') ?? [firstRelease, lastRelease];
 }
 
 /** The feature level of a commit or tag. */
