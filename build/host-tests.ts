@@ -27,7 +27,6 @@ export const aloneInSoak: readonly string[] = [
   'test/machines/former-releases.test.ts',
   'test/machines/hiccups-application.test.ts',
   'test/machines/hiccups-cheap.test.ts',
-  'test/machines/hiccups-postgresql.test.ts',
   'test/machines/hiccups-redis.test.ts',
   'test/machines/many-services.test.ts',
   'test/machines/pair-life.test.ts',

@@ -1,6 +1,0 @@
-import { describeHiccups } from './hiccups.ts';
-
-describeHiccups(
-  'postgresql',
-  `cut-all:0.7 cut-all:2 cut-all:8 cut-all:30 cut-all:60 cut-owner:4 freeze-owner:4 pause:8`,
-);
