@@ -41,18 +41,15 @@ const pgsqlParameters = [
   'socketdir: /var/run/postgresql',
 ].join(', ');
 
-/** Each as Debian's packages install it: its unit, and the agent of resource-agents. */
+/** Debian's servers by their agents of resource-agents, and unusual ways to start a process. The catalogue has their units. */
 const services: readonly (readonly [name: string, resource: string, signs: ServiceSigns])[] = [
-  ['the unit of Redis', 'agent: "systemd:redis-server"', redis],
   ['the agent of Redis', 'agent: "ocf:heartbeat:redis"', redis],
-  ['the unit of MariaDB', 'agent: "systemd:mariadb"', mariadb],
   // Its default is a directory that Debian 12 does not make.
   [
     'the agent of MariaDB',
     'agent: "ocf:heartbeat:mysql", with: { log: /var/lib/mysql/error.log }',
     mariadb,
   ],
-  ['the unit of PostgreSQL', 'agent: "systemd:postgresql"', postgresql],
   [
     'the agent of PostgreSQL',
     `agent: "ocf:heartbeat:pgsql", with: { ${pgsqlParameters} }`,
