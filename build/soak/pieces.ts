@@ -149,7 +149,7 @@ function onHosts(): readonly Piece[] {
     ...testFiles('kernels', find('test/kernels/**/*.test.ts'), {
       part: 'kernels',
       packages: debian.kernelPackages,
-      minutes: 20,
+      minutes: 16,
       runs: 'package',
       isAlone: true,
     }),

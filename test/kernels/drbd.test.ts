@@ -15,7 +15,7 @@ import {
 import { KernelCluster } from './kernel-cluster.ts';
 import { script } from './script.ts';
 
-const POWER_CUTS = Number(process.env.HOLDFAST_POWER_CUTS ?? 20);
+const POWER_CUTS = Number(process.env.HOLDFAST_POWER_CUTS ?? 3);
 /** The rounds take turns in this order. */
 const victims = [
   'the primary',

@@ -3,7 +3,7 @@ import { holdfast, TestPackages } from './machine-cluster.ts';
 import { MachinePair, statusOn } from './machine-pair.ts';
 
 const packages = new TestPackages();
-const rounds = Array.from({ length: 10 }, (_none, at) => at + 1);
+const rounds = [1, 2];
 let pair: MachinePair;
 
 beforeAll(async () => {

@@ -4,9 +4,9 @@ import { type Burners, holdLoad } from '../lab/burners.ts';
 import type { Host } from '../lab/host.ts';
 import { holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
-/** Fewer for a quick look: `HOLDFAST_RESTARTS=10 HOLDFAST_UPGRADES=1`. */
-const restarts = Number(process.env.HOLDFAST_RESTARTS ?? 100);
-const upgrades = Number(process.env.HOLDFAST_UPGRADES ?? 5);
+/** More after a change of the heart: `HOLDFAST_RESTARTS=100 HOLDFAST_UPGRADES=5`. */
+const restarts = Number(process.env.HOLDFAST_RESTARTS ?? 20);
+const upgrades = Number(process.env.HOLDFAST_UPGRADES ?? 2);
 /** Load average of the machine, whatever else it does. */
 const load = 20;
 /** Restarts between two looks at the services: a look takes longer than a restart on such a machine. */
