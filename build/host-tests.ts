@@ -5,35 +5,29 @@ export const failovers: readonly string[] = [
   'test/e2e/two-nodes.test.ts',
 ];
 
-/** Tests on hosts that measure how long something takes, so that nothing runs beside them. */
-export const measuring: readonly string[] = [
-  'test/e2e/failures.test.ts',
-  'test/e2e/heart-stop.test.ts',
-  'test/e2e/lease-lost.test.ts',
-  'test/e2e/service-catalog.test.ts',
-];
+/** Tests of `.ci/run` whose client must see a state that lasts only milliseconds, so that nothing runs beside them. */
+export const measuring: readonly string[] = ['test/e2e/service-catalog.test.ts'];
 
-/** Tests of the soak that limit times, load the machine, or run releases that lose their leases on a busy one. */
+/** Tests of the soak that run without another piece beside them. */
 export const aloneInSoak: readonly string[] = [
-  'test/e2e/bad-input.test.ts',
-  'test/e2e/gray/pair.test.ts',
-  'test/e2e/gray/service-node.test.ts',
+  // These load the machine.
+  'test/e2e/health.test.ts',
   'test/e2e/many-nodes.test.ts',
   'test/e2e/updates/updates.test.ts',
+  'test/lab/verbs.test.ts',
+  'test/machines/adopt-keepalived.test.ts',
   'test/machines/catalogue/bookworm.test.ts',
   'test/machines/catalogue/trixie.test.ts',
-  'test/machines/database/cases.test.ts',
-  'test/machines/database/trixie-cases.test.ts',
-  'test/machines/former-releases.test.ts',
-  'test/machines/hiccups-application.test.ts',
-  'test/machines/hiccups-cheap.test.ts',
-  'test/machines/hiccups-redis.test.ts',
   'test/machines/many-services.test.ts',
-  'test/machines/pair-life.test.ts',
-  'test/machines/pair-returns.test.ts',
-  'test/machines/patch.test.ts',
-  'test/machines/postgresql.test.ts',
+  'test/machines/networks.test.ts',
   'test/machines/restart.test.ts',
+  'test/machines/systemd.test.ts',
+  // It compares the downtime in `timeline` with what a client saw.
+  'test/e2e/history.test.ts',
+  // The oldest release loses its lease on a busy machine.
+  'test/machines/former-releases.test.ts',
+  // Its faults end a second before the patience does.
+  'test/machines/hiccups-application.test.ts',
 ];
 
 export const readmeTest = 'test/machines/readme.test.ts';

@@ -125,7 +125,7 @@ function onHosts(): readonly Piece[] {
   const machines = find('test/machines/**/*.test.ts').filter(
     (file) => !machinesInCi.includes(file) && !databaseFaults.includes(file),
   );
-  return [
+  const pieces = [
     ...testFiles('lab', hosts, {
       part: 'hosts',
       packages: hostPackages,
@@ -154,6 +154,8 @@ function onHosts(): readonly Piece[] {
       isAlone: true,
     }),
   ];
+  // Before each piece that runs alone, one lane would wait for the other.
+  return [...pieces.filter((it) => !it.isAlone), ...pieces.filter((it) => it.isAlone)];
 }
 
 function timedOnMachines(name: string): Piece {

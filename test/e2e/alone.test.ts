@@ -1,13 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { placeSite } from '../bench/bench-cluster.ts';
-import { gapAfter } from '../lab/observation.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { openPorts } from '../lab/open-ports.ts';
 import { floatingIp, TestCluster, webConfig } from './cluster.ts';
-
-/** Detection, a plan and the starts, with room for a busy machine; figures go to the bench. */
-const TAKEOVER_MAX_MS = 10_000;
-/** Longer than a busy machine lets a client wait. */
-const NO_GAP_MS = 900;
 
 const exclusiveIp = '10.77.0.101';
 
@@ -36,16 +31,18 @@ describe('two nodes without a witness', () => {
     await lost.waitForAnswer();
     await lost.mark('power-off');
     await voter.powerOff();
-    await lost.waitForAnswer({ notFrom: voter.name, timeoutMs: TAKEOVER_MAX_MS });
+    await lost.waitForAnswer({ notFrom: voter.name });
     await lost.stop();
 
-    const back = await cluster.lab.observe({ address: floatingIp });
-    await back.waitForAnswer();
-    await back.mark('return');
+    const back = await cluster.lab.observe({ address: floatingIp, ...patientClient });
+    const survivor = cluster.host((await back.waitForAnswer()).host);
+    const server = () => survivor.execOrThrow(['pgrep', '-o', 'nginx']);
+    const before = await server();
     await voter.powerOn();
     await cluster.untilCalm();
-    const report = await back.stop();
-    expect(gapAfter(report, 'return')?.durationMs ?? 0).toBeLessThan(NO_GAP_MS);
+    const { answers, failures } = await back.stop();
+    expect([Object.keys(answers), failures]).toEqual([[survivor.name], {}]);
+    expect(await server()).toBe(before);
     expect(await cluster.activeHost()).not.toBe(voter);
   });
 

@@ -2,12 +2,10 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../src/model/event.ts';
 import type { Host } from '../lab/host.ts';
-import type { ObserverHandle } from '../lab/observer-handle.ts';
+import { type ObserverHandle, patientClient } from '../lab/observer-handle.ts';
 import { projectRoot } from '../lab/project.ts';
 import { agentUnit, floatingIp, TestCluster } from './cluster.ts';
 
-/** Shorter than any take-over, longer than a busy machine lets a client wait. */
-const NO_GAP_MS = 900;
 const holdfast = join(projectRoot, 'bin/holdfast');
 const takenIp = '10.77.0.120';
 
@@ -34,14 +32,14 @@ afterAll(async () => {
 beforeEach(async () => {
   await cluster.untilCalm();
   since = await cluster.lastEvent();
-  observer = await cluster.lab.observe({ address: floatingIp });
+  observer = await cluster.lab.observe({ address: floatingIp, ...patientClient });
   await observer.waitForAnswer();
 });
 /** Whatever is put in, the service that runs is not touched. */
 afterEach(async () => {
   const report = await observer.stop();
   expect(report.overlaps).toEqual([]);
-  expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
+  expect(report.failures).toEqual({});
   const touched = (await happened()).filter(
     (what) =>
       what.kind === 'ordered' && ['ip', 'web'].includes(what.instance) && what.action !== 'probe',

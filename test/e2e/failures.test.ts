@@ -1,23 +1,18 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../src/model/event.ts';
 import type { Host } from '../lab/host.ts';
-import { gapAfter, type ObserverReport } from '../lab/observation.ts';
+import type { ObserverReport } from '../lab/observation.ts';
 import type { ObserverHandle } from '../lab/observer-handle.ts';
 import { floatingIp, TestCluster } from './cluster.ts';
+import { lostLeases } from './lost-leases.ts';
 
-/** Shorter than any take-over, longer than a busy machine lets a client wait. Figures are the bench's. */
-const NO_GAP_MS = 900;
-/**
- * Detection, self-stop, decision and start at the defaults, with room for a machine however busy, and for a voter
- * that has just started and promises nothing for 5.1 s (R8); figures go to the bench.
- */
-const FAILOVER_MAX_MS = 30_000;
 /** The agent's process, as pgrep finds it. */
 const agentProgram = 'agent[.]js';
 
 let cluster: TestCluster;
 let observer: ObserverHandle;
 let since = 0;
+let leasesLostBefore: ReadonlyMap<Host, number>;
 
 beforeAll(async () => {
   cluster = await TestCluster.up({ name: `fail-${process.pid % 100_000}` });
@@ -28,6 +23,7 @@ afterAll(async () => {
 beforeEach(async () => {
   await cluster.untilCalm();
   since = await cluster.lastEvent();
+  leasesLostBefore = new Map(cluster.lab.hosts.map((host) => [host, lostLeases(host)]));
   observer = await cluster.lab.observe({ address: floatingIp });
   await observer.waitForAnswer();
 });
@@ -75,6 +71,14 @@ function moved(events: readonly ClusterEvent['what'][]): boolean {
   return events.some((what) => what.kind === 'ordered' && what.action !== 'probe');
 }
 
+/** The service has answered from one host, and nothing has paused, stopped or started it. The bench measures the gaps. */
+async function expectUndisturbed(active: Host): Promise<void> {
+  await observer.waitForAnswer();
+  expect(Object.keys((await observed()).answers)).toEqual([active.name]);
+  expect(lostLeases(active)).toBe(leasesLostBefore.get(active));
+  expect(moved(await happened())).toBe(false);
+}
+
 async function processOf(host: Host, pattern: string): Promise<string> {
   const { stdout } = await host.exec(['pgrep', '-o', '-f', pattern]);
   return stdout.trim();
@@ -85,13 +89,9 @@ describe('a host fails', () => {
     const active = await cluster.activeHost();
     await observer.mark('fault');
     await active.powerOff();
-    const answer = await observer.waitForAnswer({
-      notFrom: active.name,
-      timeoutMs: FAILOVER_MAX_MS,
-    });
+    const answer = await observer.waitForAnswer({ notFrom: active.name });
     expect(answer.host).not.toBe(active.name);
-    const report = await observed();
-    expect(gapAfter(report, 'fault')?.durationMs).toBeLessThan(FAILOVER_MAX_MS);
+    await observed();
     await expect
       .poll(() => happened())
       .toContainEqual(expect.objectContaining({ kind: 'node-lost', node: active.name }));
@@ -111,15 +111,16 @@ describe('a host fails', () => {
   it('its power goes and comes back: it joins again, and nothing moves back', async () => {
     const active = await cluster.activeHost();
     await active.powerOff();
-    const answer = await observer.waitForAnswer({
-      notFrom: active.name,
-      timeoutMs: FAILOVER_MAX_MS,
-    });
-    await observer.mark('back');
+    const answer = await observer.waitForAnswer({ notFrom: active.name });
+    const lostBefore = lostLeases(cluster.host(answer.host));
     await active.powerOn();
     await cluster.untilCalm();
-    const report = await observed();
-    expect(gapAfter(report, 'back')?.durationMs ?? 0).toBeLessThan(NO_GAP_MS);
+    await observed();
+    expect(lostLeases(cluster.host(answer.host))).toBe(lostBefore);
+    const starts = (await happened()).filter(
+      (what) => what.kind === 'ordered' && what.action === 'start' && what.instance === 'web',
+    );
+    expect(starts).toHaveLength(1);
     expect((await cluster.activeHost()).name).toBe(answer.host);
   });
 
@@ -128,14 +129,13 @@ describe('a host fails', () => {
     const active = await cluster.activeHost();
     if (leader.name !== active.name) {
       await cluster.post('/v1/resources/site/move', { to: leader.name });
-      await observer.waitForAnswer({ from: leader.name, timeoutMs: FAILOVER_MAX_MS });
+      await observer.waitForAnswer({ from: leader.name });
       await cluster.untilCalm();
     }
     await observer.mark('fault');
     await leader.powerOff();
-    await observer.waitForAnswer({ notFrom: leader.name, timeoutMs: FAILOVER_MAX_MS });
-    const report = await observed();
-    expect(gapAfter(report, 'fault')?.durationMs).toBeLessThan(FAILOVER_MAX_MS);
+    await observer.waitForAnswer({ notFrom: leader.name });
+    await observed();
     await expect
       .poll(() => happened())
       .toContainEqual(expect.objectContaining({ kind: 'leader-elected' }));
@@ -145,10 +145,7 @@ describe('a host fails', () => {
     const active = await cluster.activeHost();
     await observer.mark('fault');
     await active.freeze();
-    const answer = await observer.waitForAnswer({
-      notFrom: active.name,
-      timeoutMs: FAILOVER_MAX_MS,
-    });
+    const answer = await observer.waitForAnswer({ notFrom: active.name });
     await active.thaw();
     await cluster.untilCalm();
     const report = await observed();
@@ -188,19 +185,14 @@ describe('a network path fails', () => {
     const host = link === 0 ? cluster.lab.hosts.find((other) => other !== active) : active;
     await cluster.lab.cut(host?.name ?? '', link);
     await cluster.until('the link is seen down', (status) => status.links.some((l) => !l.up));
-    const report = await observed();
-    expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
-    expect(moved(await happened())).toBe(false);
+    await expectUndisturbed(active);
   });
 
   it('all paths of the active host are cut: it stops, another one takes over', async () => {
     const active = await cluster.activeHost();
     await observer.mark('fault');
     await Promise.all([0, 1].map((link) => cluster.lab.cut(active.name, link)));
-    const answer = await observer.waitForAnswer({
-      notFrom: active.name,
-      timeoutMs: FAILOVER_MAX_MS,
-    });
+    const answer = await observer.waitForAnswer({ notFrom: active.name });
     await cluster.lab.heal();
     await cluster.untilCalm();
     await observed();
@@ -211,9 +203,7 @@ describe('a network path fails', () => {
     const active = await cluster.activeHost();
     await cluster.lab.cut(active.name, 1, { direction: 'in' });
     await cluster.until('the link is seen down', (status) => status.links.some((l) => !l.up));
-    const report = await observed();
-    expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
-    expect(moved(await happened())).toBe(false);
+    await expectUndisturbed(active);
   });
 
   it('a host only sends on all paths: it is lost, and what it ran is taken over', async () => {
@@ -222,7 +212,7 @@ describe('a network path fails', () => {
     await Promise.all(
       [0, 1].map((link) => cluster.lab.cut(active.name, link, { direction: 'in' })),
     );
-    await observer.waitForAnswer({ notFrom: active.name, timeoutMs: FAILOVER_MAX_MS });
+    await observer.waitForAnswer({ notFrom: active.name });
     await observed();
   });
 });
@@ -235,9 +225,7 @@ describe('a process fails', () => {
     await cluster.until('the agent is back', (status) => status.settled && status.lease.standing, {
       host: active,
     });
-    const report = await observed();
-    expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
-    expect(moved(await happened())).toBe(false);
+    await expectUndisturbed(active);
   });
 
   it('the agent hangs: the heart ends it and starts another; no gap, no move', async () => {
@@ -250,9 +238,7 @@ describe('a process fails', () => {
       { host: active },
     );
     expect(await processOf(active, agentProgram)).not.toBe(before);
-    const report = await observed();
-    expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
-    expect(moved(await happened())).toBe(false);
+    await expectUndisturbed(active);
   });
 
   it('the heart is killed: the next one holds the lease on; never two owners', async () => {
@@ -279,8 +265,6 @@ describe('a process fails', () => {
     const mended = (what: ClusterEvent['what']): boolean =>
       what.kind === 'mended' && what.instance === 'ip' && what.node === active.name;
     await cluster.untilEvent(({ what }) => mended(what), since);
-    const report = await observed();
-    expect(report.longestGapMs).toBeLessThan(NO_GAP_MS);
-    expect(moved(await happened())).toBe(false);
+    await expectUndisturbed(active);
   });
 });

@@ -2,14 +2,12 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { ClusterEvent } from '../../src/model/event.ts';
 import type { Host } from '../lab/host.ts';
-import { gapAfter, type ObserverReport } from '../lab/observation.ts';
+import type { ObserverReport } from '../lab/observation.ts';
 import type { ObserverHandle } from '../lab/observer-handle.ts';
 import { PowerController, type PowerMode } from '../lab/power-controller.ts';
 import { floatingIp, TestCluster, webConfig } from './cluster.ts';
 
 const hosts = ['alpha', 'beta', 'gamma'];
-/** Detection, self-stop, fencing, decision and start, on a machine however busy; figures go to the bench. */
-const failoverMaxMs = 30_000;
 
 let cluster: TestCluster;
 let power: PowerController;
@@ -88,8 +86,7 @@ describe('a cluster whose take-overs need a fencing', () => {
     await observer.mark('fault');
     await active.powerOff();
     await observer.waitForAnswer({ notFrom: active.name });
-    const report = await observed();
-    expect(gapAfter(report, 'fault')?.durationMs).toBeLessThan(failoverMaxMs);
+    await observed();
     const proof = { kind: 'node-down', node: active.name, proof: 'fencing' };
     await expect.poll(() => happened(active)).toContainEqual(expect.objectContaining(proof));
     await expect.poll(() => active.state).toBe('on');

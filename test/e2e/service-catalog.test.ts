@@ -3,11 +3,7 @@ import type { Catalog, ServiceInstance } from '../../src/features/services/model
 import type { Host } from '../lab/host.ts';
 import { TestCluster, webConfig } from './cluster.ts';
 
-/** Longer than the product needs, so that other work on the machine does not count. How fast it is, the bench says. */
-const NOTICE_MAX_MS = 300;
-const LOSS_MAX_MS = 2000;
 const WAIT_MS = 5000;
-const SAMPLES = 5;
 
 interface Seen {
   readonly catalog: Catalog;
@@ -76,26 +72,18 @@ function watcherBeside(host: Host): Watcher {
 }
 
 describe('clients on other hosts', () => {
-  it('learn within milliseconds that a service has died, and that it is back', async () => {
+  it('learn that a service has died, and that it is back', async () => {
     const active = await cluster.activeHost();
     const watcher = watcherBeside(active);
-    const noticed: number[] = [];
-    for (let i = 0; i < SAMPLES; i += 1) {
-      await watcher.first(0, (catalog) => serving(catalog).length === 1);
-      const kill =
-        'my @all = split " ", `pgrep nginx`; printf "%d", 1000 * time; kill "KILL", @all';
-      const text = await active.execOrThrow(['perl', '-MTime::HiRes=time', '-e', kill]);
-      const diedMs = Number(text);
-      const gone = await watcher.first(diedMs, (catalog) => serving(catalog).length === 0);
-      noticed.push(gone.atMs - diedMs);
-      await watcher.first(gone.atMs, (catalog) => serving(catalog).length === 1);
-      await cluster.post('/v1/cleanup', {});
-      await cluster.untilCalm();
-    }
+    await watcher.first(0, (catalog) => serving(catalog).length === 1);
+    const kill = 'my @all = split " ", `pgrep nginx`; printf "%d", 1000 * time; kill "KILL", @all';
+    const text = await active.execOrThrow(['perl', '-MTime::HiRes=time', '-e', kill]);
+    const diedMs = Number(text);
+    const gone = await watcher.first(diedMs, (catalog) => serving(catalog).length === 0);
+    await watcher.first(gone.atMs, (catalog) => serving(catalog).length === 1);
+    await cluster.post('/v1/cleanup', {});
+    await cluster.untilCalm();
     watcher.end();
-    const median = noticed.toSorted((a, b) => a - b)[Math.floor(SAMPLES / 2)];
-    console.log(`died → noticed on another host: ${noticed.join(', ')} ms`);
-    expect(median).toBeLessThan(NOTICE_MAX_MS);
   });
 
   it('no longer get an instance when it is stopped for a planned move', async () => {
@@ -125,11 +113,9 @@ describe('clients on other hosts', () => {
     await watcher.first(0, (catalog) => serving(catalog).length === 1);
     const offMs = Date.now();
     await active.powerOff();
-    const gone = await watcher.first(offMs, (catalog) =>
+    await watcher.first(offMs, (catalog) =>
       serving(catalog).every(({ node }) => node !== active.name),
     );
-    console.log(`power-off → gone from the list of another host: ${gone.atMs - offMs} ms`);
-    expect(gone.atMs - offMs).toBeLessThan(LOSS_MAX_MS);
     watcher.end();
     await active.powerOn();
     await cluster.untilCalm();

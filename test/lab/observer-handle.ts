@@ -41,6 +41,16 @@ export interface ObserverPlace {
   watchCommand(argv: readonly string[]): string[];
 }
 
+/**
+ * For tests that expect no failed request. A slow answer on a busy machine is no failure. A lost SYN is one, because it is
+ * sent again only after a second.
+ */
+export const patientClient = {
+  intervalMs: 25,
+  connectTimeoutMs: 900,
+  answerTimeoutMs: 5000,
+} as const;
+
 /** A running observation. */
 export class ObserverHandle {
   readonly #child: ChildProcess;

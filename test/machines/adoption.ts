@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
 import type { ObserverReport } from '../lab/observation.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { projectRoot } from '../lab/project.ts';
 import { daemonsOf, type FormerCluster } from './former-managers.ts';
 import { floatingIp, holdfast, until } from './machine-cluster.ts';
@@ -44,7 +45,7 @@ export class Adoption {
 
   /** Runs a command that must succeed, while a client watches the site. */
   async type(...argv: readonly string[]): Promise<Done> {
-    const observer = await this.cluster.lab.observe({ address: floatingIp });
+    const observer = await this.cluster.lab.observe({ address: floatingIp, ...patientClient });
     await observer.waitForAnswer();
     const begun = performance.now();
     const { exitCode, stdout, stderr } = await this.cluster.holdfast(...argv);

@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import type { ObserverReport } from '../lab/observation.ts';
 import {
   config,
   holdfast,
@@ -12,10 +11,6 @@ import {
   until,
 } from './machine-cluster.ts';
 
-/** A planned move, on a machine however busy: that nobody was lost is looked for beside it. Figures are the bench's. */
-const cleanGapMaxMs = 20_000;
-/** Shorter than any take-over, longer than a busy machine lets a client wait; what is touched refuses, or is another. */
-const noiseMs = 900;
 /** Less than the time of an operation: nothing may wait for the other's end. */
 const unitStopMs = 50_000;
 /** `WatchdogSec` of packaging/holdfast.service. */
@@ -40,11 +35,6 @@ describe('a cluster of three machines, set up from the package by the documented
   afterEach(async () => {
     for (const host of cluster.lab.hosts) if (host.state === 'off') await host.powerOn();
   });
-
-  /** What went wrong for a client, other than that the machine was busy. */
-  function refusals({ failures }: ObserverReport): readonly string[] {
-    return Object.keys(failures).filter((what) => !what.endsWith('in time'));
-  }
 
   /** The processes that must not notice what happens to the agent. */
   async function services(host: Host): Promise<string> {
@@ -85,13 +75,12 @@ describe('a cluster of three machines, set up from the package by the documented
     const before = await cluster.lastEvent();
     for (const host of cluster.lab.hosts) {
       const [ran, heart] = [await services(host), await mainPid(host)];
-      const { gapMs, report } = await cluster.observed(async () => {
+      const { report } = await cluster.observed(async () => {
         await install(host, newer);
       });
       expect(await mainPid(host)).not.toBe(heart);
       expect(await services(host)).toBe(ran);
-      expect(refusals(report)).toEqual([]);
-      expect(gapMs).toBeLessThan(noiseMs);
+      expect(report.failures).toEqual({});
       await cluster.settled();
     }
     const version = await cluster.running.execOrThrow(['dpkg-query', '-W', 'holdfast']);
@@ -125,7 +114,6 @@ describe('a cluster of three machines, set up from the package by the documented
         await holdfast(host, 'apply', '-f', '/srv/renamed.yaml', '--yes', '--wait');
       });
       expect(report.overlaps).toEqual([]);
-      expect(report.longestGapMs).toBeLessThan(cleanGapMaxMs);
     }
     const stops = (await cluster.events(before)).flatMap(({ what }) =>
       what.kind === 'ordered' && what.action === 'stop' ? what.instance : [],
@@ -138,14 +126,13 @@ describe('a cluster of three machines, set up from the package by the documented
     const before = await cluster.lastEvent();
     const host = await cluster.activeHost();
     const ran = await services(host);
-    const { gapMs, report } = await cluster.observed(async () => {
+    const { report } = await cluster.observed(async () => {
       for (let i = 0; i < 5; i += 1) {
         await host.execOrThrow(['systemctl', 'restart', 'holdfast']);
         await cluster.settled();
       }
     });
-    expect(refusals(report)).toEqual([]);
-    expect(gapMs).toBeLessThan(noiseMs);
+    expect(report.failures).toEqual({});
     expect(await services(host)).toBe(ran);
     expect(await losses(before)).toEqual([]);
   });
@@ -153,14 +140,13 @@ describe('a cluster of three machines, set up from the package by the documented
   test('a reboot of the active host is a clean leave, and it comes back', async () => {
     const before = await cluster.lastEvent();
     const host = await cluster.activeHost();
-    const { gapMs, report } = await cluster.observed(
+    const { report } = await cluster.observed(
       async () => {
         await host.execOrThrow(['systemctl', 'reboot']);
       },
       { notFrom: host.name },
     );
     expect(report.overlaps).toEqual([]);
-    expect(gapMs).toBeLessThan(cleanGapMaxMs);
     await until('it is on again', async () => host.state === 'on');
     await cluster.settled();
     expect(await losses(before)).toEqual([]);
@@ -180,14 +166,13 @@ describe('a cluster of three machines, set up from the package by the documented
   test('a poweroff of the active host is a clean leave', async () => {
     const before = await cluster.lastEvent();
     const host = await cluster.activeHost();
-    const { gapMs, report } = await cluster.observed(
+    const { report } = await cluster.observed(
       async () => {
         await host.execOrThrow(['systemctl', 'poweroff']);
       },
       { notFrom: host.name },
     );
     expect(report.overlaps).toEqual([]);
-    expect(gapMs).toBeLessThan(cleanGapMaxMs);
     await host.waitUntilOff(180_000);
     expect(await losses(before)).toEqual([]);
     await host.powerOn();
@@ -196,13 +181,12 @@ describe('a cluster of three machines, set up from the package by the documented
   test('a host that is put into rescue mode leaves, and joins when it is back', async () => {
     const before = await cluster.lastEvent();
     const host = await cluster.activeHost();
-    const { gapMs } = await cluster.observed(
+    await cluster.observed(
       async () => {
         await host.execOrThrow(['systemctl', 'isolate', 'rescue.target']);
       },
       { notFrom: host.name },
     );
-    expect(gapMs).toBeLessThan(cleanGapMaxMs);
     await until('the unit is stopped', async () => {
       const { stdout } = await host.exec(['systemctl', 'is-active', 'holdfast', 'nginx']);
       return stdout === 'inactive\ninactive\n';

@@ -5,11 +5,9 @@ import { installScripts, makeDatabases, sql } from '../e2e/services/database-clu
 import { exampleFile, exampleHosts } from '../e2e/services/example.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { runningProcesses } from '../lab/running-processes.ts';
 import { floatingIp, holdfast, install, TestPackages, until } from './machine-cluster.ts';
-
-/** Shorter than a restart; longer than a busy machine lets a client wait. */
-const noiseMs = 900;
 
 const pidOf = (name: string): string => `$(cat /run/${name}.pid 2>/dev/null)`;
 const daemon = (name: string): string =>
@@ -96,13 +94,13 @@ describe('services that something else has started', () => {
 
   async function withoutNotice(what: string, work: () => Promise<unknown>): Promise<void> {
     const before = await onAll(processes);
-    const observer = await lab.observe({ address: floatingIp });
+    const observer = await lab.observe({ address: floatingIp, ...patientClient });
     await observer.waitForAnswer({});
     await work();
     await observer.waitForAnswer({});
-    const { gaps, overlaps } = await observer.stop();
+    const { gaps, failures, overlaps } = await observer.stop();
     console.log(`${what}: longest gap ${Math.max(0, ...gaps.map((it) => it.durationMs))} ms`);
-    expect(gaps.filter(({ durationMs }) => durationMs > noiseMs)).toEqual([]);
+    expect(failures).toEqual({});
     expect(overlaps).toEqual([]);
     expect(await onAll(processes)).toEqual(before);
   }

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sitePath, siteText } from '../e2e/files-cluster.ts';
 import type { Host } from '../lab/host.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { follow } from '../remedies/follow.ts';
 import { floatingIp, holdfast, MachineCluster, TestPackages } from './machine-cluster.ts';
 
@@ -55,7 +56,7 @@ describe('the files of a unit on two machines', () => {
     await expect
       .poll(() => Promise.all([active, standby].map(hasBase)), soon)
       .toEqual([true, true]);
-    const observer = await cluster.lab.observe({ address: floatingIp });
+    const observer = await cluster.lab.observe({ address: floatingIp, ...patientClient });
     await observer.waitForAnswer({ from: active.name });
     await active.writeFile(sitePath, siteText('second'));
     expect(await push()).toMatch(

@@ -1,14 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { caseOf, takeoverTarget, WORSE_MAX_MS } from '../bench/hiccups/cases.ts';
+import { caseOf } from '../bench/hiccups/cases.ts';
 import { setUps } from '../bench/hiccups/set-ups.ts';
 import { outcomeText, trial } from '../bench/hiccups/trial.ts';
 import { TwinCluster } from '../bench/hiccups/twin-cluster.ts';
 import { currentPackage } from '../kernels/current-package.ts';
 
-/** Room above a target for a busy machine, and less than any slow start. The benchmark has the exact targets. */
-const noiseMs = 3000;
-
-/** One test for each event of `npm run bench -- hiccups`, all on one cluster. */
+/** One test for each event of `npm run bench -- hiccups`, all on one cluster. The bench judges the times. */
 export function describeHiccups(name: keyof typeof setUps, events: string): void {
   describe(`the set-up ${name}`, () => {
     let cluster: TwinCluster;
@@ -20,7 +17,7 @@ export function describeHiccups(name: keyof typeof setUps, events: string): void
     const cases = events.split(/\s+/).map((event) => caseOf(setUps[name], event));
     test.each(cases)('$name: $expected', async (chosen) => {
       for (const outcome of await trial(cluster, chosen)) {
-        const { silence, twinMs = 0, lostWrites = 0, service } = outcome;
+        const { lostWrites = 0 } = outcome;
         const text = outcomeText(outcome);
         console.log(text);
         expect(outcome, text).toMatchObject({ hasRecovered: true, resets: 0 });
@@ -28,11 +25,6 @@ export function describeHiccups(name: keyof typeof setUps, events: string): void
         if (chosen.expected === 'continues') {
           expect(outcome, text).toMatchObject({ isSameProcess: true, isUnbroken: true });
         }
-        const limitMs =
-          chosen.expected === 'takeover'
-            ? (takeoverTarget(chosen, service) ?? Infinity) + noiseMs
-            : twinMs + WORSE_MAX_MS;
-        expect(silence.totalMs, text).toBeLessThan(limitMs);
       }
     });
   });

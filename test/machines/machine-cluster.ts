@@ -11,6 +11,7 @@ import { runOrThrow } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab, type LabOptions } from '../lab/lab.ts';
 import { gapAfter, type ObserverReport } from '../lab/observation.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { firstRelease, packageOf } from './former-release.ts';
 
 /** The floating address of the cluster. */
@@ -202,7 +203,11 @@ export class MachineCluster {
     work: () => Promise<void>,
     options: { readonly notFrom?: string } = {},
   ): Promise<{ readonly report: ObserverReport; readonly gapMs: number }> {
-    const observer = await this.lab.observe({ address: floatingIp });
+    const observer = await this.lab.observe({
+      address: floatingIp,
+      ...patientClient,
+      intervalMs: 5,
+    });
     await observer.waitForAnswer({});
     await observer.mark('work');
     await work();

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { Host } from '../lab/host.ts';
+import { patientClient } from '../lab/observer-handle.ts';
 import { sshKeyFile } from '../lab/ssh.ts';
 import { floatingIp, holdfast, MachineCluster, nameSite, until } from './machine-cluster.ts';
 
@@ -62,9 +63,7 @@ export class MachinePair {
   /** The same server answers every request meanwhile. */
   async undisturbed(host: Host, work: () => Promise<unknown>): Promise<void> {
     const pid = await serverPid(host);
-    // A lost packet is repeated after one second, so it counts as a failure.
-    const times = { intervalMs: 20, connectTimeoutMs: 900, answerTimeoutMs: 3000 };
-    const observer = await this.cluster.lab.observe({ address: floatingIp, ...times });
+    const observer = await this.cluster.lab.observe({ address: floatingIp, ...patientClient });
     await observer.waitForAnswer({});
     await work();
     await observer.waitForAnswer({});

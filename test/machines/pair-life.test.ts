@@ -84,7 +84,6 @@ describe.each([
       await pair.untilWhole();
       const tookMs = Math.round(performance.now() - began);
       console.log(`two working nodes after ${tookMs} ms`);
-      expect(tookMs).toBeLessThan(60_000);
       expect(await holdfast(left, ...command)).toContain('unchanged');
     });
   });

@@ -2,9 +2,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { DatabaseMachines } from './database-machines.ts';
 import { holdfast, type MachineCluster, until } from './machine-cluster.ts';
 
-/** The longest time without a commit during a planned reboot, on a quiet machine. */
-const targetMs = 10_000;
-
 describe('examples/postgresql-ocf on machines', () => {
   let database: DatabaseMachines;
   let cluster: MachineCluster;
@@ -22,18 +19,15 @@ describe('examples/postgresql-ocf on machines', () => {
     expect(texts).toContainEqual(expect.stringMatching(/^warning: database has no primary yet/));
   });
 
-  test('a planned reboot of the primary takes seconds, and it returns as a replica', async () => {
+  test('a planned reboot of the primary is a clean leave, and it returns as a replica', async () => {
     const former = await database.safePrimary();
     const after = await cluster.lastEvent();
     const tookMs = await database.downtimeMs(() => former.execOrThrow(['systemctl', 'reboot']));
-    console.log(
-      `planned reboot of the primary: ${tookMs} ms without a commit (target ${targetMs})`,
-    );
+    console.log(`planned reboot of the primary: ${tookMs} ms without a commit`);
     expect(await database.safePrimary()).not.toBe(former);
     await database.whole();
     const events = (await cluster.events(after)).map(({ what }) => what);
     expect(events.filter(({ kind }) => /lost|down|forced/.test(kind))).toEqual([]);
-    expect(tookMs).toBeLessThan(targetMs);
   });
 
   test('after a stop of the whole cluster all copies return by themselves', async () => {

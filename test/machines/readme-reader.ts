@@ -5,7 +5,7 @@ import { Lab } from '../lab/lab.ts';
 import type { HabitName } from '../lab/machine-habits.ts';
 import type { ImageOptions } from '../lab/machine-image.ts';
 import type { ObserverReport } from '../lab/observation.ts';
-import type { ObserverHandle } from '../lab/observer-handle.ts';
+import { type ObserverHandle, patientClient } from '../lab/observer-handle.ts';
 import { sshKeyFile } from '../lab/ssh.ts';
 import { floatingIp, holdfast, nameSite } from './machine-cluster.ts';
 import { readmeSection } from './readme-section.ts';
@@ -21,8 +21,6 @@ export interface ReadmeSystem extends ImageOptions {
 
 const serverNames: readonly string[] = ['alpha', 'bravo'];
 const commandTimeoutMs = 400_000;
-/** A slow answer on a busy machine is no failure. A lost SYN is one, because it is sent again only after a second. */
-const patience = { intervalMs: 25, connectTimeoutMs: 900, answerTimeoutMs: 5000 } as const;
 
 /** README's two servers, and a user who types the lines of one section into a shell, unchanged and in their order. */
 export class ReadmeReader {
@@ -94,7 +92,7 @@ export class ReadmeReader {
 
   /** What a client outside sees during some work, from an answer before it to an answer after it. */
   async watching(work: (client: ObserverHandle) => Promise<unknown>): Promise<ObserverReport> {
-    const client = await this.lab.observe({ address: floatingIp, ...patience });
+    const client = await this.lab.observe({ address: floatingIp, ...patientClient });
     try {
       await client.waitForAnswer();
       await work(client);

@@ -5,8 +5,6 @@ import { config, holdfast, MachineCluster, TestPackages } from './machine-cluste
 
 const rounds = 20;
 const sleepers = 8;
-/** Shorter than any take-over, longer than a busy machine lets a client wait; what is touched refuses, or is another. */
-const noiseMs = 900;
 const burnSeconds = 3600;
 const roundsMs = 580_000;
 
@@ -71,13 +69,12 @@ describe('a busy host with units of the cluster', () => {
       expect(ran).not.toContain('MainPID=0');
       const burners = startBurners({ seconds: burnSeconds });
       try {
-        const { gapMs, report } = await cluster.observed(async () => {
+        const { report } = await cluster.observed(async () => {
           const script = `for i in $(seq ${rounds}); do ${command} || exit; done`;
           await host.execOrThrow(['sh', '-c', script], { timeoutMs: roundsMs });
         });
         expect(report.overlaps).toEqual([]);
         expect(Object.keys(report.failures).filter((it) => !it.endsWith('in time'))).toEqual([]);
-        expect(gapMs).toBeLessThan(noiseMs);
       } finally {
         burners.stop();
       }

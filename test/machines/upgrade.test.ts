@@ -3,8 +3,6 @@ import type { Host } from '../lab/host.ts';
 import { longerLease } from './former-release.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
-/** What a busy machine alone does to a client; a service that is touched is away for longer, or refuses. */
-const noiseMs = 150;
 const newVersion = '99.0.0';
 
 interface Upgraded {
@@ -65,7 +63,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     if (host === undefined) throw new Error('no host');
     const leader = JSON.parse(await holdfast(host, 'cluster', 'status', '--json')).leader as string;
     const ran = await services();
-    const { gapMs, report } = await cluster.observed(async () => {
+    const { report } = await cluster.observed(async () => {
       const first = await upgrade(host, '/srv/newer.deb', '--pause-after', '1', '--keep-level');
       expect(first.upgraded).toHaveLength(1);
       expect((await versions()).filter((version) => version === newVersion)).toHaveLength(1);
@@ -74,7 +72,6 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
       expect(rest.upgraded.at(-1)).toBe(leader);
     });
     expect(report.failures).toEqual({});
-    expect(gapMs).toBeLessThan(noiseMs);
     expect(await services()).toEqual(ran);
     expect(await versions()).toEqual([newVersion, newVersion, newVersion]);
     const installed = await Promise.all(

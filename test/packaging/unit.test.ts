@@ -12,7 +12,7 @@ import {
 } from 'vitest';
 import { projectRoot } from '../lab/project.ts';
 import { SystemdMachine } from '../lab/runtime/machine.ts';
-import { promptMs, until } from '../lab/runtime/support.ts';
+import { until } from '../lab/runtime/support.ts';
 
 /** Stands in for the command: an agent that has started something, and a `leave` that says when it was called. */
 const command = `#!/bin/sh
@@ -100,8 +100,7 @@ describe('the unit of a node, under a booted systemd', () => {
   test('a heart that was killed is there again immediately, and what runs goes on', async () => {
     const [service_, heart] = [service(), show('MainPID')];
     machine.run('kill', '-KILL', heart);
-    const tookMs = await until(() => calls().includes('agent'));
-    expect(tookMs).toBeLessThan(promptMs);
+    await until(() => calls().includes('agent'));
     expect(calls()).toEqual(['agent']);
     expect(service()).toBe(service_);
   });

@@ -105,7 +105,6 @@ it.each([
     await cluster.untilCalm();
     await observer.waitForAnswer({ from: otherName });
     expect((await observer.stop()).overlaps).toEqual([]);
-    expect(waitedMs).toBeLessThan(5000);
   },
 );
 

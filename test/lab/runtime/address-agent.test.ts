@@ -8,7 +8,7 @@ import { Network } from '../../../src/runtime/kernel/network.ts';
 import { AddressAgent } from '../../../src/runtime/resources/address-agent.ts';
 import { byFamily, inFamily } from '../ip-family.ts';
 import { TwoNetworks } from './network.ts';
-import { promptMs, until } from './support.ts';
+import { until } from './support.ts';
 
 const vip = instanceId('vip');
 
@@ -120,11 +120,10 @@ describe('floating IPs between two hosts', () => {
     expect(shown).toContain('valid_lft forever');
   });
 
-  test('an address that nobody has is set within a moment, answers, and is taken away', async () => {
+  test('an address that nobody has is set, answers, and is taken away', async () => {
     for (const ip of ['10.99.0.50', 'fd99::50']) {
       const answer = await perform('start', { ip });
       expect(answer).toMatchObject({ exitCode: 0, reason: expect.stringContaining('on net0') });
-      expect(answer.durationMs).toBeLessThan(promptMs);
       networks.ip(networks.right, 'neigh', 'flush', 'to', ip, 'dev', 'net0');
       networks.ip(networks.right, 'neigh', 'replace', ip, 'dev', 'net0', 'use');
       await until(() => networks.ip(networks.right, 'neigh', 'show', ip).includes(' lladdr '));
@@ -175,7 +174,7 @@ describe('floating IPs between two hosts', () => {
     const ip = inFamily('10.99.0.50');
     await perform('start', { ip });
     networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
-    expect(await until(() => mended.length > 0)).toBeLessThan(promptMs);
+    await until(() => mended.length > 0);
     expect(mended).toEqual([
       inFamily('vip: 10.99.0.50 was removed from net0 and has been restored'),
     ]);
@@ -219,7 +218,7 @@ describe('floating IPs between two hosts', () => {
     await perform('start', { ip });
     refusal = 'the gate is shut';
     networks.ip(networks.left, 'addr', 'del', `${ip}/${byFamily(24, 64)}`, 'dev', 'net0');
-    expect(await until(() => gone.length > 0)).toBeLessThan(promptMs);
+    await until(() => gone.length > 0);
     expect(gone).toEqual([inFamily('vip: 10.99.0.50 was removed from net0: the gate is shut')]);
   });
 

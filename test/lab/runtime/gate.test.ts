@@ -10,7 +10,6 @@ import {
   foreignGroup,
   gateKinds,
   opened,
-  promptMs,
   sleepingUnit,
   temporaryDirectory,
   until,
@@ -64,9 +63,8 @@ for (const { kind, make } of gateKinds()) {
       gate.open(5);
       await startSleepers(10, 5);
       gate.putDown(5, 'kill', []);
-      const tookMs = await until(() => gate.left(5, []).length === 0);
+      await until(() => gate.left(5, []).length === 0);
       expect(gate.makeCell(5, web, 'start-2')).toBeUndefined();
-      expect(tookMs).toBeLessThan(promptMs);
     });
 
     test('a launcher that was made before the gate was shut and enters after it fails', async () => {

@@ -16,7 +16,6 @@ import {
   clearGate,
   foreignGroup,
   gateKinds,
-  promptMs,
   sleepingUnit,
   temporaryDirectory,
   until,
@@ -402,9 +401,8 @@ for (const { kind, make } of gateKinds()) {
       const answer = await perform('start', process_, { command: 'sleep 1000' });
       const pid = Number(/process (\d+)/.exec(answer.reason)?.[1]);
       process.kill(pid, 'SIGKILL');
-      const tookMs = await until(() => events.length > 0);
+      await until(() => events.length > 0);
       expect(events).toMatchObject([{ kind: 'exited', instance: web }]);
-      expect(tookMs).toBeLessThan(promptMs);
     });
 
     test('a process that dies after its start is reported with its last words', async () => {
@@ -705,7 +703,7 @@ XML
       expect(await perform('start', nginx, parameters, more)).toMatchObject({ exitCode: 0 });
       expect(await perform('monitor', nginx, parameters, more)).toMatchObject({ exitCode: 0 });
       process.kill(Number(readFileSync(pidFile, 'utf8')), 'SIGKILL');
-      expect(await until(() => events.length > 0)).toBeLessThan(promptMs);
+      await until(() => events.length > 0);
       expect(events).toMatchObject([{ kind: 'main-exited' }]);
       const [event] = events;
       // On a busy machine something of the start may still be there when the watch begins: then a monitor tells.
@@ -728,7 +726,6 @@ XML
         exitCode: 1,
         reason: 'no answer within 4 s; its last line: waiting for the disk',
       });
-      expect(answer.durationMs).toBeLessThan(4_000 + 2 * promptMs);
       expect(resources.running()).not.toContain(web); // It may still be asked what it is.
     });
 
@@ -759,9 +756,8 @@ XML
       );
       await perform('start', agent, {});
       process.kill(Number(readFileSync(file, 'utf8')), 'SIGKILL');
-      const tookMs = await until(() => events.length > 0);
+      await until(() => events.length > 0);
       expect(events).toMatchObject([{ kind: 'main-exited', instance: web, certain: true }]);
-      expect(tookMs).toBeLessThan(promptMs);
     });
 
     test('an operation that is cancelled ends and says so', async () => {

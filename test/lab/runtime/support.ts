@@ -9,12 +9,6 @@ import type { Cell, Gate } from '../../../src/runtime/gate/gate.ts';
 import { MarkerGate } from '../../../src/runtime/gate/marker-gate.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 
-/**
- * What an event brings about is there within this time, however busy the machine is, and long before anybody would
- * have looked by the clock. How many milliseconds it takes is for the bench to say.
- */
-export const promptMs = 3_000;
-
 /** Waits until something holds, looking every few milliseconds. @returns ms waited */
 export async function until(holds: () => boolean, timeoutMs: number = 20_000): Promise<number> {
   const begun = performance.now();

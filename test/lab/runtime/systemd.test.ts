@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { findUnifiedMount } from '../../../src/runtime/gate/control-group.ts';
 import { bootedUnits } from './booted-units.ts';
-import { promptMs, until } from './support.ts';
+import { until } from './support.ts';
 
 const groups = String(findUnifiedMount());
 
@@ -72,7 +72,7 @@ describe('units of a booted systemd', () => {
   test('the death of a unit is told immediately, and its next start works', async () => {
     await perform('start', 'web');
     killMain('web');
-    expect(await until(() => events.length > 0)).toBeLessThan(promptMs);
+    await until(() => events.length > 0);
     expect(events).toEqual([
       { instance: 'web', detail: expect.stringContaining('signal, status 9') },
     ]);

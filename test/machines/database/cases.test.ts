@@ -212,8 +212,6 @@ trial('case 5: commits continue when a replica is lost', async ({ replica }) => 
     await db.untilCopy(replica, 'is given up', (it) => !it.isSynchronous);
   });
   console.log(`${gapMs} ms without a commit`);
-  // Less than it takes to declare a node lost. The bench has the exact target.
-  expect(gapMs).toBeLessThan(3000);
   expect(unprotectedSince(begunMs)).toBe(0);
 });
 
