@@ -423,7 +423,7 @@ describe('documents', () => {
   test('commands of npm that documents name exist', () => {
     const { scripts: commands } = JSON.parse(read('package.json')) as { readonly scripts: object };
     const found = documents.flatMap((path) =>
-      [...read(path).matchAll(/\bnpm run ([a-z:]+)/g)]
+      [...read(path).matchAll(/\bnpm run ([a-z:-]+)/g)]
         .map(([, name = '']) => name)
         .filter((name) => !(name in commands))
         .map((name) => `${path}: npm run ${name}`),
