@@ -24,8 +24,8 @@ import { unitFiles } from './unit-tests.ts';
 import { vitestPart } from './vitest-part.ts';
 
 /*
- * The rest of .ci/run after `npm ci`, whose seconds are the argument, and `npm test`: what else must hold before a
- * change is merged. What takes longer than a change can wait for is in soak.ts.
+ * The rest of .ci/run after `npm ci` and `npm test`: what else must hold before a change is merged. The arguments are the
+ * seconds until the end of each. What takes longer than a change can wait for is in soak.ts.
  */
 const root: string = join(import.meta.dirname, '..');
 
@@ -85,7 +85,7 @@ const readmeSystems: Part = {
   minutesMax: 45,
 };
 
-/** These measure times or count lost requests, so nothing runs beside them. */
+/** These need a calm machine, so nothing runs beside them. */
 const measuringParts: readonly Part[] = [
   hostPart({
     name: 'tests on hosts that measure',
@@ -93,6 +93,11 @@ const measuringParts: readonly Part[] = [
     files: measuring,
     places: 1,
   }),
+  { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 },
+];
+
+/** These mostly wait, so two run side by side. They need the package and the systems that earlier parts have built. */
+const onMachines: readonly Part[] = [
   vitestPart({
     name: 'README on machines',
     project: 'machines',
@@ -112,7 +117,7 @@ const measuringParts: readonly Part[] = [
     // An event that fails can wait for minutes.
     flags: ['--bail=1'],
     env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
-    minutesMax: 14,
+    minutesMax: 24,
   }),
   vitestPart({
     name: 'PostgreSQL on machines',
@@ -120,9 +125,8 @@ const measuringParts: readonly Part[] = [
     report: join(reports, 'database.json'),
     files: [databaseSampleTest],
     env: { HOLDFAST_TEST_PACKAGES: join(root, 'dist') },
-    minutesMax: 14,
+    minutesMax: 24,
   }),
-  { name: 'npm run demo', argv: npm('demo'), minutesMax: 10 },
 ];
 
 /** What `npm test` has written of its parts; where it did not come to that, one failure. */
@@ -140,7 +144,7 @@ const results: PartResult[] = [
   { name: 'npm ci', seconds: installSeconds, passed: 1, failed: 0 },
   ...tested(),
 ];
-const before = results.reduce((sum, { seconds }) => sum + seconds, 0);
+const before = Number(process.argv[3] ?? 0);
 const began = performance.now();
 const missing = await prepare({ packages: [...testPackages, ...modelPackages, ...bootPackages] });
 const against = await reasonAgainstHosts(missing);
@@ -157,6 +161,8 @@ const together = await Promise.all([runTests(), runner.runBeside(computing.map(i
 results.push(...together.flat());
 if (against === undefined) {
   // A file that was ended leaves its hosts behind.
+  await Lab.downStale();
+  results.push(...(await runner.runBeside(onMachines, 2)));
   await Lab.downStale();
   results.push(...(await runner.runBeside(measuringParts, 1)));
   await Lab.downStale();
