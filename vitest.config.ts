@@ -1,4 +1,5 @@
 import { defineConfig, type ViteUserConfig } from 'vitest/config';
+import { filesSharingProcess } from './build/unit-tests.ts';
 
 const major = Number.parseInt(process.versions.node, 10);
 if (major < 24) {
@@ -9,12 +10,7 @@ if (major < 24) {
   process.exit(1);
 }
 
-/** Tests of pure code. */
-const pure = [
-  'test/{core,model,forecast,sim,import}/**/*.test.ts',
-  'test/features/*/{core,tree,calendar,model,node,config}/**/*.test.ts',
-  'test/features/*/{config,model}.test.ts',
-];
+const sharing = filesSharingProcess();
 /** Lets `npm test` end and name a test file that hangs. */
 const progress = 'test/progress-note.ts';
 const unit = {
@@ -33,15 +29,14 @@ const config: ViteUserConfig = defineConfig({
           ...unit,
           name: 'unit',
           include: ['test/**/*.test.ts'],
-          exclude: [...pure, 'test/{lab,e2e,packaging,machines,kernels}/**'],
+          exclude: [...sharing, 'test/{lab,e2e,packaging,machines,kernels}/**'],
         },
       },
       {
         test: {
           ...unit,
-          name: 'unit-pure',
-          include: [...pure],
-          // Pure code has no state that one file could leave to the next. A process for each takes longer than its tests.
+          name: 'unit-shared',
+          include: [...sharing],
           isolate: false,
         },
       },

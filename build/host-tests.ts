@@ -1,7 +1,6 @@
-/** The tests on hosts of `npm test`: losses of power and cuts, in a pair, with fence devices, and with a promoted copy. */
+/** The tests on hosts of `npm test`: losses of power and cuts, in a pair with and without fence devices. */
 export const failovers: readonly string[] = [
   'test/e2e/alone.test.ts',
-  'test/e2e/promotion.test.ts',
   'test/e2e/two-nodes.test.ts',
 ];
 

@@ -287,13 +287,11 @@ export const kernelPackages: readonly DebianPackage[] = [
 /** The services of examples/, which run in the lab; the agent of file systems calls modprobe. */
 const servicePackages: readonly DebianPackage[] = [
   'conntrack',
-  'e2fsprogs',
   'haproxy',
   'kmod',
   'patroni',
   'postgresql-15',
   'prometheus',
-  'psmisc',
   'python3-consul',
   'python3-kazoo',
 ];
@@ -307,7 +305,6 @@ const agentPackages: readonly DebianPackage[] = [
   'iputils-ping',
   'ndisc6',
   'pacemaker-resource-agents',
-  'python3',
   'resource-agents',
   'udhcpc',
   'udhcpd',
@@ -317,20 +314,28 @@ const agentPackages: readonly DebianPackage[] = [
 const fencePackages: readonly DebianPackage[] = ['fence-agents', 'ipmitool', 'openipmi'];
 
 /** For all tests, those on real hosts too. */
-export const testPackages: readonly DebianPackage[] = [
+/** What `npm test` needs without arguments. A new machine waits for their installation, so a test that needs a large package is a slow one. */
+export const quickPackages: readonly DebianPackage[] = [
   ...demoPackages,
   'acl',
   'attr',
+  'dbus',
+  'e2fsprogs',
+  'man-db',
+  'psmisc',
+  'python3',
+  'systemd',
+];
+
+export const testPackages: readonly DebianPackage[] = [
+  ...quickPackages,
   'graphviz',
   ...servicePackages,
   ...discoveryPackages,
   ...agentPackages,
   ...fencePackages,
   'faketime',
-  'systemd',
   'systemd-container',
-  'dbus',
-  'man-db',
 ];
 
 /** For tests that compare the coordination service with ZooKeeper. */

@@ -11,7 +11,7 @@ import { vitestPart } from './vitest-part.ts';
 const root: string = join(import.meta.dirname, '..');
 
 /** `npm test` runs the simulator's seeds from 1 to this one, and `.ci/run` continues. */
-export const QUICK_SEEDS = 5;
+export const QUICK_SEEDS = 3;
 /** The longest file needs about two minutes. One that needs this long hangs. */
 const FILE_MINUTES_MAX = 7;
 

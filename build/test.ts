@@ -2,8 +2,8 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
 import { failovers } from './host-tests.ts';
-import { type PartResult, PartRunner, verdict } from './parts.ts';
-import { prepare, testPackages } from './prepare.ts';
+import { inIdleTime, type PartResult, PartRunner, verdict } from './parts.ts';
+import { prepare, quickPackages, testPackages } from './prepare.ts';
 import {
   hostFiles,
   hostPart,
@@ -66,19 +66,17 @@ async function main(filters: readonly string[]): Promise<number> {
   }
   rmSync(results, { recursive: true, force: true });
   mkdirSync(results, { recursive: true });
-  const missing = await prepare({ packages: testPackages });
-  console.log(`Running ${unit.length + hosts.length} test files; their output is in .cache/test.`);
   const runner = new PartRunner(results);
+  // The seeds need no Debian package, and use the CPU time that the installation and the other parts leave.
+  const seeds = inIdleTime(seedsPart('simulator', [`--seeds=${QUICK_SEEDS}`]));
+  const simulated = runner.runBeside(filters.length === 0 ? [seeds] : [], 1);
+  const missing = await prepare({ packages: filters.length === 0 ? quickPackages : testPackages });
+  console.log(`Running ${unit.length + hosts.length} test files; their output is in .cache/test.`);
   const parts: PartResult[] = [];
   if (unit.length > 0) {
     parts.push(await runner.runQuietly(unitPart('unit tests', join(results, 'unit.json'), unit)));
   }
-  const seeds = seedsPart('simulator', [`--seeds=${QUICK_SEEDS}`]);
-  const last = await Promise.all([
-    runner.runBeside(filters.length === 0 ? [seeds] : [], 1),
-    onHosts(runner, hosts, missing),
-  ]);
-  parts.push(...last.flat());
+  parts.push(...(await onHosts(runner, hosts, missing)), ...(await simulated));
   writeFileSync(join(results, 'parts.json'), JSON.stringify(parts));
   console.log(verdict(parts));
   return parts.some(({ failed }) => failed > 0) ? 1 : 0;
