@@ -72,11 +72,17 @@ async function main(filters: readonly string[]): Promise<number> {
   const simulated = runner.runBeside(filters.length === 0 ? [seeds] : [], 1);
   const missing = await prepare({ packages: filters.length === 0 ? quickPackages : testPackages });
   console.log(`Running ${unit.length + hosts.length} test files; their output is in .cache/test.`);
-  const parts: PartResult[] = [];
-  if (unit.length > 0) {
-    parts.push(await runner.runQuietly(unitPart('unit tests', join(results, 'unit.json'), unit)));
-  }
-  parts.push(...(await onHosts(runner, hosts, missing)), ...(await simulated));
+  const unitTests =
+    unit.length === 0 ? [] : [unitPart('unit tests', join(results, 'unit.json'), unit)];
+  // The failovers mostly wait. Files that are asked for by name may need a calm machine.
+  const tested =
+    hosts === failovers
+      ? await Promise.all([
+          runner.runBeside(unitTests.map(inIdleTime), 1),
+          onHosts(runner, hosts, missing),
+        ])
+      : [await runner.runBeside(unitTests, 1), await onHosts(runner, hosts, missing)];
+  const parts = [...tested.flat(), ...(await simulated)];
   writeFileSync(join(results, 'parts.json'), JSON.stringify(parts));
   console.log(verdict(parts));
   return parts.some(({ failed }) => failed > 0) ? 1 : 0;
