@@ -313,7 +313,6 @@ const agentPackages: readonly DebianPackage[] = [
 /** A management controller to fence with, and the agents that speak to it. */
 const fencePackages: readonly DebianPackage[] = ['fence-agents', 'ipmitool', 'openipmi'];
 
-/** For all tests, those on real hosts too. */
 /** What `npm test` needs without arguments. A new machine waits for their installation, so a test that needs a large package is a slow one. */
 export const quickPackages: readonly DebianPackage[] = [
   ...demoPackages,
@@ -327,6 +326,7 @@ export const quickPackages: readonly DebianPackage[] = [
   'systemd',
 ];
 
+/** For all tests, those on real hosts too. */
 export const testPackages: readonly DebianPackage[] = [
   ...quickPackages,
   'graphviz',

@@ -70,7 +70,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   },
   // keepalived and Pacemaker: their states and settings, where the cluster takes over from them.
   {
-    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-(?:managers|pairs)|docs\/\w+\/adopt\.md)/,
+    file: /^(?:(?:src|test)\/features\/adopt\/|test\/machines\/former-(?:managers|pairs)|test\/bench\/side-by-side\/|docs\/\w+\/adopt\.md)/,
     text: /master|stonith|\bDC\b/i,
   },
   // ocf:heartbeat:pgsql: a parameter.
