@@ -218,7 +218,7 @@ function wayFindings({ checkUp, node }: ExaminedHost, way: HostWay, say: Say): r
   }
   if (stream !== 'open') {
     const how = stream === 'refused' ? 'refuses connections to' : 'does not answer on';
-    const text = `${place}) ${how} TCP port ${port}: one path less for data between the nodes`;
+    const text = `${place}) ${how} TCP port ${port}: one path less for data between the nodes. If the port is open there, check the outgoing rules of ${node}`;
     found.push(say('fault', 'ports', text, openPort('tcp', port, peer)));
   }
   if (takesLarge === false) {

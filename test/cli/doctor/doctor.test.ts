@@ -91,7 +91,7 @@ describe('holdfast doctor', () => {
     });
     expect(await findings()).toEqual([
       'fault ports bravo: receives no heartbeats from alpha on net0 (10.0.0.1): UDP port 7400 is closed',
-      'fault ports bravo: alpha on net1 (10.0.1.1) does not answer on TCP port 7400: one path less for data between the nodes',
+      'fault ports bravo: alpha on net1 (10.0.1.1) does not answer on TCP port 7400: one path less for data between the nodes. If the port is open there, check the outgoing rules of bravo',
     ]);
     const end = await run('doctor');
     expect(end.exitCode).toBe(2);
