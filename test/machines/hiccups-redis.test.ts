@@ -1,6 +1,3 @@
 import { describeHiccups } from './hiccups.ts';
 
-describeHiccups(
-  'redis',
-  `cut-all:60 cut-and-restart:8 cut-owner:10`,
-);
+describeHiccups('redis', `cut-all:60 cut-and-restart:8 cut-owner:10`);
