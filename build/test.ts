@@ -2,7 +2,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Lab } from '../test/lab/lab.ts';
 import { failovers } from './host-tests.ts';
-import { inIdleTime, type PartResult, PartRunner, verdict } from './parts.ts';
+import { inIdleTime, type Part, type PartResult, PartRunner, verdict } from './parts.ts';
 import { prepare, quickPackages, testPackages } from './prepare.ts';
 import {
   hostFiles,
@@ -12,7 +12,7 @@ import {
   seedsPart,
   unitPart,
 } from './test-parts.ts';
-import { unitFiles } from './unit-tests.ts';
+import { filesSharingProcess, unitFiles } from './unit-tests.ts';
 
 /*
  * `npm test`: the quick unit tests, some fixed seeds of the simulator, and, where this machine can have hosts, real
@@ -72,16 +72,19 @@ async function main(filters: readonly string[]): Promise<number> {
   const simulated = runner.runBeside(filters.length === 0 ? [seeds] : [], 1);
   const missing = await prepare({ packages: filters.length === 0 ? quickPackages : testPackages });
   console.log(`Running ${unit.length + hosts.length} test files; their output is in .cache/test.`);
-  const unitTests =
-    unit.length === 0 ? [] : [unitPart('unit tests', join(results, 'unit.json'), unit)];
-  // The failovers mostly wait. Files that are asked for by name may need a calm machine.
-  const tested =
-    hosts === failovers
-      ? await Promise.all([
-          runner.runBeside(unitTests.map(inIdleTime), 1),
-          onHosts(runner, hosts, missing),
-        ])
-      : [await runner.runBeside(unitTests, 1), await onHosts(runner, hosts, missing)];
+  const part = (name: string, report: string, files: readonly string[]): readonly Part[] =>
+    files.length === 0 ? [] : [unitPart(name, join(results, report), files)];
+  // The failovers mostly wait. Only tests that start no programs and measure no times can live on the CPU time that they leave.
+  const sharing = new Set(filters.length === 0 ? filesSharingProcess() : []);
+  const [pure, others] = [true, false].map((is) => unit.filter((it) => sharing.has(it) === is));
+  const inTurn = async (): Promise<readonly PartResult[]> => [
+    ...(await onHosts(runner, hosts, missing)),
+    ...(await runner.runBeside(part('unit tests', 'unit.json', others), 1)),
+  ];
+  const tested = await Promise.all([
+    runner.runBeside(part('pure unit tests', 'pure.json', pure).map(inIdleTime), 1),
+    inTurn(),
+  ]);
   const parts = [...tested.flat(), ...(await simulated)];
   writeFileSync(join(results, 'parts.json'), JSON.stringify(parts));
   console.log(verdict(parts));

@@ -5,7 +5,7 @@ const root: string = join(import.meta.dirname, '..');
 
 /**
  * Unit tests that `.ci/run` runs after `npm test`: some simulated clusters, servers with real sockets and disks, files that
- * need a large Debian package, and those that take more than about 2 s. `.cache/test/unit.json` has the time of each file.
+ * need a large Debian package, and those that take more than about 2 s. The reports in `.cache/test` have the time of each file.
  */
 export const slowUnitPatterns: readonly string[] = [
   'test/sim/scenarios/{databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,overload,screens,self-stop}.test.ts',
@@ -168,14 +168,17 @@ const hostCode = /\/(?:runtime|heart|daemon|host|process)\//;
 /** A module that is imported only for its effect adds something to a registry of the product. */
 const changesProcess =
   /^import '|\bvi\.(?:mock|doMock|stub|spyOn|useFake)|\bprocess\.(?:env|chdir|on|umask)/m;
+/** `npm test` gives the shared process only idle time, in which programs and timers can be very late. */
+const usesRealTime = /runProgram|child_process|execa|node:net|setTimeout|performance\.now/;
 
 /**
  * The unit tests that run one after the other in the same process. Loading the sources again for each file takes longer
  * than most tests. These are the tests of pure code, and the quick tests that leave the process as it was.
  */
 export function filesSharingProcess(): readonly string[] {
-  const tidy = unitFiles().quick.filter(
-    (it) => !hostCode.test(it) && !changesProcess.test(readFileSync(join(root, it), 'utf8')),
-  );
+  const tidy = unitFiles().quick.filter((it) => {
+    const text = readFileSync(join(root, it), 'utf8');
+    return !hostCode.test(it) && !changesProcess.test(text) && !usesRealTime.test(text);
+  });
   return [...new Set([...globSync(purePatterns, { cwd: root }), ...tidy])];
 }

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { runProgram } from '../../src/runtime/run-program.ts';
 
-/** Computes for a time that is three times the limit, in a child of the program. */
-const slow = ['sh', '-c', 'timeout 0.6 sh -c "while :; do :; done"; echo done'];
+/** Computes in a child of the program. A patient limit of 200 ms waits for 2.4 s. */
+const slow = (seconds) => ['sh', '-c', `timeout ${seconds} sh -c "while :; do :; done"; echo done`];
 
 it('a patient limit waits for a program that is at work', async () => {
   const [patient, fixed] = await Promise.all([
-    runProgram(slow, { timeoutMs: 200, isPatient: true }),
-    runProgram(slow, { timeoutMs: 200 }),
+    runProgram(slow(0.6), { timeoutMs: 200, isPatient: true }),
+    runProgram(slow(2.3), { timeoutMs: 200 }),
   ]);
   expect([patient.stdout, fixed.kind]).toEqual(['done\n', 'timed-out']);
 });
