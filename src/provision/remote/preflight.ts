@@ -1,3 +1,4 @@
+import { networkOf } from '../../model/network/networks.ts';
 import { synchronizeClock } from '../../model/nodes/time-sync.ts';
 import { apt, interruptedDpkg } from '../../model/package-manager/apt.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
@@ -68,6 +69,18 @@ function fault(host: SurveyedHost, topic: FaultTopic, text: string, fix: string)
 
 function warning(host: SurveyedHost, topic: FaultTopic, text: string, fix: string): Fault {
   return { host: host.host, severity: 'warning', topic, text, fix };
+}
+
+/** A server alone does not show which of its networks the later nodes will share. Undefined: it has only one. */
+function otherNetworksFix({ addresses }: HostFacts): string | undefined {
+  const ipv4 = addresses.filter(({ address }) => !address.includes(':'));
+  const usable = (ipv4.length > 0 ? ipv4 : addresses).filter(
+    ({ address, prefix }) => prefix < (address.includes(':') ? 128 : 32),
+  );
+  const networks = new Set(usable.map(({ address, prefix }) => networkOf(address, prefix)));
+  if (networks.size < 2) return undefined;
+  const flags = [...networks].map((network) => `--link ${network}`).join(' ');
+  return `name those of its networks that the later nodes will have too: ${flags}`;
 }
 
 function managerOn({ facts }: SurveyedHost): PackageManager {
@@ -183,7 +196,10 @@ function networkFaults(
   }
   if (links.length === 1) {
     const text = 'has one network path only: its loss separates it from the others';
-    faults.push(warning(host, 'path', text, 'add a second network card in another network'));
+    const isFirst = hosts.length === 1 && question.hasOthers !== true;
+    const fix =
+      (isFirst && otherNetworksFix(facts)) || 'add a second network card in another network';
+    faults.push(warning(host, 'path', text, fix));
   }
   for (const { link, host: address } of links) {
     const device = deviceOf(facts, address);

@@ -26,6 +26,13 @@ describe('what speaks against a server', () => {
     expect(faultsOf(sound(1), sound(2), sound(3))).toEqual([]);
   });
 
+  test('a first server with one path is told how to use its other networks', () => {
+    const alone = { ...sound(1), links: sound(1).links.slice(0, 1) };
+    expect(faultsOf(alone).join()).toMatch(/--link 10.0.0.0\/24 --link 10.0.1.0\/24$/);
+    const poor = { ...alone.facts, addresses: alone.facts.addresses.slice(0, 1) };
+    expect(faultsOf({ ...alone, facts: poor }).join()).toContain('add a second network card');
+  });
+
   test.each<[string, Partial<HostFacts>, RegExp]>([
     [
       'another distribution',
