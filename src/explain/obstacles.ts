@@ -10,7 +10,7 @@ import {
 import type { InstanceId, NodeId, ResourceId } from '../model/ids.ts';
 import { type BarredNode, barredNodes, easiestNode, nextStep } from '../model/next-step.ts';
 import type { Assignment, Candidate } from '../model/plan.ts';
-import type { Reason } from '../model/reason.ts';
+import { primaryRoleOf, type Reason } from '../model/reason.ts';
 import { reasonText } from '../model/reason-text.ts';
 import { chainSettings, chainTo } from '../model/resources/resource-settings.ts';
 import { openStarts } from '../model/status.ts';
@@ -162,7 +162,8 @@ function neededByRule(rule: Rule): Need | undefined {
   }
   if (rule.kind === 'colocation' && rule.score >= INFINITY_SCORE) {
     const { id, dependent, primary, score, by: attribute } = rule;
-    const reason = { rule: 'colocation', id, dependent, primary, score } as const;
+    const role = primaryRoleOf(rule.primaryRole);
+    const reason = { rule: 'colocation', id, dependent, primary, ...role, score } as const;
     const whole = attribute === undefined ? reason : { ...reason, attribute };
     return { by: dependent, what: primary, reason: whole };
   }

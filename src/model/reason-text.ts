@@ -186,7 +186,9 @@ function locationText(reason: ReasonOf<'location'>): string {
 }
 
 function colocationText(reason: ReasonOf<'colocation'>): string {
-  const { dependent, primary, score, id, attribute } = reason;
+  const { dependent, primaryRole, score, id, attribute } = reason;
+  const copy = primaryRole === 'promoted' ? 'the promoted copy' : 'an unpromoted copy';
+  const primary = primaryRole === undefined ? reason.primary : `${copy} of ${reason.primary}`;
   const place =
     attribute === undefined
       ? `${score > 0 ? 'with' : 'apart from'} ${primary}`

@@ -113,6 +113,8 @@ export type Reason =
       readonly id: string;
       readonly dependent: ResourceId;
       readonly primary: ResourceId;
+      /** The rule speaks only of the copies of the primary that have this role. */
+      readonly primaryRole?: 'promoted' | 'unpromoted' | undefined;
       readonly score: number;
       /** The same value of this node attribute counts as the same place. */
       readonly attribute?: string | undefined;
@@ -391,3 +393,10 @@ export type Reason =
     }
   /** The known state on that node was deleted. */
   | { readonly rule: 'probe-again'; readonly resource: ResourceId; readonly node: NodeId };
+
+/** The field of a colocation's reason for the role in its rule. `started` means any role, so it is left out. */
+export function primaryRoleOf(
+  role: string | undefined,
+): Pick<ReasonOf<'colocation'>, 'primaryRole'> {
+  return role === 'promoted' || role === 'unpromoted' ? { primaryRole: role } : {};
+}

@@ -1,5 +1,5 @@
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
-import type { Reason } from '../../model/reason.ts';
+import { primaryRoleOf, type Reason } from '../../model/reason.ts';
 import { switchesOver } from '../../model/resources/switchover.ts';
 import type { Situation } from './situation.ts';
 import type { Span, Unit } from './units.ts';
@@ -33,7 +33,13 @@ export function readTies(situation: Situation): Ties {
     if (dependent.unit === primary.unit) return [];
     const { id, score } = rule;
     const names = { dependent: rule.dependent, primary: rule.primary };
-    const reason: Reason = { rule: 'colocation', id, ...names, score };
+    const reason: Reason = {
+      rule: 'colocation',
+      id,
+      ...names,
+      ...primaryRoleOf(rule.primaryRole),
+      score,
+    };
     return [
       {
         dependent,

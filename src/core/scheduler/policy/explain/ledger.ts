@@ -248,6 +248,8 @@ export function reasonOf(colocation: Colocation | undefined): Reason | undefined
     id,
     dependent: resourceId(dependent.config.id),
     primary: resourceId(primary.config.id),
+    ...(colocation.primaryRole === roles.promoted && { primaryRole: 'promoted' }),
+    ...(colocation.primaryRole === roles.unpromoted && { primaryRole: 'unpromoted' }),
     score,
     ...(attribute === '#uname' ? {} : { attribute }),
   };
