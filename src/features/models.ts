@@ -2,6 +2,7 @@
 
 export { featureModel as alerts } from './alerts/model.ts';
 export { featureModel as bgp } from './bgp/model.ts';
+export { featureModel as coordination } from './coordination/model.ts';
 export { featureModel as drbd } from './drbd/model.ts';
 export { featureModel as exposed } from './exposed/model.ts';
 export { featureModel as farms } from './farms/model.ts';

@@ -262,6 +262,8 @@ export const DATABASE_LEVEL = 28;
 export const DRAIN_FIRST_LEVEL = 28;
 /** The port of a farm counts as closed even if it has never been open, and a farm has `watch-ports`. */
 export const FARM_PORT_LEVEL = 28;
+/** The servers of the coordination service test each other's port for clients, and the service has `watch-ports`. */
+export const CLIENT_PORT_LEVEL = 28;
 /** The log has the hazards. Below it, only the node of an instance acts on them. */
 export const HAZARD_LEVEL = 28;
 /** A start records that something which it needs was restarted in the meantime. */

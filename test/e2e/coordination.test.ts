@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
@@ -99,6 +100,31 @@ describe('the coordination service of a cluster', { timeout: 120_000 }, () => {
       host: other,
     });
     expect(await dataOn(leader)).toBe('colour: red');
+  });
+
+  it('warns of a port for clients that a firewall closes, unless the configuration says that this is intended', {
+    timeout: 300_000,
+  }, async () => {
+    const [closed] = cluster.running as [Host];
+    const untilWarnings = (...expected: readonly string[]) =>
+      cluster.until(
+        `warnings about ${expected.join() || 'no node'}`,
+        (status) =>
+          problemsOf(status)
+            .flatMap(({ code, about }) => (code === 'coordination-port' ? [about] : []))
+            .join() === expected.join(),
+        { timeoutMs: 100_000 },
+      );
+    const rule = 'type filter hook input priority 0; iifname != "lo" tcp dport 2181 drop;';
+    await closed.execOrThrow(['nft', `table inet wrong { chain input { ${rule} }; }`]);
+    await untilWarnings(closed.name);
+    expect(await holdfast(closed, ['status'])).toContain('cannot connect to TCP port 2181');
+    await cluster.configure(config.replace(' }', ', watch-ports: false }'));
+    await untilWarnings();
+    await cluster.configure(config);
+    await untilWarnings(closed.name);
+    await closed.execOrThrow(['nft', 'delete table inet wrong']);
+    await untilWarnings();
   });
 
   it('is saved by a backup, and has the saved data again after a restore', async () => {

@@ -99,6 +99,13 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, `status` and `check` warn if other nodes cannot connect to the [port for clients](../concepts/watched-ports.md#the-coordination-service) of a coordination server',
+        remedy:
+          'open the port, or add `watch-ports: false` under `coordination:` if only clients may reach it',
+        concerns: 'coordination',
+      },
+      {
+        change:
           'A [planned move](../guides/planned-moves.md#a-server-on-both-nodes) resets the clients of an address that has no server in the configuration, or a database or broker on both nodes',
         remedy: 'to keep the handover, set `drain: 30s` on the address',
         concerns: 'addresses',

@@ -1,8 +1,10 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../model/settings-file.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { coordinationSettings } from './config/settings.ts';
+import { clientPortAttribute } from './model/client-ports.ts';
 import type { TreePart } from './model/tree-part.ts';
 
 declare module '../../model/config.ts' {
@@ -14,6 +16,10 @@ declare module '../../model/config.ts' {
 
 /** `coordination:` of the configuration, with its defaults. */
 export type CoordinationConfig = Complete<typeof coordinationSettings>;
+
+export const featureModel: FeatureModel = {
+  isRepeatedAttribute: (name) => name === clientPortAttribute,
+};
 
 /** Format of the file; another number is another version of the program. */
 const FORMAT = 1;

@@ -1,7 +1,16 @@
 import type { FeatureNode } from '../../core/node/feature-node.ts';
+import { ReportedAttribute } from '../../core/node/reported-attribute.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { CLIENT_PORT_LEVEL } from '../../model/levels.ts';
+import { attributeOf } from '../../model/readiness/lacks.ts';
 import type { MemberStatus } from '../../model/status.ts';
+import {
+  clientPortAttribute,
+  clientPortProtocol,
+  isClosedToAll,
+  watchedPort,
+} from './model/client-ports.ts';
 import type { CoordinationMembers } from './model/coordination-status.ts';
 import {
   type CoordinationGroupStatus,
@@ -9,6 +18,7 @@ import {
   type CoordinationServerList,
   coordinationServers,
   mayServe,
+  serves,
 } from './model/coordination-status.ts';
 import type { CoordinationConfig, CoordinationMember } from './model.ts';
 import type { CoordinationReport } from './problems.ts';
@@ -16,11 +26,32 @@ import { withMembers } from './state/server-list.ts';
 import { coordination } from './state.ts';
 
 export const featureNode: FeatureNode = {
+  part: ({ attributes }) =>
+    new ReportedAttribute(attributes, clientPortAttribute, (input) => {
+      const news = clientPortProtocol.answerIn(input);
+      return news && { value: attributeOf(news.items) };
+    }),
   report({ state, raft, now, wallMs }) {
-    const plan = coordinationPlan(state, raft.status(now).configuration.voters);
-    return plan === undefined ? {} : { coordination: plannedReport(plan, wallMs) };
+    const { voters } = raft.status(now).configuration;
+    const plan = coordinationPlan(state, voters);
+    if (plan === undefined) return {};
+    const watching = watchingServers(state, voters);
+    return { coordination: plannedReport(plan, watching, wallMs) };
   },
 };
+
+/** The servers that test each other's port for clients: those that serve, unless the configuration turns that off. */
+export function watchingServers(
+  state: ClusterState,
+  voters: readonly NodeId[],
+): readonly PlannedServer[] {
+  const { options, coordination: config } = state.config ?? {};
+  const isOff = options?.watchPorts === false || config?.watchPorts === false;
+  if (isOff || state.level < CLIENT_PORT_LEVEL) return [];
+  return (coordinationPlan(state, voters)?.servers ?? []).filter(
+    ({ presence, server }) => presence === 'joined' && server !== undefined && serves(server),
+  );
+}
 
 /** The coordination service as the cluster has decided it. */
 export interface CoordinationPlan {
@@ -33,7 +64,7 @@ export interface CoordinationPlan {
   readonly servers: readonly PlannedServer[];
 }
 
-interface PlannedServer extends MemberStatus, Pick<CoordinationMember, 'votes' | 'leaves'> {
+export interface PlannedServer extends MemberStatus, Pick<CoordinationMember, 'votes' | 'leaves'> {
   /** The last report of its node. */
   readonly server: CoordinationServer | undefined;
 }
@@ -71,8 +102,11 @@ function listed(
 /** A server counts as a voter while it is one in the group, whatever it is to become. */
 function plannedReport(
   { config, group, list, servers }: CoordinationPlan,
+  watching: readonly PlannedServer[],
   wallMs: number,
 ): CoordinationReport {
+  const isClosed = (node: NodeId): boolean =>
+    watching.some((it) => it.node === node) && isClosedToAll(node, watching);
   const voters = list?.voters;
   const absent = (voters ?? []).filter((voter) => !servers.some(({ node }) => node === voter));
   return {
@@ -83,6 +117,7 @@ function plannedReport(
       node,
       votes: voters?.includes(node) ?? votes,
       ...(leaves === true ? { leaves } : {}),
+      ...(isClosed(node) ? { closedPort: watchedPort(config) } : {}),
     })),
     ...(absent.length === 0 ? {} : { absentVoters: absent }),
   };

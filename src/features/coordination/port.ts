@@ -26,6 +26,7 @@ import {
 } from './model.ts';
 import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
 import { agentUserIn } from './port/agent-access.ts';
+import { ClientPortWatch } from './port/client-port-watch.ts';
 import { DataDirectory } from './port/coordination-directory.ts';
 import { type CoordinationHealth, coordinationHealth } from './port/coordination-health.ts';
 import { type CoordinationSecrets, readCoordinationSecrets } from './port/coordination-secrets.ts';
@@ -59,6 +60,19 @@ const REMOVED_LOOKS = 60;
 export const featurePort: FeaturePort = { open: coordinationPort };
 
 function coordinationPort(around: PortAround): Port {
+  const [keeper, watch] = [keeperOf(around), new ClientPortWatch(around)];
+  return {
+    get trouble() {
+      return keeper.trouble;
+    },
+    look(): void {
+      keeper.look();
+      watch.look();
+    },
+  };
+}
+
+function keeperOf(around: PortAround): CoordinationKeeper {
   return new CoordinationKeeper({
     ...around,
     report: (request, body, what) => {

@@ -33,6 +33,8 @@ export interface CoordinationServerReport extends Partial<CoordinationServer> {
   readonly votes: boolean;
   /** The server runs only until the others have taken it out of their group. */
   readonly leaves?: boolean;
+  /** Its port for clients, if no other server can connect to it. */
+  readonly closedPort?: number;
 }
 
 /** The coordination service, as its nodes have last reported. */
@@ -45,13 +47,19 @@ export interface CoordinationReport {
   readonly absentVoters?: readonly NodeId[];
 }
 
-type CoordinationProblemCode = 'coordination-down' | 'coordination-server' | 'coordination-servers';
+type CoordinationProblemCode =
+  | 'coordination-down'
+  | 'coordination-port'
+  | 'coordination-server'
+  | 'coordination-servers';
 
 export const featureStatus: FeatureStatus<CoordinationProblemCode> = {
   rank: 1,
-  problems: coordinationProblems,
+  problems: (status) => [...coordinationProblems(status), ...closedPortProblems(status)],
   meanings: {
     'coordination-down': 'too few nodes run the coordination service, so it serves no clients.',
+    'coordination-port':
+      'a server of the coordination service runs, but the other servers cannot connect to its port for clients.',
     'coordination-server': 'a node does not run the coordination service as it should.',
     'coordination-servers':
       'the coordination service runs on one or two nodes, and stops if one fails.',
@@ -91,6 +99,15 @@ export function coordinationProblems(status: StatusReport): readonly StatusProbl
   const why = first.reason === undefined ? '' : ` (${first.reason})`;
   const text = `the coordination service does not serve clients on ${listText(away.map(({ node }) => node))}${why}: ${rest}`;
   return [problem('warning', 'coordination-server', first.node, text, remedyOf(first))];
+}
+
+function closedPortProblems({ coordination }: StatusReport): readonly StatusProblem[] {
+  const closed = coordination?.servers.filter(({ closedPort }) => closedPort !== undefined) ?? [];
+  const [first] = closed;
+  if (first === undefined) return [];
+  const text = `the coordination service runs on ${listText(closed.map(({ node }) => node))}, but other nodes cannot connect to TCP port ${first.closedPort} there: check the firewall. If only clients may reach that port, add \`watch-ports: false\` under \`coordination:\` in the configuration`;
+  const next = `on ${first.node}: nft list ruleset`;
+  return [problem('warning', 'coordination-port', first.node, text, next)];
 }
 
 function remedyOf({ node, reason }: CoordinationServerReport): string {

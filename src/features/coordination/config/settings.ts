@@ -1,3 +1,5 @@
+import { CLIENT_PORT_LEVEL } from '../../../model/levels.ts';
+
 /** Settings of the coordination service: `coordination:` in the file. Without that section there is no service. */
 export const coordinationSettings = {
   listen: {
@@ -24,6 +26,15 @@ export const coordinationSettings = {
       },
     },
     means: 'a second port for clients, with TLS',
+  },
+  watchPorts: {
+    key: 'watch-ports',
+    type: 'flag',
+    default: true,
+    omitted: true,
+    since: CLIENT_PORT_LEVEL as number,
+    means:
+      "`false`: the servers do not [test each other's port for clients](../concepts/watched-ports.md#the-coordination-service), because a firewall admits only the clients",
   },
   adminPort: {
     key: 'admin-port',
