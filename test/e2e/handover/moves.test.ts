@@ -34,3 +34,18 @@ describe('a service that runs only once', () => {
     expect(reports.map(({ failed }) => failed)).toEqual(Array(2).fill({ 'idle closed': 3 }));
   });
 });
+
+describe('a service that runs only once, with a resource for each of its addresses', () => {
+  const config = siteConfig('drain: 10s')
+    .replace(/(ip: "\S+) (\S+)", +} }/, '$1" } }\n  ip6: { agent: address, with: { ip: "$2" } }')
+    .replace('[ip, web]', '[ip, ip6, web]');
+  const site = new HandoverCluster(2, config);
+
+  it('finishes the requests at both, and refuses no client', async () => {
+    const [, second] = await site.hosts();
+    await site.unharmed({ perSecond: 20, download: 2, upload: 2, lifeMs: 1000 }, () =>
+      site.move(second),
+    );
+    await site.untilClean();
+  });
+});

@@ -338,6 +338,19 @@ describe('a service that runs only once', () => {
     site.expectRest();
   });
 
+  it('holds the clients of each of its addresses', () => {
+    const more = `  vip2: { agent: address, with: { ip: 10.9.0.2/16 } }
+groups: { front: { members: [vip, vip2, web], drain: 10s } }`;
+    const site = new Site('', {}, more);
+    site.move();
+    site.run(5000);
+    expect([site.duties, site.hasServer(site.former)]).toEqual(['close+close -', true]);
+    kernelOf(site.former).connections = 0;
+    site.run(2000);
+    expect(site.ownerOf('web')).toBe(site.next);
+    site.expectRest();
+  });
+
   it('waits 2 s for them by default, and 1 s more with its address', () => {
     const site = new Site('');
     site.move();

@@ -4,7 +4,7 @@ import { PortProtocol } from '../../../model/port-protocol.ts';
 
 /** What the kernel of a node must do for one address. No duty refuses a client: its SYN stays without an answer, and is repeated. */
 export type Duty = {
-  /** The order that has caused it. */
+  /** The order that has caused it, or the next free number. */
   readonly id: number;
   readonly resource: ResourceId;
   readonly parameters: Texts;

@@ -7,7 +7,7 @@ import type { HandedAddress } from '../model/handed-addresses.ts';
 import { type Duty, quietMsOf } from '../model/protocol.ts';
 import type { Handover } from '../model.ts';
 import { handoverKey, handovers } from '../state.ts';
-import { Side } from './side.ts';
+import { Side, type SideIds } from './side.ts';
 import type { Whereabouts } from './whereabouts.ts';
 
 /** A shutdown waits for 230 s, and the stops need some of that. */
@@ -34,8 +34,8 @@ export abstract class Departure extends Side {
   #count: { readonly round: number; readonly left: number } | undefined;
   #wasLogged = false;
 
-  constructor(id: number, address: HandedAddress, parameters: Texts, context: NodeContext) {
-    super(id, address, parameters, context.now);
+  constructor(ids: SideIds, address: HandedAddress, parameters: Texts, context: NodeContext) {
+    super(ids, address, parameters, context.now);
     const isLeaving = context.state.leaving.includes(context.self);
     const drainMs = isLeaving ? Math.min(address.drainMs, SHUTDOWN_DRAIN_MS) : address.drainMs;
     this.until = addMs(context.now, drainMs);

@@ -20,7 +20,7 @@ import { type Arrival, lacksServer, Opening, Passing } from './arrival.ts';
 import { Closing, Departure, Drain } from './departure.ts';
 import { HandoverLog } from './handover-log.ts';
 import { SentDuties } from './sent-duties.ts';
-import type { Side } from './side.ts';
+import type { Side, SideIds } from './side.ts';
 import { type Whereabouts, whereaboutsOf } from './whereabouts.ts';
 
 type Around = Pick<PartAround, 'proposals' | 'assumed' | 'attributes'>;
@@ -45,6 +45,7 @@ export class HandoverPart implements NodePart {
   /** The addresses whose clients another node holds back. */
   readonly #expected = new Set<ResourceId>();
   readonly #sent = new SentDuties();
+  #lastDutyId = 0;
   #check: HostTroubles | undefined;
   /** Why the last side of each address has failed on this host. */
   readonly #failures = new Map<ResourceId, string | undefined>();
@@ -198,15 +199,23 @@ export class HandoverPart implements NodePart {
       if (!isAwaited || order.takeover || (mode === 'hold' && !lacksServer(address, seen)))
         return false;
       const Kind = mode === 'pass' ? Passing : Opening;
-      this.#arrivals.set(resource, new Kind(order.id, address, parameters, now));
+      this.#arrivals.set(resource, new Kind(this.#idsFor(order.id), address, parameters, now));
     } else {
       if (this.#departures.has(resource) || !isServing(address, seen) || state.halt) return false;
       const Kind = mode === 'pass' ? Drain : Closing;
-      this.#departures.set(resource, new Kind(order.id, address, parameters, context));
+      this.#departures.set(
+        resource,
+        new Kind(this.#idsFor(order.id), address, parameters, context),
+      );
     }
     this.#begun.set(resource, order.id);
     this.#failures.delete(resource);
     return true;
+  }
+
+  #idsFor(order: number): SideIds {
+    this.#lastDutyId = Math.max(order, this.#lastDutyId + 1);
+    return { id: order, dutyId: this.#lastDutyId };
   }
 
   #troubleIn(mode: Handover['mode']): string | undefined {

@@ -15,16 +15,16 @@ export class SentDuties {
   }
 
   follow(side: Side): void {
-    const { id, duty } = side;
+    const { dutyId: id, duty } = side;
     if (duty === undefined) return this.end(side);
     if (!isSameData(duty, this.#known.get(id)?.duty)) this.#changed.add(id);
     this.#known.set(id, { side, duty });
   }
 
   end(side: Side): void {
-    if (!this.#known.delete(side.id)) return;
-    this.#changed.add(side.id);
-    if (side instanceof Departure && side.resets) this.#resets.push(side.id);
+    if (!this.#known.delete(side.dutyId)) return;
+    this.#changed.add(side.dutyId);
+    if (side instanceof Departure && side.resets) this.#resets.push(side.dutyId);
   }
 
   /** Undefined: the host is up to date. */

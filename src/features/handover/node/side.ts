@@ -12,10 +12,17 @@ const READY_MS = 2000;
 /** A move that has had no order for this long is over. */
 const IDLE_MS = 2000;
 
-/** The part of this node in one move of one address. */
-export abstract class Side {
-  /** The order with which it has begun. */
+export interface SideIds {
+  /** The order with which it has begun. The stop of a server begins one side for each of its addresses. */
   readonly id: number;
+  /** The number of its duty, which no other side of this agent has. */
+  readonly dutyId: number;
+}
+
+/** The part of this node in one move of one address. */
+export abstract class Side implements SideIds {
+  readonly id: number;
+  readonly dutyId: number;
   readonly address: HandedAddress;
   /** The MAC address of this node, once the host has the duty. */
   mac: string | undefined;
@@ -27,8 +34,9 @@ export abstract class Side {
   readonly #parameters: Texts;
   #idleSince: Instant | undefined;
 
-  constructor(id: number, address: HandedAddress, parameters: Texts, now: Instant) {
+  constructor({ id, dutyId }: SideIds, address: HandedAddress, parameters: Texts, now: Instant) {
     this.id = id;
+    this.dutyId = dutyId;
     this.address = address;
     this.#parameters = parameters;
     this.since = now;
@@ -47,7 +55,7 @@ export abstract class Side {
   protected abstract goesOn(seen: Whereabouts, context: NodeContext): boolean;
 
   protected get about(): Pick<Duty, 'id' | 'resource' | 'parameters'> {
-    return { id: this.id, resource: this.address.resource, parameters: this.#parameters };
+    return { id: this.dutyId, resource: this.address.resource, parameters: this.#parameters };
   }
 
   /** Whether that time has passed. If not, `deadline` includes it. */
