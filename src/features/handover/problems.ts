@@ -31,7 +31,7 @@ export const featureStatus: FeatureStatus<'draining'> = {
   problems: (status) =>
     draining(status).map((it) => {
       const leftMs = it.untilMs - status.wallMs;
-      const time = leftMs < 1000 ? '' : `, for at most ${spanText(leftMs)}`;
+      const time = leftMs < 1000 ? '' : `, for at most ${spanText(roundedUp(leftMs))}`;
       const text = drainText(it) + time;
       return it.mode === 'pass'
         ? problem('note', 'draining', it.resource, text)
@@ -71,4 +71,9 @@ function draining({ handovers = [] }: StatusReport): readonly Handover[] {
 
 function drainText({ node, left = 0, resource }: Handover): string {
   return `${node} finishes ${counted(left, 'connection', 'connections')} of ${resource}`;
+}
+
+/** `spanText` drops the seconds from two minutes on, which would understate a limit. */
+function roundedUp(ms: number): number {
+  return ms < 120_000 ? ms : Math.ceil(ms / 60_000) * 60_000;
 }
