@@ -33,7 +33,7 @@ const PATH_MS = 1000;
 
 export type Trouble = Omit<Lack, 'resources'>;
 
-/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for the needs of features. */
+/** What this host lacks: the first unmet need of each resource. Changes nothing, and starts a program only for the needs of features, or if a unit has gone missing. */
 export async function findLacks(needs: readonly Need[], host: HostFacts): Promise<readonly Lack[]> {
   // A cable that is out is reported as a missing connection.
   const devices = host.devices?.map((device) => ({ ...device, hasCarrier: true }));

@@ -1,6 +1,8 @@
 import { readdir, readlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { hasSystemd } from '../has-systemd.ts';
 import { programTrouble } from '../resources/program-trouble.ts';
+import { runProgram } from '../run-program.ts';
 import { UserPaths } from '../user-paths/user-paths.ts';
 
 /** The search path of systemd, the strongest first (systemd.unit(5)). */
@@ -20,6 +22,11 @@ export const unitPath: readonly string[] = [
   '/run/systemd/generator.late',
 ];
 
+const RELOAD_MS = 10_000;
+
+/** The units that were missing at the last look. systemd is asked only when a unit goes missing, because that starts a program. */
+const knownMissing = new Set<string>();
+
 export interface UnitTrouble {
   readonly text: string;
   readonly isMasked: boolean;
@@ -35,7 +42,34 @@ export async function unitTrouble(
   unit: string,
   directories: readonly string[],
   listings: Map<string, ReadonlySet<string>> = new Map(),
+  whenReloaded: () => Promise<unknown> = systemdAnswers,
 ): Promise<UnitTrouble | undefined> {
+  let found = await troubleOfFiles(unit, directories, listings);
+  // During `systemctl daemon-reload` the generated units are gone, such as those of init scripts and of fstab.
+  if (found === 'missing' && !knownMissing.has(unit)) {
+    await whenReloaded();
+    listings.clear();
+    found = await troubleOfFiles(unit, directories, listings);
+  }
+  if (found !== 'missing') {
+    knownMissing.delete(unit);
+    return found;
+  }
+  knownMissing.add(unit);
+  return { text: `there is no unit ${unit}`, isMasked: false };
+}
+
+/** systemd answers no question while it reloads. */
+async function systemdAnswers(): Promise<void> {
+  if (hasSystemd())
+    await runProgram(['systemctl', 'show', '--property=Version'], { timeoutMs: RELOAD_MS });
+}
+
+async function troubleOfFiles(
+  unit: string,
+  directories: readonly string[],
+  listings: Map<string, ReadonlySet<string>>,
+): Promise<UnitTrouble | 'missing' | undefined> {
   // These need no file.
   if (/\.(?:device|scope|slice)$/.test(unit)) return undefined;
   const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
@@ -53,7 +87,7 @@ export async function unitTrouble(
       ? undefined
       : { text: `${trouble} (${unit})`, isMasked: false, lacksProgram: true };
   }
-  return { text: `there is no unit ${unit}`, isMasked: false };
+  return 'missing';
 }
 
 /** A package that was removed may leave its unit behind. Only programs of packages count: others may be on a shared disk. */

@@ -7,6 +7,7 @@ import { resourceId } from '../../../src/model/ids.ts';
 import type { Need } from '../../../src/model/readiness/needs.ts';
 import { findLacks, type HostFacts } from '../../../src/runtime/readiness/find-lacks.ts';
 import { HostListeners, isConflict } from '../../../src/runtime/readiness/listeners.ts';
+import { unitTrouble } from '../../../src/runtime/readiness/unit-trouble.ts';
 
 const units = mkdtempSync(join(tmpdir(), 'readiness-'));
 writeFileSync(join(units, 'good@.service'), '[Service]\nExecStart=/bin/sh -c true\n');
@@ -131,4 +132,16 @@ test('the listeners of this host are found', async () => {
   expect((await new HostListeners().look())?.map((listener) => listener.address)).toContain(
     `127.0.0.1:${port}`,
   );
+});
+
+test('a generated unit is not missing while systemd reloads, and systemd is asked once about one that stays missing', async () => {
+  let reloads = 0;
+  const reload = async () => {
+    reloads += 1;
+    writeFileSync(join(units, 'generated.service'), '');
+  };
+  const ask = (unit: string) => unitTrouble(unit, [units], new Map(), reload);
+  expect(await ask('generated.service')).toBeUndefined();
+  for (const _ of [1, 2]) expect((await ask('gone.service'))?.text).toContain('there is no unit');
+  expect(reloads).toBe(2);
 });
