@@ -36,11 +36,13 @@ export async function upgradeFindings(
     ...checkChanges(config, primitive),
   ]);
   const details = [...ofResources, ...ofFeatures.flat()];
-  const concerned = new Map(Object.entries(concernedIn(config, members)));
+  const concerned = new Map(Object.entries(concernedIn(config, facts)));
   return rowsBetween(from, to).flatMap(({ level: since, change, remedy, concerns = '' }) => {
     const names = [...new Set(concerned.get(concerns))];
     if (names.length > 0)
-      return [note(`${plainText(change)}. This concerns ${namesText(names)}`, plainText(remedy))];
+      return [
+        note(`${plainText(change)}. This may concern ${namesText(names)}`, plainText(remedy)),
+      ];
     return details
       .filter((detail) => detail.concerns === concerns)
       .map(({ isImmediate, text, fix }) =>

@@ -1,9 +1,11 @@
 import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../../model/config.ts';
 import { healthChecks } from '../../model/health/health-checks.ts';
+import { UNKNOWN_COST_LEVEL } from '../../model/levels.ts';
+import { withUnknownCost } from '../../model/patience/patience.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
 import { isWarm } from '../../model/resources/warm-standby.ts';
-import type { MemberStatus } from '../../model/status.ts';
+import type { ClusterStatus, MemberStatus } from '../../model/status.ts';
 import { isOptionWritten, unitLimitedActions } from '../../model/written.ts';
 
 /** For these, `doctor` has a sentence of its own about each setting (`UpgradeChange`). */
@@ -16,15 +18,16 @@ export type DetailedConcern =
 
 export type Concern =
   | ('nodes' | 'pair' | 'watchdogs' | 'witnesses')
-  | ('addresses' | 'containers' | 'pgsql' | 'units' | 'health' | 'pausable')
+  | ('addresses' | 'containers' | 'pgsql' | 'units' | 'health' | 'pausable' | 'unmeasured')
   | ('copies' | 'standbys' | 'promotable' | 'notified' | 'preferences')
   | ('disks' | 'webhooks' | 'tasks' | 'tickets' | 'farms' | 'discovery' | 'coordination');
 
 /** The names of the parts of a cluster that a change of behaviour may concern. */
 export function concernedIn(
   config: ClusterConfig,
-  members: readonly MemberStatus[],
+  facts: Pick<ClusterStatus, 'members' | 'instances' | 'costs'>,
 ): Readonly<Record<Concern, readonly string[]>> {
+  const { members, costs } = facts;
   const ids = (all: readonly { readonly id: string }[] = []): readonly string[] =>
     all.map(({ id }) => id);
   const nodes = (has: (it: MemberStatus) => boolean): readonly string[] =>
@@ -47,6 +50,7 @@ export function concernedIn(
     pausable: resources(
       ({ meta }) => meta.onLeaseLost === undefined && !isOptionWritten(config, 'onLeaseLost'),
     ),
+    unmeasured: withUnknownCost({ config, costs, level: UNKNOWN_COST_LEVEL, facts: () => facts }),
     copies: resources((it) => it.kind === 'clone' || isWarm(it)),
     standbys: resources(isWarm),
     promotable: resources((it) => it.kind === 'clone' && it.promotable !== undefined),

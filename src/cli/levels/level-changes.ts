@@ -70,8 +70,9 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'An exclusive service whose start the cluster has not measured, such as an adopted one, gets the [patience](../concepts/hiccups.md#patience) of a database, so its failover takes up to 5 s longer',
+          'An exclusive service whose start the cluster has not measured, because it was adopted or started on an overloaded host, gets the [patience](../concepts/hiccups.md#patience) of a database, so its failover takes up to 5 s longer',
         remedy: 'if it starts quickly, restart it once or set `patience: 0s`',
+        concerns: 'unmeasured',
       },
       {
         change:

@@ -83,7 +83,12 @@ export function patienceWithConnection(
   return longest(stoppedByMove(input, address), HICCUP_MS, HICCUP_MS);
 }
 
-/** The bounds do not apply to a written time. */
+/** The running primitives that get patience only because the cluster has not measured their start. */
+export function withUnknownCost(input: PatienceInput): readonly ResourceId[] {
+  const ids = input.config === undefined ? [] : [...traitsIn(input.config).keys()];
+  return ids.filter((id) => worthOf(input, id, false)?.why === 'unknown');
+}
+
 /** The primitives whose patience depends on the costs of this one. */
 export function measuredWith(
   config: ClusterConfig | undefined,
@@ -92,6 +97,7 @@ export function measuredWith(
   return (config && traitsIn(config).get(id)?.measured) ?? [];
 }
 
+/** The bounds do not apply to a written time. */
 function longest(
   all: readonly (Patience | undefined)[],
   minMs: number,

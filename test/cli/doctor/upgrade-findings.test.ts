@@ -61,7 +61,7 @@ test('it finds a later upgrade in the events, also of a cluster that was created
     return findings.map(({ text }) => text);
   };
   expect(await after(DAY_MS, 22)).toEqual([
-    expect.stringMatching(/ports of a farm.*concerns shop$/),
+    expect.stringMatching(/ports of a farm.*concern shop$/),
   ]);
   expect(await after(31 * DAY_MS, 22)).toEqual([]);
   expect(await after(DAY_MS)).toEqual([]);
@@ -88,10 +88,10 @@ test.each([12, 16])('at level %i it names the rows that concern the cluster', as
   const found = await fromLevel12(siteText, level);
   expect(found).toContain(
     'After "--finish", the copies of a clone or warm standby restart one after the other, at least 6 s each. ' +
-      'The time limit of "--wait" counts for each copy, and a stopped update ends it with exit code 113. This concerns proxy' +
+      'The time limit of "--wait" counts for each copy, and a stopped update ends it with exit code 113. This may concern proxy' +
       ' -> "update: all", or "resource restart --together"',
   );
-  expect(found.join()).toMatch(/Nodes watch the ports .* This concerns ip /);
+  expect(found.join()).toMatch(/Nodes watch the ports .* This may concern ip /);
   // The cluster has neither, and the nodes do not know level 18 yet.
   expect(found.join()).not.toMatch(/container|watchdog|own time limits/);
   expect((await fromLevel12('cluster: empty', level)).join()).not.toMatch(/clone|ports/);
@@ -117,5 +117,19 @@ test('a schedule is named exactly if its days have changed, and the proposed one
 test('a row about tickets names them', async () => {
   const sites = 'sites:\n  a: { at: [192.0.2.1] }\n  b: { at: [192.0.2.2] }\n';
   const found = await fromLevel12(`cluster: a\n${sites}tickets:\n  shop: {}\n`, 12);
-  expect(found.join()).toMatch(/Tickets: .* This concerns shop /);
+  expect(found.join()).toMatch(/Tickets: .* This may concern shop /);
+});
+
+test('the note about patience names a service only until its start is measured', async () => {
+  const { facts, wallMs } = calm();
+  const notes = async (costs) => {
+    const status = { facts: { ...facts, level: 28, costs }, wallMs };
+    const found = await upgradeFindings(configOf(siteText), {
+      ...status,
+      upgrade: { from: 27, atMs: wallMs },
+    });
+    return found.map(({ text }) => text).filter((text) => text.includes('patience'));
+  };
+  expect((await notes([])).join()).toMatch(/This may concern .*web/);
+  expect((await notes([{ resource: 'web', start: [100] }])).join()).not.toMatch(/concern .*web/);
 });
