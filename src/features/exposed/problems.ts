@@ -126,7 +126,7 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
     ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
     : { text: 'to repair it once', command: `holdfast resource restart ${server}` };
   const lasting = {
-    text: 'to let the cluster repair it from now on',
+    text: 'once it works again, to let the cluster repair it next time',
     command: setHealth(checkedBy ?? server, health),
   };
   // `health=off` would also remove the check that the resource has.
