@@ -61,6 +61,13 @@ test('a restore does not bring back a former ban of DRBD', async () => {
   expect([out.includes('season'), out.includes('drbd')]).toEqual([true, false]);
 });
 
+test('the dry run of a restore lists changes that start and stop nothing', async () => {
+  await served.run('backup', 'create', path('before'));
+  await served.run('resource', 'set', 'db', 'stickiness=77');
+  const { out } = await served.run('backup', 'restore', path('before'), '--dry-run');
+  expect(out).toContain('changes to the configuration: 1 changed (db)');
+});
+
 test('a restore names the nodes whose attributes it cannot restore yet', async () => {
   await served.run('backup', 'create', path('whole'));
   const kept = { delta: { rack: '4' }, echo: { rack: '5' }, foxtrot: {} };

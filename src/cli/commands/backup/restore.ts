@@ -4,9 +4,11 @@ import type { StatusReport } from '../../../api/requests.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { attributesOf, storeAttribute } from '../../../client/stored-attribute.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { configChanges } from '../../../model/config-file/config-changes.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { DataStatus } from '../../../model/local-data/data-status.ts';
+import { changesText } from '../../apply/apply-preview.ts';
 import { risksOf } from '../../apply/planned-survival.ts';
 import { dataToRestore, earlyStarts } from '../../backup/backup-data.ts';
 import { type BackupContent, readBackup } from '../../backup/backup-file.ts';
@@ -66,7 +68,10 @@ export default class BackupRestore extends ChangeCommand {
       differences.length === 0 &&
       sections.length === 0 &&
       places === undefined;
-    if (source !== backup.config) this.doubt(await risksOf(this.client, backup.config));
+    if (source !== backup.config) {
+      for (const line of await differenceLines(config, backup.config)) this.log(line);
+      this.doubt(await risksOf(this.client, backup.config));
+    }
     if (!options.dryRun && !isSame) {
       const what = `replace configuration ${version} with the one in ${args.file}`;
       await confirm(what, status.cluster, flags.yes);
@@ -164,6 +169,14 @@ async function checkComplete(
   const message = `${file} has *** in place of a secret: ${first.path.join('.')}`;
   const hint = `print the rest and fill in the secret by hand: holdfast backup show ${file} --config`;
   throw new UserError('invalid-config', message, hint);
+}
+
+/** What the restore changes in the present configuration. The cluster reports the mistakes of an invalid text. */
+async function differenceLines(present: ClusterConfig, text: string): Promise<readonly string[]> {
+  const { readConfig } = await import('../../../model/config-file/read-config.ts');
+  const read = readConfig(text);
+  if (read.kind !== 'valid') return [];
+  return [`changes to the configuration: ${changesText(configChanges(present, read.config))}`];
 }
 
 async function missingForText(client: ControlClient, text: string): Promise<readonly string[]> {
