@@ -307,7 +307,9 @@ async function isKnown(node: string, side: ClusterSide): Promise<boolean> {
 }
 
 function removed(node: string): Error {
-  return new Error(`it was ${node} of this cluster, and was removed from it (fix: ${stateAside})`);
+  return new Error(
+    `it was ${node} of this cluster, and was removed from it (fix: ${stateAside(node)})`,
+  );
 }
 
 /** One that is a node already, else the first host on which a cluster can be begun. */

@@ -52,7 +52,7 @@ export function memberFaults(
   const isStranger = facts.member?.cluster === cluster && facts.member.clusterId !== clusterId;
   if (isStranger) {
     const text = `is node ${facts.member.node} of another cluster with the same name, ${cluster}`;
-    say('leftover', text, `if that is not needed any more: ${stateAside}`);
+    say('leftover', text, `if that is not needed any more, ${stateAside(host.host)}`);
   }
   const { member } = facts;
   if (
@@ -60,7 +60,7 @@ export function memberFaults(
     !status.facts.members.some((it) => it.node === member.node)
   ) {
     const text = `was ${member.node} of this cluster, and was removed from it: its certificate is no longer accepted`;
-    say('leftover', text, stateAside);
+    say('leftover', text, stateAside(host.host));
   }
   const namesake = status.facts.members.find(({ node }) => node === host.node);
   if (

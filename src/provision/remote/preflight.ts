@@ -252,9 +252,13 @@ function watchdogFaults(host: SurveyedHost): readonly Fault[] {
   return [warning(host, 'watchdog', text, fix)];
 }
 
-/** Makes a former node a new host, and keeps its files. */
-export const stateAside =
-  'systemctl stop holdfast; mv /etc/holdfast /etc/holdfast.old; mv /var/lib/holdfast /var/lib/holdfast.old';
+/** Makes a former node a new host, and keeps its files. It names the host, because it would ruin a working node. */
+export function stateAside(host: string): string {
+  const moves = ['/etc/holdfast', '/var/lib/holdfast'].map(
+    (it) => `mv -T --backup=numbered ${it} ${it}.old`,
+  );
+  return `on ${host}: systemctl stop holdfast; ${moves.join('; ')}`;
+}
 
 function leftovers(
   host: SurveyedHost,
@@ -266,16 +270,20 @@ function leftovers(
     fault(host, 'leftover', `${stack} is running`, stackRemedy(stack, question)),
   );
   if (hasOldLog) {
-    faults.push(fault(host, 'leftover', 'has the log of a former node', stateAside));
+    faults.push(fault(host, 'leftover', 'has the log of a former node', stateAside(host.host)));
   }
   if (member === undefined) return faults;
   const first = hosts.find(({ facts }) => facts.member?.cluster === question.cluster)?.facts.member;
   if (member.cluster !== question.cluster) {
     const text = `is node ${member.node} of cluster ${member.cluster}`;
-    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${stateAside}`));
+    faults.push(
+      fault(host, 'leftover', text, `if that is not needed any more, ${stateAside(host.host)}`),
+    );
   } else if (first !== undefined && member.clusterId !== first.clusterId) {
     const text = `is node ${member.node} of another cluster with the same name, ${member.cluster}`;
-    faults.push(fault(host, 'leftover', text, `if that is not needed any more: ${stateAside}`));
+    faults.push(
+      fault(host, 'leftover', text, `if that is not needed any more, ${stateAside(host.host)}`),
+    );
   } else if (member.node !== host.node) {
     const text = `is node ${member.node} of this cluster, not ${host.node}`;
     faults.push(fault(host, 'leftover', text, `--nodes ${member.node}=${host.host}`));

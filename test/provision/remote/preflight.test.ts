@@ -77,7 +77,7 @@ describe('what speaks against a server', () => {
     [
       'what is left of a node',
       { hasOldLog: true },
-      /has the log of a former node; fix: .*mv \/var\/lib\/holdfast/,
+      /has the log of a former node; fix: on host2: .*mv .*\/var\/lib\/holdfast/,
     ],
     [
       'another cluster',
