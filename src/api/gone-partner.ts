@@ -22,7 +22,7 @@ export function awaitsFencing(member: MemberStatus, status: StatusReport): boole
 export function removalProblem({ self, removedBy }: StatusReport): StatusProblem | undefined {
   if (removedBy === undefined) return undefined;
   const text =
-    `this machine was removed from the cluster while it was away, so it starts nothing. ` +
+    `this machine was removed from the cluster, so it starts nothing. ` +
     `To use it again, delete its cluster data with this command, and then add it as a new node from ${removedBy}`;
   const clear =
     'systemctl stop holdfast && rm -r /var/lib/holdfast /etc/holdfast/node.* /etc/holdfast/authority.*';

@@ -82,7 +82,8 @@ class MaintenanceOff extends ChangeCommand {
     const result = await endMaintenance(this.client, end, changeOptions(flags));
     const { maintenanceNotes } = await import('../waiting/wait-for-maintenance.ts');
     const notes = await maintenanceNotes(this.client, result, { isOn: false });
-    const report = this.report(result, 'the cluster is not in maintenance');
+    const sentence = 'the cluster is not in maintenance';
+    const report = this.report(result, result.dryRun ? 'the maintenance ends' : sentence, sentence);
     for (const note of notes) this.log(`note: ${note}`);
     return report;
   }

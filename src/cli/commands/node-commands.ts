@@ -334,7 +334,7 @@ class NodeRemove extends NodeCommand {
           );
       return this.report(await finish(this.client, would, options), sentence);
     }
-    const question = `remove node ${node}: it needs a new join token to come back`;
+    const question = `remove node ${node}: to come back, it must be added like a new node`;
     if (isGone) await confirmGone(status, node, flags);
     else await confirm(question, node, flags.yes || flags.typed === node);
     const write = async (): Promise<Done> => {

@@ -57,7 +57,7 @@ class QuorumRecover extends ClusterCommand {
         ? recoverRunning(this.client, status, lost, dryRun)
         : recoverQuorum({ ...common, dryRun });
     const planned = await recover(true);
-    this.#showKnownState(planned);
+    this.#showKnownState(planned, isRunning);
     if (lost.length + damaged.length === 0) {
       this.log('next, on the survivor with the newest log: holdfast quorum recover --lost NODE,…');
       this.log('for nodes that still exist, but whose logs are damaged: --damaged NODE,…');
@@ -76,14 +76,18 @@ class QuorumRecover extends ClusterCommand {
     return report;
   }
 
-  #showKnownState({ cluster, node, lastIndex, lastTerm, members, damage }: RecoverReport): void {
+  #showKnownState(
+    { cluster, node, lastIndex, lastTerm, members, damage }: RecoverReport,
+    isRunning: boolean,
+  ): void {
     if (damage !== undefined) this.log(`the log is damaged (${damage}); this part can be read:`);
     this.log(`cluster ${cluster}; the log of ${node} ends at term ${lastTerm}, entry ${lastIndex}`);
     for (const member of members) {
       const vote = member.isVoter ? 'voter' : 'learner';
       this.log(`  ${member.node}  ${vote}, ${member.presence} at that entry`);
     }
-    if (members.length > (damage === undefined ? 2 : 1)) {
+    // Running nodes compare their logs themselves.
+    if (!isRunning && members.length > (damage === undefined ? 2 : 1)) {
       this.log(
         'compare this on all survivors: the newest log has the highest term, then the highest entry',
       );
@@ -91,13 +95,14 @@ class QuorumRecover extends ClusterCommand {
   }
 
   #showPlan({ lost, node, stays }: RecoverReport): void {
+    this.log('the recovery will do this:');
     if (lost.length > 0) {
-      this.log(`${lost.join(', ')}: removed; their certificates and keys are no longer accepted`);
+      this.log(`  ${lost.join(', ')}: removed; their certificates and keys are no longer accepted`);
     }
-    this.log(`${node}: becomes the leader, at first as the only voter`);
+    this.log(`  ${node}: becomes the leader, at first as the only voter`);
     const others = stays.filter((name) => name !== node);
-    if (others.length > 0) this.log(`${others.join(', ')}: copy its state, then vote again`);
-    if (lost.length > 0) this.log('resources of the removed nodes start on the remaining ones');
+    if (others.length > 0) this.log(`  ${others.join(', ')}: copy its state, then vote again`);
+    if (lost.length > 0) this.log('  resources of the removed nodes start on the remaining ones');
   }
 }
 
