@@ -17,25 +17,31 @@ export function releasePieces(): readonly Piece[] {
     piece('seeds/1'),
     piece('test/machines/many-services.test.ts'),
     piece('test/machines/former-releases.test.ts'),
-    narrowed(piece('test/machines/way-back.test.ts'), `release ${lastRelease}`, 6),
-    piece('test/machines/adopt-keepalived.test.ts'),
-    piece('test/machines/adopt-pacemaker.test.ts'),
+    narrowed(piece('test/machines/way-back.test.ts'), 4, `release ${lastRelease}`),
+    ...['keepalived', 'pacemaker'].map((manager) =>
+      narrowed(
+        piece(`test/machines/adopt-${manager}.test.ts`),
+        8,
+        'without power cuts',
+        '^(?!.*loses its power)',
+      ),
+    ),
     piece('test/machines/database/faults.test.ts'),
-    narrowed(piece('test/kernels/watchdogs.test.ts'), 'when their hearts are stopped', 8),
+    narrowed(piece('test/kernels/watchdogs.test.ts'), 8, 'when their hearts are stopped'),
     piece('test/machines/catalogue/bookworm.test.ts'),
     piece('test/machines/catalogue/trixie.test.ts'),
   ];
 }
 
-/** A test file with only the tests that have these words in their titles. */
-function narrowed(piece: Piece, words: string, minutes: number): Piece {
+/** A test file with only the tests whose titles match a pattern, which by default is the words that describe them. */
+function narrowed(piece: Piece, minutes: number, words: string, pattern: string = words): Piece {
   return {
     ...piece,
     name: `${piece.name} (${words})`,
     minutes,
     command: (attempt) => {
       const part = piece.command(attempt);
-      return { ...part, argv: [...part.argv, `--testNamePattern=${words}`] };
+      return { ...part, argv: [...part.argv, `--testNamePattern=${pattern}`] };
     },
   };
 }

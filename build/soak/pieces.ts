@@ -46,12 +46,12 @@ const databaseFaults: readonly string[] = [
 ];
 /** The minutes of test files that take much longer than the usual file of their part. */
 const longFiles: Readonly<Record<string, number>> = {
-  'test/machines/adopt-keepalived.test.ts': 8,
+  'test/machines/adopt-keepalived.test.ts': 27,
   'test/machines/adopt-pacemaker.test.ts': 8,
   'test/machines/catalogue/bookworm.test.ts': 24,
   'test/machines/catalogue/trixie.test.ts': 24,
-  'test/machines/former-releases.test.ts': 10,
-  'test/machines/many-services.test.ts': 4.5,
+  'test/machines/former-releases.test.ts': 8,
+  'test/machines/many-services.test.ts': 3,
   'test/machines/way-back.test.ts': 18,
 };
 const hostPackages: readonly debian.DebianPackage[] = [
