@@ -81,7 +81,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   const left = [...own.filter(isAlive), ...starting];
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
-    keep: 'keeps its resources running',
+    keep: 'starts nothing, and does not stop what already runs on it',
     demote: `has demoted its promoted copies and stopped the resources that run on only one node${except}`,
     stop: `has stopped the resources that run on only one node${except}`,
   }[options.onLeaseLost === 'pause' ? 'stop' : options.onLeaseLost];

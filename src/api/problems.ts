@@ -241,8 +241,8 @@ function modeProblems(status: StatusReport): readonly StatusProblem[] {
   for (const { node, losses, untilMs, isIdle } of unsteadyNodes(status, facts, wallMs).values()) {
     if (!isIdle) continue;
     const text =
-      `${node} was lost ${losses} times in the last hour, so it gets no resources except replicas for another ` +
-      `${spanText(untilMs - wallMs)}. If you have repaired it, you can end this wait`;
+      `${node} was lost ${losses} times in the last hour, so for another ${spanText(untilMs - wallMs)} it gets ` +
+      `only replicas, and resources that no other node can run. If you have repaired it, you can end this wait`;
     const next = `holdfast resource cleanup --node ${node}`;
     found.push(problem('warning', 'node-unsteady', node, text, next));
   }

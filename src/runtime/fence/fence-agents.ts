@@ -150,7 +150,10 @@ export class FenceAgents {
     const limits = { timeoutMs: metadataTimeoutMs, isPatient: true, endsWithParent: true };
     const end = await runProgram([path], { input, ...limits });
     const value = parseFenceMetadata(end.stdout);
-    if (value === undefined) throw new CannotRun(`${agent} has no metadata`);
+    if (value === undefined)
+      throw new CannotRun(
+        `${agent} has no metadata: for action=metadata it must print its description in XML`,
+      );
     this.#metadata.set(path, { mtimeMs, value });
     return value;
   }

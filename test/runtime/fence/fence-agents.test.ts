@@ -296,7 +296,7 @@ describe('checking a device before it is used', () => {
     writeFileSync(join(directory, 'fence_mute'), '#!/bin/sh\necho hello\n');
     chmodSync(join(directory, 'fence_mute'), 0o755);
     const [problem] = await agents.check({ ...device, agent: 'fence_mute' });
-    expect(problem?.message).toBe('fence_mute has no metadata');
+    expect(problem?.message).toMatch(/^fence_mute has no metadata: for action=metadata/);
   });
 });
 
