@@ -255,7 +255,7 @@ function watchdogFaults(host: SurveyedHost): readonly Fault[] {
 /** Makes a former node a new host, and keeps its files. It names the host, because it would ruin a working node. */
 export function stateAside(host: string): string {
   const moves = ['/etc/holdfast', '/var/lib/holdfast'].map(
-    (it) => `mv -T --backup=numbered ${it} ${it}.old`,
+    (it) => `mv ${it} ${it}.old.$(date +%s)`,
   );
   return `on ${host}: systemctl stop holdfast; ${moves.join('; ')}`;
 }
