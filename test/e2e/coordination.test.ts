@@ -6,6 +6,7 @@ import type { StatusReport } from '../../src/api/requests.ts';
 import { servingNodes } from '../../src/features/coordination/problems.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath, projectRoot } from '../lab/project.ts';
+import { follow } from '../remedies/follow.ts';
 import { agentUnit, holdfast, TestCluster } from './cluster.ts';
 import { settingsFile, startCoordination } from './coordination-unit.ts';
 
@@ -119,6 +120,11 @@ describe('the coordination service of a cluster', { timeout: 120_000 }, () => {
     await closed.execOrThrow(['nft', `table inet wrong { chain input { ${rule} }; }`]);
     await untilWarnings(closed.name);
     expect(await holdfast(closed, ['status'])).toContain('cannot connect to TCP port 2181');
+    await follow(closed, {
+      code: 'coordination-port',
+      proposes: `on ${closed.name}: nft list ruleset`,
+      shows: /dport 2181 drop/,
+    });
     await cluster.configure(config.replace(' }', ', watch-ports: false }'));
     await untilWarnings();
     await cluster.configure(config);
