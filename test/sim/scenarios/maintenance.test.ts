@@ -92,6 +92,22 @@ it('what a person stops without a quorum stays down through a crash, and returns
   ]);
 });
 
+it('a unit that was paused at the beginning is not paused again', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.simulation.hosts.find((it) => it !== cluster.leader());
+  cluster.request({ kind: 'move', resource: 'db', to: owner.id });
+  cluster.until(() => cluster.ownersOf('db')[0] === owner.index);
+  cluster.run(2000);
+  const heal = cluster.faults.isolate(owner.index);
+  maintain(cluster, true);
+  heal();
+  cluster.run(5000);
+  expect(cluster.changes.inWorld).toContain(`db on ${owner.index}: thawed`);
+  cluster.changes.clear();
+  cutFor(cluster, 3000, owner);
+  expect(cluster.changes.inWorld).toEqual([]);
+});
+
 it('a node that misses the beginning gets back what its lease has killed', () => {
   const cluster = new Disarmable().start();
   const name = services.find((it) => cluster.ownerOf(it) !== cluster.leader());

@@ -38,6 +38,8 @@ export class HeartLink implements NodePart {
   readonly #guards = new GuardPlan();
   #guardVersion = 0;
   #guarded = 0;
+  /** The heart has got the last stop plan in a pause, during which it drops no former entry. */
+  #isPlanOfPause = false;
   #mayMakeWay = false;
   /** S of the newest `configure`, and of the newest one before the last `guard`. */
   #selfStopMs: number | undefined;
@@ -119,7 +121,9 @@ export class HeartLink implements NodePart {
     );
     this.#reportVoters(context);
     const entries = this.#guards.entries(context, interim);
+    if (this.#isPlanOfPause && !context.isPaused) this.#sent.delete('guard');
     this.#sayOnce('guard', { entries, selfStopMs: this.#selfStopMs }, () => {
+      this.#isPlanOfPause = context.isPaused;
       this.#guardedSelfStopMs = this.#selfStopMs;
       this.#guardVersion += 1;
       const index = interim.state === undefined ? context.state.index : undefined;
