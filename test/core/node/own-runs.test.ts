@@ -46,3 +46,15 @@ test('an instance that has left the configuration is forgotten only when it has 
   runs.advance(context);
   expect([...runs.all.keys()]).toEqual(['web', 'orphan']);
 });
+
+test('a copy that was only found is forgotten when its resource has no copies', () => {
+  const runs = new OwnRuns();
+  const { context } = new FakeContext();
+  runs.advance(context);
+  for (const name of ['web', 'web:0']) {
+    runs.operationBegan({ id: 1, instance: instanceId(name), action: 'monitor' }, context);
+    runs.operationEnded(1, { status: 'done', exitCode: 0, reason: '' }, context);
+  }
+  runs.advance(context);
+  expect([...runs.all.keys()]).toEqual(['web']);
+});

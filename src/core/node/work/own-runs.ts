@@ -4,6 +4,7 @@ import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { sightingOf } from '../../../model/lease/outside.ts';
 import type { AgentAction, Operation, OperationResult } from '../../../model/operation.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
+import { isConfigured } from '../../../model/runs/configured-instance.ts';
 import { type Failure, type InstanceRole, NOT_RUNNING, type Order } from '../../../model/status.ts';
 import { isStopped } from '../../executor/forced-stop.ts';
 import { isActive, isHealthy } from '../../executor/role-check.ts';
@@ -70,16 +71,13 @@ export class OwnRuns implements NodePart {
     }
   }
 
-  /** With each configuration it forgets the stopped instances that the log no longer knows. */
-  advance({ state, self }: NodeContext): void {
-    const { config, configVersion } = state;
+  /** With each configuration it forgets the rows that are obsolete. */
+  advance(context: NodeContext): void {
+    const { config, configVersion } = context.state;
     if (config === undefined || configVersion === this.#configVersion) return;
     this.#configVersion = configVersion;
-    for (const [instance, { role }] of this.#runs) {
-      const isKnown =
-        primitiveById(config, primitiveOf(instance)) ?? state.instance(instance, self);
-      if (role === 'stopped' && isKnown === undefined) this.#runs.delete(instance);
-    }
+    for (const [instance, run] of this.#runs)
+      if (isObsolete(instance, run, context)) this.#runs.delete(instance);
   }
 
   /** No stop follows the end of what a person has moved in maintenance, so its failure would be shown until the next start. */
@@ -134,7 +132,11 @@ export class OwnRuns implements NodePart {
     const { now } = context;
     // An address that is missing in a pause has not ended, and an operation that fails is repeated.
     if (exitCode !== 0 && isPausedNow(instance, context)) return;
-    if (action === 'monitor') return this.#monitored(instance, result, context);
+    if (action === 'monitor') {
+      // A probe can outlast the configuration for which it began.
+      if (!isConfigured(context.state.config, instance)) this.#configVersion = undefined;
+      return this.#monitored(instance, result, context);
+    }
     if (!(action in rolesAfter)) return;
     const change = action as keyof typeof rolesAfter;
     const role = rolesAfter[change];
@@ -218,4 +220,20 @@ export class OwnRuns implements NodePart {
         this.#runs.set(instance, { role, since: at, confirmedAt: at, isSwept: true });
     }
   }
+}
+
+/**
+ * Whether neither the configuration nor the log has an instance any more, and it is stopped or was only found. The log forgets what
+ * the cluster has only watched, and the same service may now have a row under another name.
+ */
+function isObsolete(instance: InstanceId, run: OwnRun, { state, self }: NodeContext): boolean {
+  if (state.instance(instance, self) !== undefined) return false;
+  const id = primitiveOf(instance);
+  if (run.role === 'stopped') return primitiveById(state.config, id) === undefined;
+  return (
+    run.since === undefined &&
+    !isConfigured(state.config, instance) &&
+    state.ordersFor(instance, self).length === 0 &&
+    !state.runsOf(id).some((it) => it.instance === instance && it.node === self)
+  );
 }
