@@ -525,7 +525,8 @@ export class Agent {
         };
         return this.#ports.prepare(operation, (instead) => {
           if (instead !== undefined) return done(instead);
-          const whole = { ...this.#withCluster(operation), seeks };
+          const isServer = this.#ports.isServer(operation);
+          const whole = { ...this.#withCluster(operation), seeks, isServer };
           this.#ports.carryOut(whole, (then) => this.#resources.perform(whole, then), done);
         });
       }

@@ -3,7 +3,7 @@ import type { ApiResponse, StatusReport } from '../api/requests.ts';
 import { inRankOrder } from '../base/ranked.ts';
 import type { HeartToAgent, HeartView } from '../core/membership/heart-protocol.ts';
 import * as features from '../features/ports.ts';
-import type { NodeId, ResourceId } from '../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import type { Seeking } from '../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
 import { type PortCall, performCall } from '../model/port-protocol.ts';
@@ -71,6 +71,10 @@ export class FeaturePorts {
 
   seeks(operation: Operation): Seeking | undefined {
     return this.#ports.flatMap((port) => port.seeks?.(operation) ?? [])[0];
+  }
+
+  isServer({ instance }: Operation): boolean {
+    return this.#ports.some((port) => port.isServer?.(primitiveOf(instance)));
   }
 
   async report(status: StatusReport): Promise<StatusReport> {

@@ -42,6 +42,8 @@ export interface Port<Call = unknown> extends Partial<CalledPort<Call>> {
   ): Promise<OperationResult> | undefined;
   /** The port knows that the instance runs outside the lease, although the log does not say so. */
   seeks?(operation: Operation): Seeking | undefined;
+  /** The port knows that the resource has a process while it works. */
+  isServer?(resource: ResourceId): boolean;
   /** The status with what only the host knows; it must not reject. Undefined: there is nothing to add. */
   report?(status: StatusReport): Promise<StatusReport> | undefined;
   /** An update is about to restart a primitive on this node: finds out now why its start would fail. */

@@ -68,6 +68,8 @@ export interface Operation {
   readonly level?: number | undefined;
   /** Set if the operation may meet an instance that the cluster has not started; the agent process adds it. */
   readonly seeks?: Seeking | undefined;
+  /** The cluster has seen a process of the resource listen on a port; the agent process adds it. */
+  readonly isServer?: boolean | undefined;
   /** `detect.min` of the cluster; the agent process adds it. */
   readonly detectMinMs?: number | undefined;
 }

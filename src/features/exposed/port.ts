@@ -2,6 +2,7 @@ import { Basis } from '../../base/basis.ts';
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import { hasAllLinks } from '../../daemon/has-all-links.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import type { ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { BINDING_LEVEL } from '../../model/levels.ts';
 import { isOverloaded } from '../../runtime/is-overloaded.ts';
@@ -9,7 +10,7 @@ import { costProtocol } from '../costs/model.ts';
 import { knock, type Reaction, visit } from './host/knock.ts';
 import { type Listening, ListeningSockets } from './host/listening.ts';
 import { bindingAttribute, isBindingAttribute } from './model/binding.ts';
-import type { WatchedServer } from './model/watched-servers.ts';
+import { type WatchedServer, watchedServers } from './model/watched-servers.ts';
 import {
   bindingProtocol,
   type ExposedPort,
@@ -69,6 +70,12 @@ class ExposedWatch implements Port {
         watches.filter((it) => !isOwn(it)),
         nowMs,
       );
+  }
+
+  /** A declared port proves nothing about a process. */
+  isServer(resource: ResourceId): boolean {
+    const server = watchedServers(this.#around.state()).get(resource);
+    return server !== undefined && !server.declared && this.#loggedPorts(resource).length > 0;
   }
 
   #follow(state: ClusterState, nowMs: number): void {
@@ -180,11 +187,15 @@ class ExposedWatch implements Port {
   }
 
   #portsOf({ server, addresses }: Service): readonly ExposedPort[] {
+    const ports = this.#loggedPorts(server.primitive.id);
+    return ports.filter(({ address }) => addresses.includes(address));
+  }
+
+  #loggedPorts(server: ResourceId): readonly ExposedPort[] {
     const state = this.#around.state();
     if (this.#seen.ports.isNew(state, state.index))
       this.#byServer = Map.groupBy(state.sections.of(exposed).values(), (port) => port.server);
-    const ports = this.#byServer.get(server.primitive.id) ?? [];
-    return ports.filter(({ address }) => addresses.includes(address));
+    return this.#byServer.get(server) ?? [];
   }
 
   #report(news: readonly PortNews[]): void {

@@ -7,7 +7,7 @@ import { type ExposedPort, type PortNews, placeKey } from './model.ts';
 /** By `placeKey`. */
 export type ExposedPorts = Map<string, ExposedPort>;
 
-/** The ports of resources without `health`, and what is wrong with them. No decision depends on it. */
+/** The ports of resources without `health`, and what is wrong with them. No placement depends on it. */
 export const exposed: Section<ExposedPorts, PortNews, ExposedPort> = {
   name: 'exposed',
   level: EXPOSED_LEVEL,

@@ -81,10 +81,11 @@ export class UnitOperation {
 
   async #perform(): Promise<Answer> {
     const { table, runs, protection, leaseEnds, ties, footprints } = this.#parts;
-    const { action } = this.#operation;
+    const { action, isServer } = this.#operation;
     const { patience } = this.#time;
     const name = this.#name;
     if (action === 'kill') return await this.#kill();
+    if (isServer !== undefined) runs.noteServer(name, isServer);
     if (action === 'stop' || action === 'release' || action === 'adopt') runs.forget(name);
     await withPatience(
       Promise.all([leaseEnds.completed(name), protection.untilLoadable(name)]),

@@ -43,6 +43,8 @@ export class UnitRuns {
   readonly #runs = new Map<string, Run>();
   /** The units that this agent has followed at some time, so that it has seen how they ended. */
   readonly #seen = new Set<string>();
+  /** The units whose last operation had `isServer`. */
+  readonly #knownServers = new Set<string>();
 
   constructor(options: UnitRunsOptions) {
     this.#options = options;
@@ -83,9 +85,18 @@ export class UnitRuns {
     this.#runs.delete(name);
   }
 
+  noteServer(name: string, isServer: boolean): void {
+    if (isServer) this.#knownServers.add(name);
+    else this.#knownServers.delete(name);
+  }
+
   /** Why a resource whose main unit is active does not work. */
   faultOf(footprint: Footprint): string | undefined {
-    return faultOf(footprint, this.#servers(footprint.family));
+    const { name, main } = footprint.family;
+    const servers = this.#servers(footprint.family);
+    // An init script may report success although its server has exited before the first look.
+    const isDue = main.type === 'forking' && this.#knownServers.has(name);
+    return faultOf(footprint, isDue ? new Set([...servers, main.id]) : servers);
   }
 
   /** The same, if a second look agrees. The members are read one after the other, so a restart can look like a death. */

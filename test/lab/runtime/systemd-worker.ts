@@ -57,6 +57,7 @@ const calls: Readonly<Record<string, (...rest: never[]) => unknown>> = {
     unit: string,
     incarnation: number,
     timeoutMs: number,
+    more: object = {},
   ) =>
     units.perform(
       {
@@ -69,6 +70,7 @@ const calls: Readonly<Record<string, (...rest: never[]) => unknown>> = {
         timeoutMs,
         incarnation,
         exclusive: true,
+        ...more,
       },
       unit,
     ),

@@ -27,6 +27,7 @@ beforeAll(() => {
     'db@': `${server}\n[Unit]\nPartOf=db.service\nBefore=db.service`,
     script:
       'Type=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/sh -c "sleep 1000 &"',
+    hollow: 'Type=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/true',
     app: `${server}\n[Unit]\nWants=side.service`,
     side: `${server}\n[Unit]\nPartOf=app.service`,
     ...Object.fromEntries(
@@ -94,6 +95,22 @@ describe('a unit that only wraps its server', () => {
     await expectCode('start', 'script', 0);
     expect(show('script', 'SubState')).toBe('running');
     await expectCode('stop', 'script', 0);
+  });
+
+  test('fails to start without a process only if it is known as a server', async () => {
+    await start('hollow');
+    await expectCode('stop', 'hollow', 0);
+    const asServer = (unit) => call('perform', 'start', unit, 5, 30_000, { isServer: true });
+    expect(await asServer('hollow')).toMatchObject({
+      exitCode: 1,
+      reason: 'hollow.service is active, but its processes have exited',
+    });
+    for (const unit of ['script', 'rules']) {
+      await call('prepare', [unit], 5);
+      expect(await asServer(unit)).toMatchObject({ exitCode: 0 });
+      await expectCode('stop', unit, 0);
+    }
+    sh('rm /run/rules-removed');
   });
 });
 
