@@ -1,4 +1,4 @@
-import { repairCommand } from './agents/known-agents.ts';
+import { endsByItself, repairCommand } from './agents/known-agents.ts';
 import { causeKindOf, causeKinds, inCauseOrder } from './cause-order.ts';
 import { INFINITY_SCORE } from './config.ts';
 import { settingOfRule } from './feature-model.ts';
@@ -82,7 +82,7 @@ const steps: Steps = {
   'not-allowed': showConfig,
   'not-searched': deleteRule,
   'clone-limit': showConfig,
-  'copy-awaited': () => look('node list'),
+  'copy-awaited': ({ nodes: [node] }) => (node ? nodeStatus({ node }) : look('node list')),
   'copies-per-node': showConfig,
   'promoted-limit': showConfig,
   'runs-everywhere': none,
@@ -144,6 +144,7 @@ const steps: Steps = {
 
 /** A cleanup only repeats a start that needs new data. */
 function afterFailure(resource: ResourceId, node: NodeId, text = ''): Step {
+  if (endsByItself(text)) return look(`logs --resource=${resource}`);
   return repair(resource, node, text) ?? cleanupNamed({ resource });
 }
 

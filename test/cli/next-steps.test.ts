@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { flagsOf } from '../../src/cli/command-table.ts';
 import { loadCommand, readCommandLine } from '../../src/cli/dispatch.ts';
+import { copyingText } from '../../src/features/postgresql/model/advice.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { nextStep } from '../../src/model/next-step.ts';
 import { reasonExamples } from '../model/reason-examples.ts';
@@ -29,4 +30,14 @@ describe('the command that a sentence ends with', () => {
     if (command.strict) expect(words.length).toBeLessThanOrEqual(args.length);
     expect(words.length).toBeGreaterThanOrEqual(args.filter((arg) => arg.required).length);
   });
+});
+
+test.each(['too-many-failures', 'backs-off'])('%s: no cleanup while data is copied', (rule) => {
+  const after = (text) => nextStep({ ...reasonExamples[rule][0], last: { text } }, web)?.command;
+  expect(after('exit code 1')).toBe('holdfast resource cleanup web');
+  expect(after(copyingText(undefined))).toBe('holdfast logs --resource=web');
+});
+
+test('a copy that is awaited leads to its node', () => {
+  expect(nextStep(reasonExamples['copy-awaited'][0], web)?.command).toBe('holdfast status alpha');
 });

@@ -5,7 +5,7 @@ import type { TwoNodeReport, TwoNodeWhy } from '../../src/api/two-node-report.ts
 import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
-import { calm, peer } from './support/status-fixture.ts';
+import { calm, noQuorum, peer } from './support/status-fixture.ts';
 
 const alpha = nodeId('alpha');
 const bravo = nodeId('bravo');
@@ -69,4 +69,12 @@ describe('problems of two nodes', () => {
     expect(said(two({ kind: 'pledged' }, true), 'two-node')).toBeUndefined();
     expect(said(two({ kind: 'pledged' }, true), 'even-voters')).toBeUndefined();
   });
+});
+
+test('without a quorum it names the nodes to start, and the way out if they are lost', () => {
+  expect(linesOf(noQuorum()).slice(2, 5)).toEqual([
+    'needs 1 more voter to continue',
+    'start or connect 1 of: bravo, charlie',
+    'if too many voters are lost permanently: holdfast quorum recover',
+  ]);
 });

@@ -64,18 +64,23 @@ function survivalText(status: StatusReport, view: QuorumView): string {
     : 'survives the loss of the other node, after that node is confirmed to be off';
 }
 
-/** What follows from votes that move: more failures are survived, and only the last voters can start the cluster again. */
-function movedVoteLines({ self, facts }: StatusReport, view: QuorumView): readonly string[] {
-  const { quorate, voters, reached, needed, survives, survivesInTurn } = view;
-  if (quorate) {
-    const text = `${survivesInTurn} nodes may fail one after the other: the votes follow those that work`;
-    return survivesInTurn > survives ? [text] : [];
-  }
-  if (reached.length >= needed || facts.members.length <= VOTERS_MIN) return [];
+/** Votes that move let the cluster survive more failures. */
+function inTurnLines({ survives, survivesInTurn }: QuorumView): readonly string[] {
+  const text = `${survivesInTurn} nodes may fail one after the other: the votes follow those that work`;
+  return survivesInTurn > survives ? [text] : [];
+}
+
+/** How to get a quorum again. `status` has the ways out for the two-node mode and for a damaged log. */
+function wayBackLines(status: StatusReport, view: QuorumView): readonly string[] {
+  const { voters, reached, needed, twoNode } = view;
+  if (reached.length >= needed || abstainingNodes(status).length > 0) return [];
   const silent = voters.filter((voter) => !reached.includes(voter)).toSorted();
+  const last = `the last voters known to ${status.self}: ${voters.toSorted().join(', ')}`;
+  const recovery = 'if too many voters are lost permanently: holdfast quorum recover';
   return [
-    `the last voters known to ${self}: ${voters.toSorted().join(', ')}`,
+    ...(status.facts.members.length > VOTERS_MIN ? [last] : []),
     `start or connect ${needed - reached.length} of: ${silent.join(', ')}`,
+    ...(twoNode === undefined ? [recovery] : []),
   ];
 }
 
@@ -114,7 +119,7 @@ export function quorumLines(
       (view.behind > 0 ? `, ${view.behind} behind` : ''),
     ...(view.twoNode === undefined ? [] : [twoNodeLine(status.self, view.twoNode)]),
     survivalText(status, view),
-    ...movedVoteLines(status, view),
+    ...(view.quorate ? inTurnLines(view) : wayBackLines(status, view)),
     '',
     ...tableLines(['NODE', 'VOTE', 'SEEN'], rows, width, paint),
   ];

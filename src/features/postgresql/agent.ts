@@ -3,7 +3,7 @@ import { primitiveOf } from '../../model/ids.ts';
 import type { Texts } from '../../model/kinds/parameters.ts';
 import { wanted } from '../../model/kinds/wanted.ts';
 import type { Operation } from '../../model/operation.ts';
-import { reinitCommand, withSafeAdvice } from './model/advice.ts';
+import { isCopyingText, reinitCommand, withSafeAdvice } from './model/advice.ts';
 import { releasesReplica } from './model/data-status.ts';
 
 export const knownAgents: readonly KnownAgent[] = [
@@ -20,6 +20,7 @@ export const knownAgents: readonly KnownAgent[] = [
     variables: stopVariables,
     awaitsLog: releasesReplica,
     withSafeAdvice,
+    endsByItself: isCopyingText,
     repairCommand: reinitCommand,
   },
   {

@@ -48,6 +48,8 @@ export interface KnownAgent {
 
   /** The message with safe advice instead of advice that can lose data. */
   withSafeAdvice?(text: string): string;
+  /** Whether the cluster ends a failure with this message by itself. */
+  endsByItself?(text: string): boolean;
   /** The command that repairs a failure with this message; undefined: it is another failure. */
   repairCommand?(text: string, resource: string, node: string): string | undefined;
 }

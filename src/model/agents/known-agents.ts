@@ -31,3 +31,7 @@ export function withSafeAdvice(text: string): string {
 export function repairCommand(text: string, resource: string, node: string): string | undefined {
   return knownAgents.flatMap((known) => known.repairCommand?.(text, resource, node) ?? [])[0];
 }
+
+export function endsByItself(text: string): boolean {
+  return knownAgents.some((known) => known.endsByItself?.(text));
+}

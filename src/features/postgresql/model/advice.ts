@@ -1,4 +1,5 @@
 const safeWay = `Do not remove PGSQL.lock, which can lose commits. Copy the data of the primary to that node: holdfast resource reinit`;
+const beingCopied = 'it is locked, and starts by itself when the data of the primary is copied';
 const harmfulAdvice = /You have to remove .*PGSQL\.lock file to force start\.?/g;
 
 /** Why a locked copy is not started until its data is replaced. */
@@ -14,7 +15,11 @@ export function awaitsPrimaryText(why: string): string {
 /** The same while the cluster replaces its data. */
 export function copyingText(lastError: string | undefined): string {
   const retry = lastError === undefined ? '' : `. The last attempt failed: ${lastError}`;
-  return `it is locked, and starts by itself when the data of the primary is copied${retry}`;
+  return `${beingCopied}${retry}`;
+}
+
+export function isCopyingText(text: string): boolean {
+  return text.includes(beingCopied);
 }
 
 /** A message of the agent, with the safe way instead of its advice to remove the lock. */
