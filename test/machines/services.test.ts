@@ -1,6 +1,6 @@
-import { afterAll, beforeAll, describe, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import { config, MachineCluster, TestPackages } from './machine-cluster.ts';
+import { config, floatingIp, holdfast, MachineCluster, TestPackages } from './machine-cluster.ts';
 import type { ServiceSigns } from './service-watch.ts';
 import { expectStopsFirst, restartByHand } from './stops-first.ts';
 
@@ -79,6 +79,12 @@ case $1 in
 esac
 `;
 
+/** It succeeds also if Redis rejects its file. */
+const carelessScript = legacyScript
+  .replaceAll('legacy', 'careless')
+  .replace(/start\).*/, 'start) redis-server /etc/careless.conf --daemonize yes || true ;;')
+  .replace(/stop\).*/, 'stop) pkill -x redis-server || true ;;');
+
 /** Units of the hosts, by name. */
 const units: Readonly<Record<string, string>> = {
   session: "[Service]\nExecStart=/bin/su - daemon -s /bin/sh -c 'sleep 71717'\n",
@@ -118,6 +124,7 @@ describe('a service whose node is cut off from all others', () => {
       const programs = {
         '/usr/lib/ocf/resource.d/lab/job': jobAgent,
         '/etc/init.d/legacy': legacyScript,
+        '/etc/init.d/careless': carelessScript,
       };
       for (const [path, text] of Object.entries(programs)) {
         await host.writeFile(path, text);
@@ -137,6 +144,26 @@ describe('a service whose node is cut off from all others', () => {
   test.each(services)('%s stops before another node starts it', async (_, resource, signs) => {
     const text = patientConfig.replace('groups:', `  service: { ${resource} }\ngroups:`);
     await expectStopsFirst(cluster, text, signs);
+  });
+
+  test('a server that its init script fails to start returns to a node where it works', async () => {
+    const { lab, running } = cluster;
+    const soon = { timeout: 90_000, interval: 500 };
+    for (const host of lab.hosts) await host.writeFile('/etc/careless.conf', 'port 7000\n');
+    const text = patientConfig.replace('systemd:nginx', 'systemd:careless');
+    await running.writeFile('/srv/service.yaml', text);
+    await holdfast(running, 'apply', '-f', '/srv/service.yaml', '--wait');
+    const doctor = async () => (await running.exec(['holdfast', 'doctor'])).stdout;
+    await expect.poll(doctor, soon).toContain('health=7000');
+    const runsOn = async (host) => (await host.exec(['pidof', 'redis-server'])).exitCode === 0;
+    const runs = await Promise.all(lab.hosts.map(runsOn));
+    const broken = lab.hosts[runs.indexOf(false)];
+    await broken.writeFile('/etc/careless.conf', 'typo\n');
+    await running.exec(['holdfast', 'resource', 'move', 'site', broken.name, '--wait']);
+    expect(await holdfast(running, 'events')).toContain('its processes have exited');
+    const ping = ['redis-cli', '-h', floatingIp, '-p', '7000', 'ping'];
+    await expect.poll(async () => (await broken.exec(ping)).stdout, soon).toMatch(/PONG|DENIED/);
+    expect(await runsOn(broken)).toBe(false);
   });
 
   test('a service stops also after a restart by hand', async () => {
