@@ -379,7 +379,8 @@ export class FenceRunner implements Machine<FenceRunnerInput, FenceRunnerEffect>
       this.#effects.push({ kind: 'checked', device: device.id, succeeded, reason, asked });
       if (schedule !== undefined) schedule.reported = { reason, asked, at: now };
     }
-    if (schedule === undefined) return;
+    // A request or a new definition that came during the check has scheduled the next one.
+    if (schedule?.definition !== device || schedule.asked > asked) return;
     const usualMs = succeeded ? everyMs : Math.min(everyMs, FAILED_LOOK_MS);
     const nextMs = isDisk ? DISK_LOOK_MS : usualMs;
     if (nextMs === Number.POSITIVE_INFINITY) this.#schedules.delete(device.id);

@@ -318,6 +318,22 @@ describe('looking at devices', () => {
     expect(checked(world)).toMatchObject({ asked: 55 });
   });
 
+  it('a check that is requested during another one follows it', () => {
+    const world = new RunnerWorld();
+    world.devices = [{ ...device('ipmi', beta), checkEveryMs: 3_600_000 }];
+    world.facts();
+    world.pass(2000);
+    const { effects } = world;
+    world.status = { ...noFencingStatus, checkAsked: 55 };
+    world.facts();
+    world.effects = effects;
+    for (const asked of [0, 55]) {
+      world.answer(ok);
+      world.answer(ok);
+      expect(checked(world)).toMatchObject({ asked });
+    }
+  });
+
   it('a device that this node shall not run, or that fences only this node, is left alone', () => {
     const world = new RunnerWorld();
     world.devices = [{ ...device('ipmi', beta), runners: ['beta'] }, device('own', alpha)];
