@@ -97,6 +97,7 @@ describe('run-here on one of three nodes', () => {
     expect(await type(host, 'holdfast run-here site --dry-run')).toMatch(/^0: .*split brain/);
     const pid = await runHere(host);
     await status(host).toContain('run-here has started site');
+    expect(await type(host, 'holdfast why web')).toContain(`web runs on ${host.name}, because`);
     await expectTakeOver(host, pid, [owner]);
     expect(await type(owner, 'systemctl show -P ExecMainPID nginx')).toBe('0: 0 ');
   });

@@ -8,7 +8,7 @@ import type { WhyAnswer } from '../../client/control-client.ts';
 import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
 import { INFINITY_SCORE, type ResourceConfig } from '../../model/config.ts';
-import { primitiveOf, resourceId } from '../../model/ids.ts';
+import { primitiveOf, type ResourceId, resourceId } from '../../model/ids.ts';
 import { kindOf, unitOf } from '../../model/kinds/kinds.ts';
 import { type LeaseClass, leaseClassText } from '../../model/lease/lease-class.ts';
 import { waitsTexts } from '../../model/patience/patience-text.ts';
@@ -76,9 +76,10 @@ export default class Why extends ClusterCommand {
       : (resourceOfUnit(status, args.resource) ?? args.resource);
     checkKnown('resource', name, resourceNames(resources));
     if (name !== args.resource) this.log(safeText(`${args.resource} is the unit of ${name}`));
-    const answer = withRepair(await this.client.ask('why', { resource: name }), status);
+    const planned = withRepair(await this.client.ask('why', { resource: name }), status);
     const found = resourceById(status, resourceId(name));
     const parts = found === undefined ? [] : primitivesOf(found).map(({ id }) => id);
+    const answer = withEmergencyRun(planned, status, parts);
     const lacks = lacksAbout(lacksThatMatter(status), (id) => parts.includes(id));
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
@@ -143,6 +144,22 @@ function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {
   const repair = repairOf(causes, status) ?? (isMaintenance ? endOfMaintenance(status) : undefined);
   if (repair === undefined) return answer;
   return { ...answer, explanation: { ...explained(state, reason, statement, repair), causes } };
+}
+
+/** The agent does not monitor what `run-here` has started, and takes it for stopped. */
+function withEmergencyRun(
+  answer: WhyAnswer,
+  { emergencyRuns = [], self }: StatusReport,
+  parts: readonly ResourceId[],
+): WhyAnswer {
+  const { resource, explanation } = answer;
+  const running = emergencyRuns.filter((run) => run.isRunning && parts.includes(run.resource));
+  if (running.length === 0) return answer;
+  const isWhole = running.length === parts.length;
+  const what = isWhole ? resource : `a part of ${resource}`;
+  const text = `${what} runs on ${self}, because run-here has started it. The cluster has not taken it over yet`;
+  const state = isWhole ? 'running' : 'unknown';
+  return { ...answer, explanation: explained(state, explanation?.reason, text, 'holdfast status') };
 }
 
 /** The sentence, its command on the next line, and the nodes or scores if they were requested. */
