@@ -138,15 +138,23 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   const what =
     failed.action === 'exit' ? `${instance} died` : `the ${failed.action} of ${instance} failed`;
   const text = `${what} on ${node}: ${shownFailure(failed.reason)}`;
-  const next = repairCommand(failed.reason, resource, node) ?? `holdfast why ${resource}`;
+  // In maintenance only a person repairs a unit, and a start does nothing while it is active.
+  const unit = item.outside?.run === undefined ? undefined : unitBehind(item, status);
+  const usual = unit ? `on ${node}: systemctl restart ${unit}` : `holdfast why ${resource}`;
+  const next = repairCommand(failed.reason, resource, node) ?? usual;
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
 
-function releasedAndDown({ instance, node }: InstanceStatus, status: StatusReport): StatusProblem {
+function unitBehind({ instance }: InstanceStatus, status: StatusReport): string | undefined {
+  const agent = primitiveById(status, primitiveOf(instance))?.agent;
+  return agent && fullUnitOf(agent);
+}
+
+function releasedAndDown(item: InstanceStatus, status: StatusReport): StatusProblem {
+  const { instance, node } = item;
   const id = primitiveOf(instance);
-  const agent = primitiveById(status, id)?.agent;
-  const unit = agent && fullUnitOf(agent);
   const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
+  const unit = unitBehind(item, status);
   const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
   const isServed = workingCopies(id, status.facts).length > 0;
   return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);

@@ -83,7 +83,7 @@ esac
 const carelessScript = legacyScript
   .replaceAll('legacy', 'careless')
   .replace(/start\).*/, 'start) redis-server /etc/careless.conf --daemonize yes || true ;;')
-  .replace(/stop\).*/, 'stop) pkill -x redis-server || true ;;');
+  .replace(/stop\).*/, 'stop) [ -e /run/deaf ] || pkill -x redis-server || true ;;');
 
 /** Units of the hosts, by name. */
 const units: Readonly<Record<string, string>> = {
@@ -164,6 +164,27 @@ describe('a service whose node is cut off from all others', () => {
     const ping = ['redis-cli', '-h', floatingIp, '-p', '7000', 'ping'];
     await expect.poll(async () => (await broken.exec(ping)).stdout, soon).toMatch(/PONG|DENIED/);
     expect(await runsOn(broken)).toBe(false);
+  });
+
+  test('status shows what an init script has left after a stop, and repairs it in maintenance', async () => {
+    const soon = { timeout: 60_000, interval: 500 };
+    const finds = cluster.lab.hosts.map((host) => host.exec(['pidof', 'redis-server']));
+    const owner = cluster.lab.hosts[(await Promise.all(finds)).findIndex((it) => !it.exitCode)];
+    const sh = (line) => owner.execOrThrow(['sh', '-c', line]);
+    const status = async () =>
+      (await owner.exec(['holdfast', 'status'])).stdout.replace(/\s+/g, ' ');
+    await sh('touch /run/deaf; systemctl stop careless; rm /run/deaf');
+    await expect.poll(status, soon).toMatch(/the stop has left processes .*redis-server/);
+    await sh('pkill -x redis-server');
+    await expect.poll(status, soon).toMatch(/^(?!.*left processes).*stopped by hand/);
+    await sh(
+      'holdfast maintenance on --wait; echo typo > /etc/careless.conf; systemctl start careless',
+    );
+    const advice = 'systemctl restart careless.service';
+    await expect.poll(status, soon).toContain(`on ${owner.name}: ${advice}`);
+    await sh(`echo port 7000 > /etc/careless.conf; ${advice}`);
+    await expect.poll(status, soon).not.toContain(advice);
+    await sh('pidof redis-server && holdfast maintenance off --wait');
   });
 
   test('a service stops also after a restart by hand', async () => {

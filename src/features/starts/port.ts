@@ -15,7 +15,7 @@ function open(around: PortAround): Port {
   const notes = new HoldNotes(around);
   return {
     get trouble() {
-      return lists.trouble;
+      return [...lists.trouble, ...notes.trouble];
     },
     look() {
       lists.follow();

@@ -15,7 +15,7 @@ import { type Footprint, Footprints } from './footprints.ts';
 import { LeaseEnds } from './lease-ends.ts';
 import { ManualStops } from './manual-stops.ts';
 import { SystemdBus } from './systemd-bus.ts';
-import { hasStopCommands, isWorking, type Unit } from './unit.ts';
+import { hasStopCommands, isOver, isWorking, type Unit } from './unit.ts';
 import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import { groupsByName, groupsOfUnit } from './unit-groups.ts';
 import { bareUnits, isOutOfReach, unitHazards } from './unit-hazards.ts';
@@ -223,6 +223,13 @@ export class SystemdUnits {
   processesOf(instance: InstanceId): readonly number[] {
     const known = this.#reaches.get(this.#parts.runs.nameOf(instance) ?? '');
     return known?.reach.controlGroups.flatMap(processesBelow) ?? [];
+  }
+
+  /** The processes that have outlasted the stop of their unit, as `KillMode=process` allows for an init script. */
+  leftoversOf(instance: InstanceId): readonly number[] {
+    const family = this.#familyOf(instance);
+    const stopped = family === undefined ? [] : unitsOf(family).filter(isOver);
+    return stopped.flatMap(groupsOfUnit).flatMap(processesBelow);
   }
 
   restartedAtMs(instance: InstanceId): number | undefined {

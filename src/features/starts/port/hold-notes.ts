@@ -3,6 +3,7 @@ import type { InstanceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { heldStopText } from '../../../model/resources/by-hand.ts';
+import { describeProcess } from '../../../runtime/gate/proc.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 
 /** Explains a stop by hand in the unit's own journal, for a colleague who does not know of the cluster. */
@@ -12,6 +13,16 @@ export class HoldNotes {
 
   constructor(around: PortAround) {
     this.#around = around;
+  }
+
+  /** A person who has stopped a unit is about to change its files. */
+  get trouble(): readonly string[] {
+    const { self, resources } = this.#around;
+    return [...this.#noted].flatMap((instance) => {
+      const left = resources.units.leftoversOf(instance).slice(0, 3).map(describeProcess);
+      const text = `${instance} was stopped by hand on ${self}, but the stop has left processes that may still use its data: ${left.join(', ')}`;
+      return left.length === 0 ? [] : text;
+    });
   }
 
   finished({ instance, agent }: Operation, { isStoppedByHand }: OperationResult): void {
