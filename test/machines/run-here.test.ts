@@ -9,6 +9,7 @@ resources:
   web: { agent: "systemd:nginx" }
 `;
 const trio = `${site}  job: { agent: process, with: { command: "sleep 54321" } }
+options: { loss-limit: 0 }
 groups: { site: { members: [ip, web] } }
 `;
 const pair = `${site}nodes: { beta: { role: learner } }
