@@ -7,18 +7,20 @@ import { Observer } from '../observer.ts';
 import type { Simulation } from '../simulation.ts';
 import { flawOf, versionOf } from './versions.ts';
 
-/** An instance that would work without the change. */
+/** An instance that a change keeps from running. */
 interface Taken {
   readonly host: number;
   readonly instance: InstanceId;
   readonly incarnation: number;
   readonly why: string;
+  /** It had no clients before the change took it. */
+  readonly wasUnfit: boolean;
 }
 
 /**
  * A change never keeps more copies from working than `at-once`; all others that do not work are the effect of faults. It
  * judges by the operations on the hosts: a copy is taken from a stop for a change or a restart, or from the start of a broken
- * version, until the start of a good one has ended.
+ * version, until the start of a good one has ended. A copy that was unfit before that does not count.
  */
 export class UpdateChecker extends Observer {
   readonly #simulation: () => Simulation;
@@ -68,12 +70,18 @@ export class UpdateChecker extends Observer {
     const state = newestState(simulation);
     const rule = state && ruleOf(state, instance);
     if (state === undefined || rule?.hasTurns !== true) return;
-    this.count += Number(!this.#taken.has(`${host} ${instance}`));
-    this.#taken.set(`${host} ${instance}`, { host, instance, incarnation, why });
+    const before = this.#taken.get(`${host} ${instance}`);
+    const statuses = state.instancesOn(simulation.host(host).id);
+    const wasUnfit =
+      before?.wasUnfit ?? statuses.some((it) => it.instance === instance && it.unfit !== undefined);
+    this.count += Number(before === undefined);
+    this.#taken.set(`${host} ${instance}`, { host, instance, incarnation, why, wasUnfit });
     for (const [key, taken] of this.#taken) {
       if (!this.#counts(state, taken)) this.#taken.delete(key);
     }
-    const own = [...this.#taken.values()].filter((it) => ruleOf(state, it.instance) === rule);
+    const own = [...this.#taken.values()].filter(
+      (it) => !it.wasUnfit && ruleOf(state, it.instance) === rule,
+    );
     if (new Set(own.map((it) => it.host)).size <= rule.copiesMax || this.#isWaived) return;
     const list = own.map((it) => `${it.instance} on ${simulation.names[it.host]} ${it.why}`);
     const text = `${rule.resource} may lack ${rule.copiesMax} for a change: ${list.join(', ')}`;
