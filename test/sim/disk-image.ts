@@ -49,6 +49,12 @@ export function readImage(image: DiskImage): DiskState {
   return { ...image, entries: [...image.entries] };
 }
 
+/** The newest voter set on the disk, committed or not. */
+export function votersIn({ entries, snapshot }: DiskImage): readonly NodeId[] {
+  const newest = entries.findLast((entry) => entry.kind === 'configuration') ?? snapshot;
+  return newest?.configuration.voters ?? [];
+}
+
 /** Carries out one atomic write. */
 export function applyWrite(image: DiskImage, write: DiskWrite): DiskImage {
   const { raft, promises, floor, detectMaxMs, ...facts } = write;

@@ -1,5 +1,4 @@
-import type { NodeId } from '../../src/model/ids.ts';
-import { type DiskImage, emptyImage } from './disk-image.ts';
+import { type DiskImage, emptyImage, votersIn } from './disk-image.ts';
 import type { FaultKind, Strike } from './fault-kinds.ts';
 import type { Undo } from './faults.ts';
 import type { Host } from './host.ts';
@@ -74,11 +73,6 @@ function damage({ hosts }: Simulation, host: Host, readable: DiskImage): boolean
   });
   if (canBeRepaired) host.logFiles.damage(readable);
   return canBeRepaired;
-}
-
-function votersIn({ entries, snapshot }: DiskImage): readonly NodeId[] {
-  const newest = entries.findLast((entry) => entry.kind === 'configuration') ?? snapshot;
-  return newest?.configuration.voters ?? [];
 }
 
 function copyOf(image: DiskImage): DiskImage {

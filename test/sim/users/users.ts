@@ -10,6 +10,7 @@ import type { ClusterConfig } from '../../../src/model/config.ts';
 import { resourceId } from '../../../src/model/ids.ts';
 import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { differences } from '../checkers/change-checker.ts';
+import { votersIn } from '../disk-image.ts';
 import { HealthHost } from '../features/health.ts';
 import type { Host } from '../host.ts';
 import { followAdvice } from '../operator.ts';
@@ -176,14 +177,18 @@ export class Users {
     const host = simulation.hosts.find(({ id }) => id === (args.node ?? args.peer));
     if (host === undefined || simulation.hosts.some((it) => it.isKeptOff)) return;
     this.#keepOff([host]);
+    const switchOn = (): void => {
+      host.isKeptOff = false;
+      simulation.queue.after(between(client.prng, 100, 4000), () => host.powerOn());
+    };
     simulation.queue.after(between(client.prng, 100, 4000), () => {
       if (!this.#isOn) return;
+      // The manual tells the user to look at the machine first: an override discards what it has done alone.
+      if (name === 'override' && votersIn(host.disk.image).join() === host.id) return switchOn();
       client.send(name, args, undefined, (answer) => {
         const mayCome =
           answer.kind === 'error' && !['conflict', 'unsafe', 'bad-request'].includes(answer.code);
-        if (mayCome || simulation.hosts.every((it) => it.isKeptOff)) return;
-        host.isKeptOff = false;
-        simulation.queue.after(between(client.prng, 100, 4000), () => host.powerOn());
+        if (!mayCome && !simulation.hosts.every((it) => it.isKeptOff)) switchOn();
       });
     });
   }
