@@ -48,7 +48,8 @@ export function rivalsOf(wanted: Wanted, facts: RunFacts): readonly RunRecord[] 
 /** A person may have promoted a copy outside the lease while its node could not report that. */
 function hasUnknownRole(run: RunRecord, facts: RunFacts): boolean {
   if (facts.level < RELEASE_LEVEL || !isOutside(run)) return false;
-  return run.isUnprobed === true || facts.member(run.node)?.presence !== 'joined';
+  const member = facts.member(run.node);
+  return run.isUnprobed === true || member?.presence !== 'joined' || member.behind !== undefined;
 }
 
 /** Whether an instance may be active on only one node: true for all except interchangeable copies of clones. */

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { claimProtocol } from '../../../src/model/lease/released.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
+import { grayFaults } from '../gray-faults.ts';
 import { goodAgents } from '../operation-script.ts';
 import { services, statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
@@ -326,11 +327,15 @@ nodes: { alpha: { attributes: { promotion-pg: 10 } }, bravo: { attributes: { pro
 resources: { pg: { agent: "ocf:pacemaker:Stateful" } }
 clones: { pgs: { of: pg, promotable: true } }`);
 
-  it.each([false, true])('is the only primary after the end (its node is cut off: %s)', (isCut) => {
+  it.each([
+    ['works', () => () => {}],
+    ['is cut off', (cluster) => cluster.faults.isolate(1)],
+    ['is behind', (cluster) => grayFaults['disk hangs'](cluster.simulation, cluster.host(1))],
+  ])('is the only primary after the end if its node %s', (_, strike) => {
     const cluster = inMaintenance({ resources, change: (config) => ({ ...config, nodes }) });
     const { world } = cluster.simulation;
     expect(world.kernel(0).things.get('pg:0').isPromoted).toBe(true);
-    const heal = isCut ? cluster.faults.isolate(1) : () => {};
+    const heal = strike(cluster);
     cluster.run(8000);
     world.setPromoted(0, 'pg:0', false);
     world.setPromoted(1, 'pg:1', true);

@@ -318,6 +318,21 @@ describe('a take-over', () => {
     expect(changes.inWorld).toEqual([]);
   });
 
+  it('waits for a member that is silent, and takes the service over when it is back', async () => {
+    const costly = 'db: { agent: "systemd:db", patience: 5s }';
+    const cheap = 'cache: { agent: "systemd:cache", overlap: allowed }';
+    await begin(resources(costly, cheap), 'db', 'cache');
+    startLedger(BRAVO);
+    const heal = cluster.faults.isolate(BRAVO);
+    until(() => member(BRAVO)?.isSilent);
+    await type(apply(resources(costly, cheap, ledger)));
+    cluster.run(1000);
+    expect(cluster.ownersOf('ledger')).toEqual([BRAVO]);
+    heal();
+    cluster.untilWhole(30_000);
+    expect(changes.inWorld.filter((it) => it.startsWith('ledger'))).toEqual([]);
+  });
+
   it('still waits when that node is lost, until it is confirmed to be off', async () => {
     await begin(resources(db));
     startLedger(BRAVO);

@@ -63,9 +63,12 @@ class RunWaits {
   }
 
   #waitForRival(draft: Draft, rival: RunRecord): void {
-    const { instance, node, isUnprobed } = rival;
+    const { instance, node } = rival;
     const [resource, wanted] = [primitiveOf(instance), primitiveOf(draft.instance)];
     const { presence, behind } = this.#nodeOf(rival);
+    // M6: a node that is behind gets no probe, which would show the role of its copy.
+    const isRoleUnknown = draft.action === 'promote' && behind !== undefined && isOutside(rival);
+    const isUnprobed = rival.isUnprobed === true || isRoleUnknown;
     if (presence !== 'joined') {
       const isEnding = presence === 'lost' && !isOutside(rival);
       const isProofNeeded = !isEnding || awaitsProof(this.#facts, wanted, rival);
@@ -88,7 +91,7 @@ class RunWaits {
     );
   }
 
-  /** Something else may have started a new resource on a node that is behind. The end of its lease does not stop that. */
+  /** Something else may have started a new resource on a node that is behind or silent. The end of its lease does not stop that. */
   #waitForFirstProbes(instance: Instance, start: Draft): void {
     const { newcomers, config, facts } = this.#situation;
     const { primitive, instances } = partOf(this.#situation, instance);
@@ -99,10 +102,11 @@ class RunWaits {
         (it) => localAt(it.locals, node.index).state === 'unknown' || !isHere(it, node),
       );
     for (const { node, behind, presence, proof = 'lease' } of facts.members) {
-      if (behind === undefined || presence === 'left' || proof !== 'lease') continue;
+      const cause = (this.#nodeOf({ node }).behind ?? behind)?.cause;
+      if (cause === undefined || presence === 'left' || proof !== 'lease') continue;
       if (config.nodes[node]?.role === 'witness' || !isUnknown(this.#nodeOf({ node }))) continue;
       if (mayRunTwice(config, resource, facts.level)) return;
-      this.#hold(start, { rule: 'waits-for-behind-node', resource, node, cause: behind.cause });
+      this.#hold(start, { rule: 'waits-for-behind-node', resource, node, cause });
     }
   }
 
