@@ -10,4 +10,18 @@ export const knownCases: readonly KnownCase[] = [
     cause:
       'why says correctly where a copy of a former clone runs, but its state is unknown, because other copies may run too',
   },
+  {
+    seed: 212875815,
+    profile: 'storm',
+    says: 'but side runs on bravo',
+    cause:
+      'as in 270402012: why names the right node for a copy of a former clone, with the state unknown',
+  },
+  {
+    seed: 212875823,
+    profile: 'storm',
+    says: 'but db does not run on delta',
+    cause:
+      'delta has paused db, and has then learned of a disarm that it cannot carry out without a quorum',
+  },
 ];
