@@ -73,7 +73,9 @@ export function drawPlan(seed: number, wishes: PlanWishes): FaultPlan {
   const common = { profile, driftMax, protection, gray };
   if (profile === 'calm') {
     const kinds = someOf(prng, calmKinds);
-    return { ...common, kinds, everyMs: 2000, oneAtATime: true, calmMs: 5000 };
+    // Agents that die within ten seconds of each other are a crash loop, for which a node is evicted (R20).
+    const calmMs = kinds.some(({ name }) => name === 'agent killed') ? 11_000 : 5000;
+    return { ...common, kinds, everyMs: 2000, oneAtATime: true, calmMs };
   }
   if (profile === 'loss') {
     // Two nodes that fence each other have no votes to move.
