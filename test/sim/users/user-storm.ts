@@ -178,8 +178,10 @@ function arrive(users: Users): boolean {
       busy = unfinished(simulation) ?? unsettled(simulation, reportsOf(simulation));
     }
     seen = state?.changed;
+    const before = found.length;
     found = state === undefined ? [] : differences(simulation, state);
-    idleMs = busy === undefined ? idleMs + LOOK_MS : 0;
+    // Users follow some advice only when all else runs, so progress gives them time again.
+    idleMs = busy === undefined && found.length >= before ? idleMs + LOOK_MS : 0;
     equalMs = busy === undefined && found.length === 0 ? equalMs + LOOK_MS : 0;
   }
   if (busy !== undefined) {
