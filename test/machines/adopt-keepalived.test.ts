@@ -84,8 +84,9 @@ describe("the steps of docs/start/coming-from-keepalived.md, with Debian's keepa
     await untilStatusShows(bravo);
     await alpha.execOrThrow(['systemctl', 'start', 'keepalived']);
     await untilStatusShows(alpha);
+    // keepalived does not wait for its notify_stop script, which is sometimes killed before it has written its line.
     expect(await notified()).toEqual({
-      alpha: 'backup\nmaster\nstop\nbackup\nmaster',
+      alpha: expect.stringMatching(/^backup\nmaster\n(stop\n)?backup\nmaster$/),
       bravo: 'backup\nmaster\nbackup',
     });
   });
