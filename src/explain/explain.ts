@@ -149,7 +149,7 @@ function explainWarm(
   const ofServers = needed
     .filter(({ node }) => node === place || node === undefined)
     .map((item) => explainInstance(input, item))
-    .filter((item) => !isSpare(item));
+    .filter((item) => !isSpare(item) || isCausedBy(place, item));
   const worst = mostUrgent([...ofServers, ...cases]);
   if (worst !== undefined && worst.state !== 'running') return worst;
   const found = explainAll(input, group, addresses, cases);
@@ -180,6 +180,10 @@ function explainWarm(
 function isSpare(item: Explanation): boolean {
   const rule = item.reason?.rule;
   return item.state === 'stopped' && (rule === 'clone-limit' || rule?.startsWith('node-') === true);
+}
+
+function isCausedBy(node: NodeId | undefined, { reason }: Explanation): boolean {
+  return reason !== undefined && 'node' in reason && reason.node === node;
 }
 
 function mostUrgent(cases: readonly Explanation[]): Explanation | undefined {
