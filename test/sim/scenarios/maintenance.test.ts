@@ -2,10 +2,11 @@
 
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { claimProtocol } from '../../../src/model/lease/released.ts';
+import { claimProtocol, pendingReleases } from '../../../src/model/lease/released.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { grayFaults } from '../gray-faults.ts';
 import { goodAgents } from '../operation-script.ts';
+import { frontGroup } from '../sample-cluster.ts';
 import { services, statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
 
@@ -120,6 +121,31 @@ it('a node that misses the beginning gets back what its lease has killed', () =>
   heal();
   cluster.until(() => cluster.outside().length === 3);
   expect(cluster.ownerOf(name)).toBe(owner);
+});
+
+it('an address that a node of a pair has set alone counts as released only when its heart has done that', () => {
+  const resources = [frontGroup({ overlap: 'allowed' })];
+  const cluster = new Disarmable({ nodes: 2, resources });
+  cluster.simulation.powerOnAll();
+  cluster.until(() => cluster.places().length === 2);
+  cluster.run(3000);
+  const [leader, other] = [cluster.leader(), cluster.host(1 - cluster.leader().index)];
+  const heal = cluster.faults.isolate(leader.index);
+  cluster.simulation.waitFor(3000, () => cluster.ownersOf('web').length === 2, 10);
+  leader.stallHeart(4000);
+  other.stallHeart(4000);
+  heal();
+  cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+  const outside = () =>
+    statusOf(cluster, leader).facts.instances.find(
+      (it) => it.instance === 'vip' && it.node === other.id,
+    )?.outside;
+  cluster.simulation.waitFor(3000, () => outside()?.run !== undefined, 10);
+  expect(outside()).toMatchObject({ isPending: true });
+  cluster.run(20_000);
+  expect(pendingReleases(statusOf(cluster, cluster.leader()).facts)).toEqual([]);
+  maintain(cluster, false);
+  cluster.until(() => cluster.ownersOf('vip').length === 1 && cluster.outside().length === 0);
 });
 
 it('what cannot be released keeps its lease, and is not restarted', () => {

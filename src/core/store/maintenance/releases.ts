@@ -3,6 +3,7 @@
 import type { Command } from '../../../model/command.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { maintainedIn, staysInGate } from '../../../model/lease/outside.ts';
+import { mayRunAlone } from '../../../model/lease/runs-alone.ts';
 import { RELEASE_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../../model/outcome.ts';
 import { allPrimitives } from '../../../model/resources/resources.ts';
@@ -66,7 +67,8 @@ function release(state: State, { degraded, ...status }: InstanceStatus): void {
   const { assignment, outside, failed } = status;
   const record = state.runs.get(keyOf(status));
   const run = record?.assignment ?? record?.began;
-  const isPending = assignment !== undefined || outside === undefined;
+  const isPending =
+    assignment !== undefined || outside === undefined || mayBeStartedAlone(state, status);
   const { isStoppedByHand } = degraded ?? {};
   const marks = {
     ...(isStoppedByHand && { isStoppedByHand }),
@@ -80,6 +82,11 @@ function release(state: State, { degraded, ...status }: InstanceStatus): void {
     assignment: undefined,
     outside: { ...outside, ...marks },
   });
+}
+
+/** The log may only have seen a run that a node of a pair has started alone. That run is in the gate nevertheless. */
+function mayBeStartedAlone({ config, level, members }: State, status: InstanceStatus): boolean {
+  return config !== undefined && members.size === 2 && mayRunAlone(status.instance, config, level);
 }
 
 /** M3: what cannot be released returns under the lease by an adoption. */
