@@ -142,8 +142,8 @@ const texts: Texts = {
   serialized: ({ id, first, then }) =>
     `rule ${id} does not let ${first} and ${then} start or stop at the same time`,
   'waits-for': waitsForText,
-  'waits-for-behind-node': ({ resource, node, cause }) =>
-    `${markText(node, cause)} and cannot report whether ${resource} runs there`,
+  'waits-for-behind-node': ({ resource, node, cause, isAboutRole }) =>
+    `${markText(node, cause)} and cannot report whether ${resource} ${isAboutRole ? 'is promoted' : 'runs'} there`,
   'waits-for-former-name': ({ resource, instance, node }) =>
     `${resource} replaces ${instance}, which may still be running on ${node}`,
   'waits-for-probe': ({ resource, nodes }) =>

@@ -180,6 +180,8 @@ export type Reason =
       readonly resource: ResourceId;
       readonly node: NodeId;
       readonly cause: BehindCause | 'silent';
+      /** A copy is known to run there, and only its role is unknown. */
+      readonly isAboutRole?: true;
     }
   /** The same service may run as that instance of an earlier configuration, which the cluster does not stop now. */
   | {

@@ -371,4 +371,14 @@ clones: { pgs: { of: pg, promotable: true } }`);
     cluster.untilWhole(10_000);
     expect(cluster.changes.inWorld).toEqual([]);
   });
+
+  it('on a node that is behind is the stated reason that no copy is promoted', () => {
+    const cluster = inMaintenance({ resources, change: (config) => ({ ...config, nodes }) });
+    grayFaults['disk hangs'](cluster.simulation, cluster.host(1));
+    cluster.run(8000);
+    cluster.simulation.world.setPromoted(0, 'pg:0', false);
+    maintain(cluster, false);
+    const { explanation } = cluster.ask(cluster.leader().index, { kind: 'why', resource: 'pgs' });
+    expect(explanation.statement).toContain('cannot report whether pg is promoted there');
+  });
 });

@@ -83,10 +83,11 @@ class RunWaits {
     );
     for (const end of ends) this.#waits.wait(draft, end);
     if (ends.length > 0) return;
+    const role = isRoleUnknown && ({ isAboutRole: true } as const);
     this.#hold(
       draft,
       isUnprobed && behind !== undefined
-        ? { rule: 'waits-for-behind-node', resource, node, cause: behind.cause }
+        ? { rule: 'waits-for-behind-node', resource, node, cause: behind.cause, ...role }
         : { rule: 'waits-for-former-name', resource: wanted, instance, node },
     );
   }
