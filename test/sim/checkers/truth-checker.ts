@@ -7,6 +7,7 @@ import { type ClusterConfig, defaultOptions } from '../../../src/model/config.ts
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { inOrderOfTime } from '../../../src/model/event-order.ts';
 import { type InstanceId, isExclusive, primitiveOf } from '../../../src/model/ids.ts';
+import { isInMaintenance, isUnwatched } from '../../../src/model/lease/outside.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { primitivesOf } from '../../../src/model/resources/resources.ts';
 import { knownEvents } from '../../../src/timeline/timeline.ts';
@@ -38,6 +39,8 @@ import { exclusiveInstances } from './recovery-checker.ts';
 /** The interval and the timeout of a monitor in the sample cluster. */
 const MONITOR_MS = 8000;
 const MONITOR_EVERY_MS = 5000;
+/** The interval of the probes of what the cluster leaves alone (docs/reference/screens.md). */
+const PROBE_EVERY_MS = 2000;
 /** With a longer `detect.min`, slow or late heartbeats often delay a loss up to `detect.max`. */
 const WIDE_AREA_MS = 3500;
 /** A lease outlasts `detect.max` by less than this. */
@@ -165,9 +168,9 @@ export class TruthChecker extends Observer {
     const isPromoted = copies.some((copy) => copy.isPromoted);
     this.#reality.resource(node, resource, copies.length > 0 || held.some(isOf), atMs);
     this.#reality.resource(node, promoted(resource), isPromoted, atMs);
-    if (isUnnoticed) {
+    if (isUnnoticed || isOnlyProbed(simulation.host(host), instance)) {
       for (const name of [resource, promoted(resource)]) {
-        this.#reality.hide(node, atMs + MONITOR_MS, name);
+        this.#reality.hide(node, atMs + (isUnnoticed ? MONITOR_MS : PROBE_EVERY_MS), name);
       }
     }
     const isPowerOff = why === 'power-off';
@@ -348,6 +351,14 @@ export class TruthChecker extends Observer {
     }
     return late;
   }
+}
+
+/** A host has no events for a service that it does not own, and which a person may start and stop. */
+function isOnlyProbed({ agent, id }: Host, instance: InstanceId): boolean {
+  const state = agent?.state;
+  const status = state?.instance(instance, id);
+  if (state === undefined || status === undefined || !isUnwatched(status)) return false;
+  return status.outside !== undefined || isInMaintenance(state.config, instance, id);
 }
 
 /** For `check` it is in order that a resource does not run without its ticket. */
