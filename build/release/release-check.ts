@@ -1,3 +1,4 @@
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PartResult, verdict } from '../parts.ts';
 import type { Call } from '../soak/call.ts';
@@ -40,6 +41,7 @@ export class ReleaseCheck {
     await this.#checkCheckout();
     const { open: pieces, record } = this;
     if (pieces.length === 0) return;
+    for (const piece of pieces) if (piece.isRandom) this.#inheritFailure(piece);
     const review = async (result: PartResult): Promise<PartResult> => {
       await this.#checkCheckout();
       // vitest succeeds if a file or a title was renamed and nothing matches.
@@ -71,6 +73,19 @@ export class ReleaseCheck {
         return { name: piece.name, seconds: 0, passed, failed: 1 - passed, details };
       }),
     );
+  }
+
+  /** Takes over the latest run of a random piece on any commit if that has failed, because new seeds could pass without a repair. */
+  #inheritFailure(piece: Piece): void {
+    const { directory } = this.#options;
+    if (!existsSync(directory) || this.record.read(piece).last !== undefined) return;
+    const last = readdirSync(directory)
+      .flatMap((name) => new SoakRecord(join(directory, name)).read(piece).last ?? [])
+      .toSorted((one, other) => one.endedAt.localeCompare(other.endedAt))
+      .at(-1);
+    if (last?.result !== 'failed') return;
+    mkdirSync(this.record.directory, { recursive: true });
+    this.record.write(piece, { last });
   }
 
   async #checkCheckout(): Promise<void> {

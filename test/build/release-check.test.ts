@@ -87,6 +87,24 @@ describe('the check of a commit', () => {
     expect((await checkOf([piece('a')])).verdict()).toMatch(/0 passed, 1 failed$/);
   });
 
+  test('repeats a failing seed on each new commit until it passes', async () => {
+    const seeds = [];
+    const random = (script) => ({
+      ...piece('a'),
+      isRandom: true,
+      command: (attempt) => {
+        seeds.push(attempt.seed);
+        return piece('a', script).command(attempt);
+      },
+    });
+    const failing = 'echo FAIL --seed 2000000001; false';
+    for (const script of [failing, failing, 'true', 'true']) {
+      await call([random(script)]);
+      await inCheckout(`echo 2 >>source; ${commit}`);
+    }
+    expect(seeds.map((seed) => seed === 2_000_000_001)).toEqual([false, true, true, false]);
+  });
+
   test.each(['echo 2 >source', 'touch new', 'git rm -q source'])(
     'is refused after %s',
     async (script) => {
