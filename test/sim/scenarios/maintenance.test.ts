@@ -324,6 +324,21 @@ describe('a unit', () => {
     expect([cluster.changes.inWorld, cluster.outside()]).toEqual([[], []]);
   });
 
+  it('that is started by hand just as the maintenance begins is shown as running within a second', () => {
+    const cluster = new Disarmable().start();
+    const { index, id } = cluster.ownerOf('db');
+    const isStopped = () =>
+      statusOf(cluster, cluster.leader()).facts.instances.find(
+        (it) => it.instance === 'db' && it.node === id,
+      ).degraded?.isStoppedByHand;
+    cluster.simulation.world.systemctl(index, 'stop', 'db');
+    cluster.until(isStopped);
+    cluster.simulation.world.systemctl(index, 'start', 'db');
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cluster.run(1000);
+    expect(isStopped()).toBeUndefined();
+  });
+
   it('counts no failure if it ends on a node in maintenance', () => {
     const cluster = new Disarmable().start();
     const owner = cluster.ownerOf('db');

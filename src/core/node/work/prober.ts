@@ -154,7 +154,9 @@ export class Prober implements NodePart {
       if (this.#observed.has(instance) && round === this.#round) continue;
       this.#observed.set(instance, { instance });
       this.#awaited.add(instance);
-      const firstMs = isInstant(instance, context) ? ADDRESS_MS : PROBE_MS;
+      // The log drops the reports of a monitor that arrive after a release.
+      const isReleased = state.instance(instance, context.self)?.outside?.run !== undefined;
+      const firstMs = isReleased || isInstant(instance, context) ? ADDRESS_MS : PROBE_MS;
       this.#agenda.schedule(instance, later(context, round === undefined ? firstMs : 0));
     }
     this.#round = round;
