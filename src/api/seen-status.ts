@@ -94,7 +94,11 @@ export function sightsOf(report: StatusReport): ReadonlyMap<NodeId, Sight> {
     if (progress !== undefined) return isCurrent(progress) ? 'known' : 'unknown';
     return isOld || lacksNews(peers.get(node)) ? 'unknown' : 'known';
   };
-  return new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
+  const sights = new Map(status.facts.members.map((member) => [member.node, sightOf(member)]));
+  // A node that was removed from the cluster is no member, but its copies of clones continue.
+  if (!sights.has(status.self) && status.own !== undefined)
+    sights.set(status.self, status.own.unknown === undefined ? 'known' : 'unknown');
+  return sights;
 }
 
 /** For a peer that states no age: it is of an older version, or its first heartbeat has not come. */

@@ -3,7 +3,8 @@ import type { PeerReport, StatusReport } from '../../src/api/requests.ts';
 import { sightsOf } from '../../src/api/seen-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { nodeViews, runsText } from '../../src/screen/node-view.ts';
-import { calm, peer } from '../cli/support/status-fixture.ts';
+import { resourceViews } from '../../src/screen/resource-view.ts';
+import { calm, peer, running } from '../cli/support/status-fixture.ts';
 
 const bravo = nodeId('bravo');
 const outdated = { ...calm().raft, outdated: true } as const;
@@ -43,5 +44,23 @@ describe('a member of an older version', () => {
 
   it('is unknown while the log is outdated', () => {
     expect(sightsOf(calm({ raft: outdated })).get(bravo)).toBe('unknown');
+  });
+});
+
+it('a node that was removed from the cluster shows the copy that still runs on it', () => {
+  const { facts, self } = calm();
+  const isOther = ({ node }) => node !== self;
+  const status = calm({
+    raft: outdated,
+    facts: {
+      ...facts,
+      members: facts.members.filter(isOther),
+      instances: facts.instances.filter(isOther),
+    },
+    own: { instances: [running('haproxy:0', self, 1000)], orders: [] },
+  });
+  expect(resourceViews(status).find(({ name }) => name === 'haproxy')).toMatchObject({
+    state: 'running',
+    runningOn: [self],
   });
 });
