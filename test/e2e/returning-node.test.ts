@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { placeSite } from '../bench/bench-cluster.ts';
 import type { Host } from '../lab/host.ts';
-import { floatingIp, TestCluster, webConfig } from './cluster.ts';
+import { floatingIp, holdfast, TestCluster, webConfig } from './cluster.ts';
 
 const floatingIp6 = 'fd77::64';
 const addresses = [floatingIp, floatingIp6];
@@ -92,6 +92,18 @@ describe('a pair whose nodes have both had addresses that may overlap', () => {
     await cluster.lab.heal();
     await cluster.untilCalm();
     expect((await cluster.activeHost('ip')).name).toBe(voter.name);
+    await untilClientUses(voter);
+  });
+
+  it('does that also if a maintenance has begun during the partition', async () => {
+    const voter = await cluster.leader();
+    const other = cluster.hosts.find((host) => host !== voter) ?? expect.fail('one host');
+    await cluster.lab.partition([[voter.name], [other.name]]);
+    await untilClientUses(other);
+    await holdfast(voter, ['maintenance', 'on', '--yes']);
+    await leadClientTo(other);
+
+    await cluster.lab.heal();
     await untilClientUses(voter);
   });
 });

@@ -32,6 +32,7 @@ import { HolderCheck } from './holder-check.ts';
 import type { HostDevices } from './host-devices.ts';
 import { type OutsideAddresses, outsideAddresses } from './outside-addresses.ts';
 import { PreparedLooks } from './prepared-looks.ts';
+import { ReleasedAddresses } from './released-addresses.ts';
 import { ocf, result } from './result.ts';
 
 /**
@@ -84,9 +85,11 @@ export class AddressAgent {
   readonly #routes: AddressRoutes;
   readonly #watch: AddressWatch;
   readonly #announcements: Announcements;
-  readonly #rounds = new AnnouncementRounds(() =>
-    this.#announcements.announceOnce(this.#watch.present),
-  );
+  readonly #released: ReleasedAddresses;
+  readonly #rounds = new AnnouncementRounds(() => {
+    this.#announcements.announceOnce(this.#watch.present);
+    void this.#released.present().then((held) => this.#announcements.announceOnce(held));
+  });
   readonly #conflicts: ConflictWatch;
   readonly #connections: ConnectionWatch;
   /** Announcements that come again and again, by instance. */
@@ -102,6 +105,7 @@ export class AddressAgent {
     [this.#network, this.#routing] = [network, new Network(namespace)];
     this.#devices = { look: () => network.devices() };
     this.#looks = new PreparedLooks(this.#devices);
+    this.#released = new ReleasedAddresses(this.#devices);
     this.#asking = new Network(namespace);
     this.#holders = new HolderCheck(this.#asking);
     this.#announcements = new Announcements({
@@ -179,7 +183,7 @@ export class AddressAgent {
 
   /** Announces the addresses of this host for a time, in which a former owner may answer for them. */
   announceFor(forMs: number): void {
-    if (this.#watch.present.length > 0) this.#rounds.ask(forMs);
+    if (this.#watch.present.length > 0 || !this.#released.isEmpty) this.#rounds.ask(forMs);
   }
 
   followGate(...change: Parameters<AddressWatch['followGate']>): void {
@@ -223,8 +227,7 @@ export class AddressAgent {
       case 'stop':
         return await this.#stop(operation);
       case 'release':
-        await this.#routes.release(this.#forget(operation.instance).map(({ address }) => address));
-        return [ocf.ok, 'the heart releases it'];
+        return await this.#release(operation);
       case 'monitor':
         return await this.#monitor(operation);
       case 'start': {
@@ -316,6 +319,7 @@ export class AddressAgent {
   }
 
   #follow(held: HeldAddress, gate: GateNumber, devices: readonly Device[]): void {
+    this.#released.forget(held.instance);
     this.#watch.follow(held, gate, devices);
     if (isOnLink(held)) this.#conflicts.follow(held);
   }
@@ -409,8 +413,16 @@ export class AddressAgent {
     return [ocf.ok, own ?? `${nameOf(addresses)} is not set`];
   }
 
+  async #release({ instance, parameters }: Operation): Promise<Answer> {
+    const [followed, addresses] = [this.#forget(instance), addressesOf(parameters)];
+    if (typeof addresses !== 'string') this.#released.add(instance, addresses, parameters);
+    await this.#routes.release(followed.map(({ address }) => address));
+    return [ocf.ok, 'the heart releases it'];
+  }
+
   /** @returns the addresses of an instance that are followed no longer */
   #forget(instance: InstanceId): readonly HeldAddress[] {
+    this.#released.forget(instance);
     const followed = this.#watch.forget(instance);
     for (const held of followed) this.#conflicts.forget(held);
     clearInterval(this.#periodic.get(instance));
