@@ -2,6 +2,7 @@
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { prospectOf } from '../../../src/features/postgresql/model/replicas/candidates.ts';
+import { copyTable } from '../../../src/features/postgresql/problems/copy-views.ts';
 import { installBug } from '../bugs/bug.ts';
 import { BAD_VALUE } from '../databases/copy-host.ts';
 import { earlySettling, noComparison, noProof } from '../databases/database-bugs.ts';
@@ -374,6 +375,8 @@ describe('daily work', () => {
     db.simulation.world.endByHand(a.index, a.unit.instance);
     b.promoteByHand();
     db.run(2000);
+    const { rows } = copyTable(db.hostOf(b).agent.peek({ kind: 'status' }).status);
+    expect(rows.find(([, node]) => node === b.id)[2]).toBe('promoted');
     db.configure({ maintenance: false });
     expect(db.whole()[0].id).toBe(b.id);
     expect(a.repairs).toEqual([]);

@@ -13,7 +13,7 @@ export function copyTable(status: StatusReport): FeatureTable | undefined {
     copies.map((copy) => [
       name,
       copy.node,
-      copy.role,
+      copy.role === 'replica' && copy.state === 'primary' ? 'promoted' : copy.role,
       { text: copy.state === 'primary' ? 'running' : copyState(copy), mood: moodOf(copy) },
       copy.role === 'primary' ? '-' : copy.isSynchronous ? 'yes' : 'no',
       copy.lagBytes === undefined ? '-' : copy.lagBytes === 0 ? '0' : bytesText(copy.lagBytes),
