@@ -334,7 +334,7 @@ export class TruthChecker extends Observer {
 
   /** Returns the nodes that cannot notice or report the end of a resource at present. */
   #lookAtHosts(): readonly string[] {
-    const { now, hosts, network } = this.#simulation();
+    const { now, hosts, network, devices } = this.#simulation();
     const reality = this.#reality;
     const late: string[] = [];
     for (const { id, index, powered, frozen, agent, heart, quality } of hosts) {
@@ -343,7 +343,8 @@ export class TruthChecker extends Observer {
       if (isBlind) this.#disturbed(now);
       if (!powered) continue;
       if (network.isPoor(index)) reality.delay(id, now);
-      if (isBlind) reality.hide(id, now);
+      const isThoughtOff = devices.wasLiedAbout(index) && this.#withoutLease.has(index);
+      if (isBlind || isThoughtOff) reality.hide(id, now);
       if (frozen) reality.frozen(id, now);
       if (isBlind || this.#withoutLease.has(index)) this.#stints.doubt(id, now);
       if (quality !== goodAgents) reality.hide(id, now + MONITOR_MS);
