@@ -156,7 +156,15 @@ function releasedAndDown(item: InstanceStatus, status: StatusReport): StatusProb
   const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
   const unit = unitBehind(item, status);
   const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
-  const isServed = workingCopies(id, status.facts).length > 0;
+  const copies = workingCopies(id, status.facts);
+  const primary = copies.find(({ role }) => role === 'promoted');
+  if (primary !== undefined) {
+    // A former primary starts as a primary again, and the log does not know which role a stopped copy had.
+    const warning = `${id} is promoted on ${primary.node}, so start the stopped copy only if it is a replica`;
+    const end = status.options.maintenance ? endOfMaintenance(status) : `holdfast why ${id}`;
+    return problem('warning', 'resource-not-running', instance, `${text}. ${warning}`, end);
+  }
+  const isServed = copies.length > 0;
   return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);
 }
 
@@ -279,9 +287,10 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     // Other copies do the work, and a node that cannot run one is reported as such: it must not block its own removal.
     if (isCopy && reason.rule === 'unusable' && assigned.has(primitive)) continue;
     const blocked = status.facts.instances.some((i) => i.instance === instance && i.blocked);
-    // In maintenance nothing stops the copies of a former clone.
+    // Nothing stops the copies of a former clone that the cluster leaves alone.
     const hasCopies = (): boolean => running.values().some((it) => it.startsWith(`${primitive}:`));
     if (blocked || (status.options.maintenance && (isCopy || hasCopies()))) continue;
+    if (node === undefined && !isCopy && hasCopies()) continue;
     // Members of a group that wait for the first one have no story of their own.
     const unit = chainTo(status.resources, resource).at(-1)?.id ?? resource;
     if (!isCopy && reported.has(unit) && !failsByItself(status, primitive)) continue;

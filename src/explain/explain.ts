@@ -331,7 +331,19 @@ export function explainInstance(input: ExplainInput, assignment: Assignment): Ex
     const text = `${reasonText(reason)}, so ${instance} stays on ${places} unchanged`;
     return explained('running', reason, text, nextStep(reason, resource)?.command);
   }
-  return explainAbsence(input, assignment);
+  const former = isExclusive(instance) ? formerCopy(input, resource) : undefined;
+  if (former === undefined) return explainAbsence(input, assignment);
+  const text = `${reasonText(reason)}, so ${former.instance} stays on ${former.node} unchanged`;
+  return explained('running', reason, text, nextStep(reason, resource)?.command);
+}
+
+/** A copy from the time when the resource was a clone, which the cluster does not stop. */
+function formerCopy(input: ExplainInput, resource: ResourceId): InstanceStatus | undefined {
+  return workingCopies(resource, input.facts).find(
+    ({ instance }) =>
+      !isExclusive(instance) &&
+      !input.actions.some((it) => it.instance === instance && it.action === 'stop'),
+  );
 }
 
 const mayStillRunBy: readonly Reason['rule'][] = ['blocked', 'waits-for-lost-node'];

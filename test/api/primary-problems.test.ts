@@ -13,7 +13,7 @@ import { happeningText } from '../../src/model/event-text.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { firstStarts } from '../../src/model/resources/first-start.ts';
 import { resourceViews, stateText } from '../../src/screen/resource-view.ts';
-import { calm } from '../cli/support/status-fixture.ts';
+import { calm, failure, running } from '../cli/support/status-fixture.ts';
 import { exampleFile } from '../e2e/services/example.ts';
 import { configOf, freshState, untilRest, wallMs } from '../forecast/sample.ts';
 
@@ -266,4 +266,21 @@ describe('the agent pgsql', () => {
       expect.stringMatching(/^primary-address stops before database is demoted/),
     ]);
   });
+});
+
+test.each([
+  ['started', 'on alpha: systemctl start haproxy.service'],
+  ['promoted', 'holdfast maintenance off'],
+])('a copy that is stopped in maintenance beside a %s one gets the advice "%s"', (role, next) => {
+  const { options, facts } = calm();
+  const failed = failure('haproxy:0', 'alpha', { exitCode: 7 });
+  const instances = [
+    { ...running('haproxy:0', 'alpha', 1000), assignment: undefined, outside: { run: 1 }, failed },
+    { ...running('haproxy:1', 'bravo', 1000), assignment: undefined, outside: { run: 2 }, role },
+  ];
+  const status = calm({
+    options: { ...options, maintenance: true },
+    facts: { ...facts, instances },
+  });
+  expect(problemsOf(status).find(({ about }) => about === 'haproxy:0')).toMatchObject({ next });
 });

@@ -174,6 +174,22 @@ it('a service that became a clone in maintenance gets its copies at the end', ()
   expect(cluster.places()).toEqual(['db:0 alpha', 'db:1 bravo', 'db:2 charlie']);
 });
 
+it('the copy of a former clone on a node in maintenance is not called stopped', () => {
+  const single = 'cluster: demo\nresources: { db: { agent: process, with: { command: db } } }';
+  const cluster = new Disarmable({
+    resources: configOf(`${single}\nclones: { dbs: { of: db } }`).resources,
+  }).start();
+  const { nodes } = configOf(`${single}
+nodes: { alpha: { standby: true }, bravo: { standby: true }, charlie: { maintenance: true } }`);
+  cluster.configure(() => ({ nodes }));
+  cluster.configure(() => ({ resources: configOf(single).resources }));
+  cluster.run(3000);
+  expect(cluster.places()).toEqual(['db:2 charlie']);
+  expect(problems(cluster).map(({ code }) => code)).not.toContain('resource-not-running');
+  const { explanation } = cluster.ask(0, { kind: 'why', resource: 'db' });
+  expect(explanation.statement).toMatch(/so db:2 stays on charlie unchanged$/);
+});
+
 it('a service that is renamed in maintenance stays released', () => {
   const named = (name) =>
     configOf(`cluster: demo\nresources: { ${name}: { agent: process, with: { command: db } } }`)
