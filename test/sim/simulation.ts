@@ -79,6 +79,7 @@ export class Simulation {
   readonly findings: Failure[] = [];
   readonly world: World;
   readonly devices: FenceDevices;
+  readonly protection: Protection;
   readonly alertSink: AlertSink = new AlertSink();
   readonly network: Network<Packet>;
   readonly streams: Streams<PeerMessage>;
@@ -116,6 +117,7 @@ export class Simulation {
       off: (host) => this.hosts[host]?.powerOff(),
       on: (host) => this.hosts[host]?.powerOn(),
     });
+    this.protection = options.protection;
     this.devices.isHonest = options.protection === 'pair';
     this.world.excuse = excuseOf(options, this.world, this.devices);
     const receive = (to: number, from: number, link: number, packet: Packet): void => {
