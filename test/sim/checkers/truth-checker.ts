@@ -358,7 +358,7 @@ export class TruthChecker extends Observer {
 function isOnlyProbed({ agent, id }: Host, instance: InstanceId): boolean {
   const state = agent?.state;
   const status = state?.instance(instance, id);
-  if (state === undefined || status === undefined || !isUnwatched(status)) return false;
+  if (state?.config === undefined || status === undefined || !isUnwatched(status)) return false;
   return status.outside !== undefined || isInMaintenance(state.config, instance, id);
 }
 
