@@ -35,6 +35,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [26, '0.2.2475'],
   [27, '0.2.2482'],
   [28, '0.2.2499'],
+  [29, '0.2.2872'],
 ];
 
 export function firstVersionOf(level: number): string {

@@ -278,3 +278,8 @@ export const RENAMED_MEMBER_LEVEL = 28;
 export const SWITCHOVER_LEVEL = 28;
 /** A service is costly if the cluster has never seen it start. */
 export const UNKNOWN_COST_LEVEL = 28;
+
+/** The log knows which WAL of a database is not archived yet. */
+export const ARCHIVE_LEVEL = 29;
+/** Copies of a database are replaced in turns, and the log has the facts of their fitness. */
+export const REPLACEMENT_LEVEL = 29;

@@ -15,7 +15,7 @@ export const firstRelease = 'cb7a3c4';
 /** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
 export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '9d26eb08';
+export const lastRelease = '02277421';
 
 /**
  * What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else the oldest and the

@@ -22,6 +22,17 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 29,
+    after: '0.2.2871',
+    changes: [
+      {
+        change:
+          'After `--finish`, every copy of a PostgreSQL database with `archive_mode` keeps the WAL that is not archived yet, and may run `archive_command` after a promotion',
+        remedy: 'make sure that the command works on every node',
+      },
+    ],
+  },
+  {
     level: 28,
     after: '0.2.2498',
     changes: [
