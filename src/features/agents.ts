@@ -2,4 +2,4 @@
 
 export { knownAgents as drbd } from './drbd/agent.ts';
 export { knownAgents as libvirt } from './libvirt/agent.ts';
-export { knownAgents as postgresql } from './postgresql/agent.ts';
+export { knownAgents as pgsql } from './pgsql/agent.ts';

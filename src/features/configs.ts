@@ -10,6 +10,7 @@ export { featureConfig as fit } from './fit/config.ts';
 export { featureConfig as gateways } from './gateways/config.ts';
 export { featureConfig as mirrors } from './mirrors/config.ts';
 export { featureConfig as notify } from './notify/config.ts';
+export { featureConfig as pgsql } from './pgsql/config.ts';
 export { featureConfig as postgresql } from './postgresql/config.ts';
 export { featureConfig as providers } from './providers/config.ts';
 export { featureConfig as secrets } from './secrets/config.ts';

@@ -1,4 +1,4 @@
 // The work on the host for the OCF agents that features know: one `AgentHooks` each.
 
 export { agentHooks as drbd } from './drbd/hooks.ts';
-export { agentHooks as postgresql } from './postgresql/hooks.ts';
+export { agentHooks as pgsql } from './pgsql/hooks.ts';

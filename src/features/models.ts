@@ -11,6 +11,7 @@ export { featureModel as gateways } from './gateways/model.ts';
 export { featureModel as handover } from './handover/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
 export { featureModel as needs } from './needs/model.ts';
+export { featureModel as pgsql } from './pgsql/model.ts';
 export { featureModel as pings } from './pings/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as providers } from './providers/model.ts';

@@ -20,6 +20,7 @@ export { featurePort as needs } from './needs/port.ts';
 export { featurePort as notify } from './notify/port.ts';
 export { featurePort as patch } from './patch/port.ts';
 export { featurePort as pauses } from './pauses/port.ts';
+export { featurePort as pgsql } from './pgsql/port.ts';
 export { featurePort as pings } from './pings/port.ts';
 export { featurePort as postgresql } from './postgresql/port.ts';
 export { featurePort as providers } from './providers/port.ts';

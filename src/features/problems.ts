@@ -17,6 +17,7 @@ export { featureStatus as legacy } from './legacy/problems.ts';
 export { featureStatus as mirrors } from './mirrors/problems.ts';
 export { featureStatus as needs } from './needs/problems.ts';
 export { featureStatus as patch } from './patch/problems.ts';
+export { featureStatus as pgsql } from './pgsql/problems.ts';
 export { featureStatus as pings } from './pings/problems.ts';
 export { featureStatus as postgresql } from './postgresql/problems.ts';
 export { featureStatus as providers } from './providers/problems.ts';

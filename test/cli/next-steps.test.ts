@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { flagsOf } from '../../src/cli/command-table.ts';
 import { loadCommand, readCommandLine } from '../../src/cli/dispatch.ts';
-import { copyingText } from '../../src/features/postgresql/model/advice.ts';
+import { copyingText } from '../../src/features/pgsql/model/advice.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { nextStep } from '../../src/model/next-step.ts';
 import { reasonExamples } from '../model/reason-examples.ts';

@@ -11,13 +11,13 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { replaceData } from '../../../src/features/postgresql/cli/replace-data.ts';
+import { replaceData } from '../../../src/features/pgsql/cli/replace-data.ts';
 import {
   compareWithPrimary,
   divergenceOfReplica,
-} from '../../../src/features/postgresql/host/former-primary.ts';
-import { type PgsqlCopy, pgsqlCopy } from '../../../src/features/postgresql/model/pgsql-agent.ts';
-import { replaceCommand } from '../../../src/features/postgresql/model/replace-script.ts';
+} from '../../../src/features/pgsql/host/former-primary.ts';
+import { type PgsqlCopy, pgsqlCopy } from '../../../src/features/pgsql/model/pgsql-agent.ts';
+import { replaceCommand } from '../../../src/features/pgsql/model/replace-script.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { programs, Server } from './postgresql-server.ts';
 

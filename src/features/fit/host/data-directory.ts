@@ -1,5 +1,5 @@
 import type { PrimitiveConfig } from '../../../model/config.ts';
-import { postgresqlDirectory } from '../../postgresql/model/data-directory.ts';
+import { postgresqlDirectory } from '../../pgsql/model/data-directory.ts';
 
 /** Parameters with which agents get their data directory: PostgreSQL, MariaDB, file systems, Redis, exports. */
 const parameterNames: readonly string[] = ['pgdata', 'datadir', 'directory', 'rundir'];

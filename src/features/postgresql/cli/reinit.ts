@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
@@ -6,15 +5,10 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { agentName } from '../../../model/agents/agent-spec.ts';
-import { primitiveOf, resourceId } from '../../../model/ids.ts';
-import { parametersOn } from '../../../model/resources/resource-settings.ts';
-import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
-import { works } from '../../../model/status.ts';
-import { safeText } from '../../../screen/safe-text.ts';
+import { allPrimitives } from '../../../model/resources/resources.ts';
+import { reinitHere } from '../../pgsql/cli/reinit-here.ts';
 import type { DatabaseReport } from '../model/database-report.ts';
-import { pgsqlCopy } from '../model/pgsql-agent.ts';
 import { databaseNamed, replaceCopy } from './choose-data.ts';
-import { replaceData } from './replace-data.ts';
 
 interface Reinitialized {
   readonly copies: readonly (
@@ -55,7 +49,7 @@ export default class ResourceReinit extends ClusterCommand {
       const message = `only for the agent postgresql can another node be named: run this on ${node}`;
       throw new UserError('bad-request', message);
     }
-    return this.#onThisHost(status, resource);
+    return { copies: await reinitHere(this.client, status, resource, (line) => this.log(line)) };
   }
 
   async #throughCluster(
@@ -72,60 +66,5 @@ export default class ResourceReinit extends ClusterCommand {
       );
     }
     return { copies: databases.map(({ name }) => ({ resource: name, node })) };
-  }
-
-  async #onThisHost(status: StatusReport, name: string | undefined): Promise<Reinitialized> {
-    if (process.geteuid?.() !== 0) {
-      throw new UserError('denied', 'only root can replace the data', 'run this with sudo');
-    }
-    const { config } = await this.client.config();
-    const named = resourceById(config, resourceId(name ?? ''));
-    const primitives = named === undefined ? allPrimitives(config) : primitivesOf(named);
-    const { self: node, facts } = status;
-    const attributes = {
-      ...config.nodes[node]?.attributes,
-      ...facts.kept?.[node],
-      ...facts.members.find((member) => member.node === node)?.attributes,
-    };
-    const databases = primitives.flatMap((primitive) => {
-      const copy = pgsqlCopy(primitive.agent, parametersOn(primitive, node, attributes));
-      return copy === undefined ? [] : [{ resource: primitive.id, copy }];
-    });
-    if (databases.length === 0) {
-      const what = name === undefined ? 'no resource is' : `${name} is not`;
-      const message = `${what} a replicated PostgreSQL (ocf:heartbeat:pgsql with rep_mode)`;
-      throw new UserError('bad-request', message, 'holdfast resource list');
-    }
-    const locked = databases.filter(({ copy }) => existsSync(copy.lockFile));
-    if (locked.length === 0) this.log(`unchanged: no database on ${node} is locked (PGSQL.lock)`);
-    const copies = [];
-    for (const { resource, copy } of locked) {
-      if (
-        facts.instances.some(
-          (it) =>
-            it.node === node &&
-            primitiveOf(it.instance) === resource &&
-            it.role === 'promoted' &&
-            works(it),
-        )
-      ) {
-        throw new UserError(
-          'unsafe',
-          `PostgreSQL is running on this node as the primary of ${resource}`,
-          'run this on the node that `holdfast status` names',
-        );
-      }
-      this.log(safeText(`${resource}: copying the data of the primary at ${copy.primaryHost}`));
-      const formerData = await replaceData(copy, status.wallMs);
-      this.log(
-        safeText(
-          `${resource}: the former data is in ${formerData}; remove it when you no longer need it`,
-        ),
-      );
-      await this.client.ask('cleanup', { resource, node });
-      this.log(`${resource}: may start on ${node} as a replica`);
-      copies.push({ resource, formerData });
-    }
-    return { copies };
   }
 }

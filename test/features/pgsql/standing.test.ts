@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { standingOf } from '../../../src/features/postgresql/model/standing.ts';
+import { standingOf } from '../../../src/features/pgsql/model/standing.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import { exampleFile } from '../../e2e/services/example.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { guardedDatabases } from '../../../src/features/postgresql/model/promotion-guard.ts';
-import { standingOf } from '../../../src/features/postgresql/model/standing.ts';
-import { CommitRecorder } from '../../../src/features/postgresql/port/commit-recorder.ts';
+import { guardedDatabases } from '../../../src/features/pgsql/model/promotion-guard.ts';
+import { standingOf } from '../../../src/features/pgsql/model/standing.ts';
+import { CommitRecorder } from '../../../src/features/pgsql/port/commit-recorder.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { nodeId, resourceId } from '../../../src/model/ids.ts';
 import type { ClusterStatus } from '../../../src/model/status.ts';
