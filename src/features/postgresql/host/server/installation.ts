@@ -33,8 +33,8 @@ export class Installation {
   readonly configDirectory: string;
   readonly unit: string;
   readonly logFile: string;
-  readonly #data: string;
-  readonly #owner: { readonly uid: string; readonly gid: string; readonly home: string };
+  readonly dataDirectory: string;
+  readonly owner: { readonly uid: string; readonly gid: string; readonly home: string };
 
   constructor(listed: Listed, passwdLine: string) {
     const [, , uid = '', gid = '', , home = '/'] = passwdLine.split(':');
@@ -45,12 +45,12 @@ export class Installation {
     this.configDirectory = listed.configdir;
     this.unit = `postgresql@${listed.version}-${listed.cluster}.service`;
     this.logFile = listed.logfile ?? `the log of ${this.name}`;
-    this.#data = (listed.pgdata ?? `/var/lib/postgresql/${this.name}`).replace(/\/+$/, '');
-    this.#owner = { uid, gid, home };
+    this.dataDirectory = (listed.pgdata ?? `/var/lib/postgresql/${this.name}`).replace(/\/+$/, '');
+    this.owner = { uid, gid, home };
   }
 
   equals(other: Installation): boolean {
-    return isSameData([this, this.#data, this.#owner], [other, other.#data, other.#owner]);
+    return isSameData(this, other);
   }
 
   /**
@@ -62,7 +62,7 @@ export class Installation {
     words: readonly string[] = [],
     options: ProgramOptions = {},
   ): Promise<string> {
-    const { uid, gid, home } = this.#owner;
+    const { uid, gid, home } = this.owner;
     const user = [
       'setpriv',
       `--reuid=${uid}`,
@@ -70,7 +70,7 @@ export class Installation {
       '--init-groups',
       '--pdeathsig=KILL',
     ];
-    const env = { HOME: home, LC_ALL: 'C', PGDATA: this.#data, ETC: this.configDirectory };
+    const env = { HOME: home, LC_ALL: 'C', PGDATA: this.dataDirectory, ETC: this.configDirectory };
     const whole = `PATH=/usr/lib/postgresql/${this.version}/bin:$PATH\n${script}`;
     return await output([...user, 'sh', '-ec', whole, 'sh', ...words], { env, ...options });
   }

@@ -2,6 +2,7 @@
 
 import type { Step } from '../../model/replicas/protocol.ts';
 import { hasUserFiles, positionIn, segmentName } from './disk-state.ts';
+import { placeBeside } from './places.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
 import { psql } from './session.ts';
 
@@ -14,8 +15,8 @@ export interface Progress {
   readonly onCleared: () => void;
 }
 
-/** Saves the WAL from the segment `$1` to `$2` in the directory `$3`, and keeps the last five of those. */
-const saveScript = `umask 077; place=$PGDATA.diverged; mkdir -p "$place/.new"; cd "$PGDATA/pg_wal"
+/** Saves the WAL from the segment `$1` to `$2` as `$3` in the directory `$4`, and keeps the last five of those. */
+const saveScript = `umask 077; place=$4; mkdir -p "$place/.new"; cd "$PGDATA/pg_wal"
 rm -f "$place"/.new/*
 ls | awk -v from="x$1" -v to="x$2" '/history$/ || (length == 24 && "x" substr($0, 9) >= from && "x" substr($0, 9) <= to)' |
   xargs cp -t "$place/.new"
@@ -78,7 +79,8 @@ export async function rewind(
   const { installation } = server;
   const { segmentBytes } = await server.disk();
   const range = [step.fork, end].map((it) => segmentName(it, segmentBytes));
-  await installation.sh(saveScript, [...range, `${timeText()}-${step.fork.toString(16)}`], {
+  const name = `${timeText()}-${step.fork.toString(16)}`;
+  await installation.sh(saveScript, [...range, name, await placeBeside(installation, 'diverged')], {
     timeoutMs: ENDLESS_MS,
     signal: progress.signal,
   });
