@@ -15,7 +15,7 @@ import { type Footprint, Footprints } from './footprints.ts';
 import { LeaseEnds } from './lease-ends.ts';
 import { ManualStops } from './manual-stops.ts';
 import { SystemdBus } from './systemd-bus.ts';
-import { hasStopCommands, isOver, isWorking, type Unit } from './unit.ts';
+import { hasStopCommands, isOver, isReloading, isWorking, type Unit } from './unit.ts';
 import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import { groupsByName, groupsOfUnit } from './unit-groups.ts';
 import { bareUnits, isOutOfReach, unitHazards } from './unit-hazards.ts';
@@ -62,7 +62,7 @@ export interface GatedUnit {
 /** What was last derived from the family of a unit. */
 interface Seen {
   readonly reach: Reach;
-  /** Its `bareUnits`, which stay so while their stop commands run. */
+  /** Its `bareUnits`, which stay so while their stop or reload commands run. */
   readonly bare: readonly Unit[];
   /** When systemd or Docker has last reported a change. */
   readonly newsMs: number;
@@ -200,13 +200,14 @@ export class SystemdUnits {
     this.#parts.leaseEnds.begin(unitName(unit));
   }
 
-  /** Undefined: the instance does not work at present, so the host says nothing about what it consists of. */
+  /** Undefined: the instance does not work at present or is being reloaded, so the host says nothing about what it consists of. */
   hazardsOf(instance: InstanceId, mounts: readonly Mount[]): Hazards | undefined {
     const family = this.#familyOf(instance);
     if (family === undefined) return undefined;
     const footprint = this.#changed(family, true);
     this.#parts.runs.look(footprint);
-    return this.#works(footprint) ? unitHazards(footprint, mounts) : undefined;
+    const isAtRest = this.#works(footprint) && !unitsOf(family).some(isReloading);
+    return isAtRest ? unitHazards(footprint, mounts) : undefined;
   }
 
   /** When systemd or Docker has last reported a change of an instance, by `performance.now()`. */
@@ -267,10 +268,10 @@ export class SystemdUnits {
     const footprint = footprints.of(family);
     const before = this.#reaches.get(name);
     const exited = bareUnits(footprint);
-    const bare = unitsOf(family).filter(({ id, activeState }) =>
-      activeState === 'deactivating'
-        ? before?.bare.some((it) => it.id === id)
-        : exited.includes(id),
+    const bare = unitsOf(family).filter((unit) =>
+      unit.activeState === 'deactivating' || isReloading(unit)
+        ? before?.bare.some((it) => it.id === unit.id)
+        : exited.includes(unit.id),
     );
     const reach = this.#reach(footprint, bare);
     this.#reaches.set(name, {

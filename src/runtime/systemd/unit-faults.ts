@@ -1,31 +1,52 @@
 /** Whether a resource works while systemd calls its main unit active. A wrapper stays active after its server has died. */
 
+import { processesBelow } from '../gate/control-group.ts';
+import { ageMs, processStat } from '../gate/proc.ts';
 import { handedWork } from '../hazards/handed-work.ts';
 import { type Footprint, hasProcesses } from './footprints.ts';
-import { hasStopCommands, isOver, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
+import {
+  hasStopCommands,
+  isOver,
+  isReloading,
+  isTrigger,
+  isWorking,
+  typeOf,
+  type Unit,
+} from './unit.ts';
 import { failureText } from './unit-failure.ts';
 import { type Family, isWrapper, unitsOf } from './unit-family.ts';
+import { groupsOfUnit } from './unit-groups.ts';
 
-/** What a one-shot command leaves running for less than this is a helper, and no server. */
+/** What a command of a unit leaves running for less than this is a helper, and no server. */
 const HELPER_MS = 5000;
 
-/**
- * The names of the units and containers that do the work at present.
- * @param nowMs CLOCK_MONOTONIC
- */
-export function serversIn(footprint: Footprint, nowMs: number): readonly string[] {
+/** The names of the units and containers that do the work at present. */
+export function serversIn(footprint: Footprint): readonly string[] {
   const { family, populated, strays, containers } = footprint;
-  const isServer = (unit: Unit): boolean =>
-    isDaemon(unit) ||
-    unit.type === 'forking' ||
-    (unit.type === 'oneshot' && nowMs - unit.activeSinceMs >= HELPER_MS);
-  const units = family.members
+  const units = (isWrapper(family) ? family.members : [])
     .filter(({ role, unit }) => role !== 'triggered' && populated.has(unit.id) && isWorking(unit))
-    .flatMap(({ unit }) => (isServer(unit) ? unit.id : []));
+    .flatMap(({ unit }) => (isDaemon(unit) || hasLeftServer(unit) ? unit.id : []));
   // The containers of a job, or of a server that starts them on demand, may come and go.
   const launches = family.main.execStart.some((argv) => handedWork({ argv, directory: '/' }));
   const handed = [...strays, ...containers.flatMap((it) => (it.isRunning ? it.name : []))];
-  return [...(isWrapper(family) ? units : []), ...(launches ? handed : [])];
+  return [...units, ...(launches ? handed : [])];
+}
+
+/**
+ * Whether the commands of a unit that stays active by itself have left a server running. A process in its cgroup does not prove that:
+ * systemd runs `ExecReload=` there too, and the kernel shows that command before systemd has reported the reload.
+ */
+function hasLeftServer(unit: Unit): boolean {
+  if (isReloading(unit) || (unit.type !== 'forking' && unit.type !== 'oneshot')) return false;
+  // For a forking unit, systemd itself has looked for processes at the end of the start.
+  const isAsStarted = unit.changedAtUs / 1000 === unit.activeSinceMs;
+  if (unit.subState === 'running' && isAsStarted) return true;
+  return groupsOfUnit(unit)
+    .flatMap(processesBelow)
+    .some((pid) => {
+      const stat = processStat(pid);
+      return stat !== undefined && ageMs(stat) >= HELPER_MS;
+    });
 }
 
 /**

@@ -175,9 +175,7 @@ export class UnitRuns {
     const { family } = footprint;
     const { name, main, members } = family;
     const before = this.#servers(family);
-    const present = isWorking(main)
-      ? serversIn(footprint, Number(process.hrtime.bigint()) / 1e6)
-      : [];
+    const present = isWorking(main) ? serversIn(footprint) : [];
     run.servers = new Set([...before, ...present]);
     run.invocation = main.invocation;
     if (run.servers.size > before.size)

@@ -159,6 +159,11 @@ export function isWorking({ activeState }: Pick<UnitState, 'activeState'>): bool
   return ['active', 'reloading', 'refreshing'].includes(activeState);
 }
 
+/** While this is true, the unit's cgroup also has the processes of `ExecReload=`, or other helpers of systemd. */
+export function isReloading({ activeState, job }: UnitState): boolean {
+  return job === 'reload' || activeState === 'reloading' || activeState === 'refreshing';
+}
+
 export function isOnItsWayUp({ activeState, job }: UnitState): boolean {
   return activeState !== 'active' && (job === 'restart' || job === 'start');
 }

@@ -7,6 +7,9 @@ const { machine, events, call, perform, show, killMain, writeUnit, startWorker, 
   bootedUnits();
 const server = 'ExecStart=/bin/sleep 1000';
 const wrapper = 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true';
+/** The reload lasts until the test ends its process. With the file, it only leaves that process behind. */
+const reload =
+  'ExecReload=/bin/sh -c "sleep 1000 & echo $$! >/run/%N.reload; [ -e /run/quick ] || wait"';
 const sh = (line: string) => machine.run('sh', '-c', line);
 const states = (...units: string[]) => units.map((unit) => show(unit, 'ActiveState'));
 const soon = { timeout: 20_000 };
@@ -28,6 +31,11 @@ beforeAll(() => {
     script:
       'Type=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/sh -c "sleep 1000 &"',
     hollow: 'Type=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/true',
+    front: `${wrapper}\n${reload}\n[Unit]\nWants=back.service`,
+    back: `${server}\n[Unit]\nPartOf=front.service`,
+    switch: `${wrapper}\n${reload}\nExecStop=/bin/true`,
+    filter: `Type=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/true\n${reload}`,
+    launcher: `Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c "sleep 1000 & echo $$! >/run/launcher.pid"\n${reload}`,
     app: `${server}\n[Unit]\nWants=side.service`,
     side: `${server}\n[Unit]\nPartOf=app.service`,
     ...Object.fromEntries(
@@ -73,6 +81,40 @@ describe('a unit that only wraps its server', () => {
     });
     await expectCode('monitor', 'db', 7);
     await expectCode('stop', 'db', 0);
+  });
+
+  test('does not take the processes of a reload for its server', async () => {
+    const units = ['front', 'switch', 'filter', 'launcher'];
+    const monitorAll = async () => {
+      for (const unit of units) await expectCode('monitor', unit, 0);
+    };
+    const areAll = (state: RegExp) => units.every((unit) => state.test(show(unit, 'SubState')));
+    const endReloads = async () => {
+      sh('kill $(cat /run/*.reload)');
+      await until(() => areAll(/exited/));
+      await monitorAll();
+    };
+    const ages = () => sh('ps -o etimes= $(cat /run/*.reload) || true').match(/\d+/g);
+    await call('prepare', units, 5);
+    for (const unit of units) await expectCode('start', unit, 0);
+    await monitorAll();
+    sh(`systemctl reload --no-block ${units.join(' ')}`);
+    // A process of a one-shot unit counts as a server after 5 s.
+    await until(() => ages()?.filter((it) => Number(it) > 5).length === units.length, 60_000);
+    await monitorAll();
+    const duringReload = [await call('hazards', 'switch'), await call('reach', 'switch')];
+    await endReloads();
+    sh(`touch /run/quick; systemctl reload ${units.join(' ')}`);
+    await monitorAll();
+    await endReloads();
+    expect(events).toEqual([]);
+    // A reload does not make a unit look as if the lease could stop it.
+    expect(duringReload).toMatchObject([null, { controlGroups: [], commandPermits: [] }]);
+
+    sh('kill $(cat /run/launcher.pid)');
+    await until(() => sh('ps -o pid= $(cat /run/launcher.pid) || true') === '');
+    await expectCode('monitor', 'launcher', 7);
+    for (const unit of units) await expectCode('stop', unit, 0);
   });
 
   test('gains a part that is started by hand', async () => {
