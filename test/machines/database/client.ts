@@ -1,6 +1,7 @@
 /*
  * `client.ts write HOST...` commits every 20 ms on whichever host is writable. `client.ts watch HOST...` keeps asking each host
- * whether it is writable. Both print one `Answer` a line, and exit when their input is closed.
+ * whether it is writable. Both print one `Answer` a line. `client.ts fill HOST...` takes and keeps each connection that
+ * it can get. All exit when their input is closed.
  */
 import { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -89,6 +90,14 @@ async function watch(host: string): Promise<void> {
   }
 }
 
+async function fill(host: string): Promise<void> {
+  for (;;) {
+    const connection = new Connection(host);
+    await connection.ask('select where false', 2000);
+    if (connection.isClosed) await pause(200);
+  }
+}
+
 const [mode, ...hosts] = process.argv.slice(2);
 process.stdin.on('end', () => process.exit()).resume();
-await (mode === 'write' ? write(hosts) : Promise.all(hosts.map(watch)));
+await (mode === 'write' ? write(hosts) : Promise.all(hosts.map(mode === 'fill' ? fill : watch)));

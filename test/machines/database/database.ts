@@ -54,8 +54,8 @@ export class Database {
     );
   }
 
-  /** Applies the whole configuration, and does not wait for the result. */
-  async apply(parameters: object = {}, keys: object = {}): Promise<void> {
+  /** Applies the whole configuration, and does not wait for the result. Returns what the command has printed. */
+  apply(parameters: object = {}, keys: object = {}): Promise<string> {
     const db = { agent: 'postgresql', with: { address: `${address}/24`, ...parameters }, ...keys };
     // These hosts fail again and again, and must stay eligible.
     const config = {
@@ -63,12 +63,12 @@ export class Database {
       options: { 'loss-limit': 0 },
       resources: { db },
     };
-    await this.applyText(JSON.stringify(config));
+    return this.applyText(JSON.stringify(config));
   }
 
-  async applyText(text: string): Promise<void> {
+  async applyText(text: string): Promise<string> {
     await this.#running.writeFile('/srv/cluster.yaml', text);
-    await this.type('apply -f /srv/cluster.yaml --yes');
+    return this.type('apply -f /srv/cluster.yaml --yes 2>&1');
   }
 
   /** Waits for all copies, creates the table and starts the writer. */
@@ -103,21 +103,22 @@ export class Database {
     return shell(this.#running, `holdfast ${words}`);
   }
 
-  async status(): Promise<{
+  async status(host: Host = this.#running): Promise<{
     readonly status: StatusReport;
     readonly problems: readonly StatusProblem[];
   }> {
-    return JSON.parse(await this.type('status --json'));
+    return JSON.parse(await shell(host, 'holdfast status --json'));
   }
 
   /** Tests ask for this all the time, and the API needs a tenth of the command's CPU time. */
-  async #facts(): Promise<StatusReport> {
-    const curl = 'curl -sSf --unix-socket /run/holdfast/agent.sock http://localhost/v1/status';
-    return JSON.parse(await shell(this.#running, curl)).status;
+  async #facts(host: Host = this.#running): Promise<StatusReport> {
+    const curl =
+      'curl -sSf -m 20 --unix-socket /run/holdfast/agent.sock http://localhost/v1/status';
+    return JSON.parse(await shell(host, curl)).status;
   }
 
-  async report(): Promise<DatabaseReport> {
-    const report = (await this.#facts()).databases?.[0];
+  async report(host: Host = this.#running): Promise<DatabaseReport> {
+    const report = (await this.#facts(host)).databases?.[0];
     ok(report, 'status has no database');
     return report;
   }

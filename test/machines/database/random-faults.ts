@@ -1,102 +1,62 @@
 import { ok } from 'node:assert';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Prng } from '../../../src/base/prng.ts';
-import type { Host } from '../../lab/host.ts';
-import { mountLastingDisk } from '../../lab/loop-disk.ts';
+import { dropConsumerSlot, stopTools } from './administrator.ts';
+import { administratorFaults, archiveFaults } from './administrator-faults.ts';
+import { Archive, archiveSettings } from './archive.ts';
 import type { Database, Roles } from './database.ts';
-import { cutOff, killBackend, killPostmaster, shell, sql, throttle, writeWal } from './servers.ts';
+import { hangFaults } from './hangs.ts';
+import { Judge } from './judge.ts';
+import { machineFaults, smallDisk } from './machine-faults.ts';
+import type { Faults, Round } from './round.ts';
 
-const disk = '/var/lib/postgresql';
-const diskMb = 2048;
+/** Little WAL is kept, so a replica that is away soon needs a full copy. */
+export const busySettings = {
+  ...archiveSettings,
+  wal_level: 'logical',
+  max_wal_size: '128MB',
+  wal_keep_size: '96MB',
+  max_slot_wal_keep_size: '128MB',
+} as const;
 
-interface Round extends Roles {
-  readonly db: Database;
-  /** The primary in half of the rounds, otherwise `replica`. */
-  readonly victim: Host;
-  /** From 0 to 12 s, which is on both sides of the time after which a node is lost. */
-  readonly ms: number;
-}
+/** Their effects last, so another fault can meet them. */
+const lasting: Faults = { ...administratorFaults, ...archiveFaults, ...hangFaults };
+const faults: Faults = { ...machineFaults, ...lasting };
 
-/** The replica then lacks confirmed commits, but too few bytes to be unfit. */
-async function lag({ db, primary, replica }: Round): Promise<void> {
-  await throttle(primary, replica);
-  await writeWal(primary, 2);
-  await db.writer.next(10);
-}
+/** These need no working database, so they can follow any lasting fault. */
+const blows: readonly string[] = [
+  'hasty-switchover',
+  'hasty-switchover',
+  'port-cut-power-off',
+  'port-cut-power-off',
+  'power-off',
+  'double-power-off',
+  'blackout',
+  'cut',
+  'kill-postmaster',
+  'kill-agent',
+];
 
-/** A fault may leave hosts off or throttled. */
-const faults: Readonly<Record<string, (round: Round) => Promise<unknown>>> = {
-  async 'slow-power-off'(round) {
-    await lag(round);
-    await round.primary.powerOff();
-    await round.db.serving();
-  },
-  // The slow replica must wait for one of the other copies.
-  async 'slow-double-power-off'(round) {
-    const { db, primary, other, victim, ms } = round;
-    await lag(round);
-    await Promise.all([primary.powerOff(), other.powerOff()]);
-    await pause(ms);
-    await (victim === primary ? primary : other).powerOn();
-    await db.serving();
-  },
-  async 'slow-switchover'(round) {
-    await lag(round);
-    // The command may refuse a replica that lags.
-    await round.other.exec(['holdfast', 'resource', 'move', 'db', round.replica.name]);
-    await pause(round.ms);
-  },
-  switchover: ({ db, replica }) => db.type(`resource move db ${replica.name} --wait`),
-  async 'switchover-power-off'({ db, replica, victim, ms }) {
-    await db.type(`resource move db ${replica.name}`);
-    await pause(ms / 20);
-    await victim.powerOff();
-    await pause(ms);
-  },
-  async 'power-off'({ victim, ms }) {
-    await victim.powerOff();
-    await pause(ms);
-  },
-  async 'double-power-off'({ victim, other, ms }) {
-    await victim.powerOff();
-    await pause(ms);
-    await other.powerOff();
-    await victim.powerOn();
-    await pause(ms);
-  },
-  blackout: ({ db }) => db.each((host) => host.powerOff()),
-  cut: ({ db, victim, ms }) => cutOff(db.lab, [victim], ms),
-  'cut-all': ({ db, ms }) => cutOff(db.lab, db.nodes, ms),
-  'kill-postmaster': ({ victim }) => killPostmaster(victim),
-  'kill-backend': ({ primary }) => killBackend(primary),
-  'kill-agent': ({ victim }) =>
-    shell(victim, 'kill -KILL $(pgrep -P "$(systemctl show -P MainPID holdfast)" -f agent)'),
-  async 'full-disk'({ primary, victim, ms }) {
-    await fillDisk(victim);
-    // A table needs new blocks, while WAL may fit into recycled files. The statement fails if the primary's disk is the full one.
-    const grow =
-      "drop table if exists ballast; create table ballast as select repeat('x', 1000) from generate_series(1, 40000)";
-    await sql(primary, grow).catch(() => undefined);
-    await pause(ms);
-    await shell(victim, `rm ${disk}/filler`);
-  },
-};
+export const machineDeck: readonly string[] = [
+  ...Object.keys(machineFaults),
+  ...Array<string>(3).fill('slow-power-off'),
+];
 
-export async function smallDisk(host: Host): Promise<void> {
-  await shell(host, `cp -a ${disk} /srv/moved`);
-  await mountLastingDisk(host, disk, diskMb);
-  await shell(host, `cp -a /srv/moved/. ${disk}`);
-}
+/** `a+b` is both faults in one round, and `any` stands for one of `blows`. */
+const wholeDeck: readonly string[] = [
+  ...machineDeck,
+  ...Object.keys(hangFaults),
+  ...Object.keys(lasting).map((name) => `${name}+any`),
+  'template',
+  'template-all',
+  'template+port-cut-power-off',
+  'template-all+port-cut-power-off',
+  'slow-archive+stalled-consumer+switchover',
+  'absent-archive+switchover',
+  'absent-archive+slow-power-off',
+];
 
-export async function fillDisk(host: Host): Promise<void> {
-  // Without the mount, this would write to the disk that all hosts share.
-  await shell(
-    host,
-    `mountpoint ${disk}; fallocate -l ${diskMb}M ${disk}/filler 2>&1 | grep 'No space'`,
-  );
-}
-
-/** Prints a line for each round, and throws at the first violation. No command repairs anything. */
+/** Prints a line for each fault, and throws after the first round with a violation. No command repairs anything. */
 export async function runFaults(
   db: Database,
   options: {
@@ -105,40 +65,71 @@ export async function runFaults(
     readonly only?: readonly string[] | undefined;
   },
 ): Promise<void> {
+  const names = options.only ?? wholeDeck;
+  for (const name of names.flatMap((it) => it.split('+')))
+    ok(name === 'any' || faults[name], `no fault "${name}": ${Object.keys(faults).join(', ')}`);
   const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1e9);
-  const random = new Prng(seed);
-  const names = options.only ?? [
-    ...Object.keys(faults),
-    ...Array<string>(3).fill('slow-power-off'),
-  ];
-  const say = (text: string) => process.stdout.write(text);
-  say(`HOLDFAST_SEED=${seed}\n`);
+  const [random, archive, judge] = [new Prng(seed), new Archive(db), new Judge(db)];
+  judge.note(`HOLDFAST_SEED=${seed}`);
   await db.each(smallDisk);
   await db.form({ deb: options.deb });
-  await db.apply({ settings: { max_wal_size: '128MB', max_slot_wal_keep_size: '256MB' } });
+  await archive.install();
+  await db.apply({ settings: busySettings });
   let roles = await db.open();
-  const endMs = performance.now() + options.minutes * 60_000;
-  const deck: string[] = [];
-  for (let count = 1; performance.now() < endMs; count += 1) {
-    if (deck.length === 0) deck.push(...random.shuffle(names));
-    const name = deck.pop() ?? '';
-    const fault = faults[name];
-    ok(fault, `no fault "${name}": ${Object.keys(faults).join(', ')}`);
-    const { primary } = roles;
-    const [replica, other] = random.chance(0.5)
-      ? [roles.replica, roles.other]
-      : [roles.other, roles.replica];
-    const [victim, ms] = [random.pick([primary, replica]), random.integer(0, 12_000)];
-    const time = new Date().toISOString().slice(11, 19);
-    say(
-      `${time} round ${count} ${name} (primary ${primary.name}, replica ${replica.name}, victim ${victim.name}, ${ms} ms): `,
-    );
-    const gapMs = await db.writer.gapMs(async () => {
-      await fault({ db, primary, replica, other, victim, ms });
-      await db.heal();
-      roles = await db.whole();
-    });
-    say(`gap ${gapMs} ms, ${db.writer.commits.length} commits\n`);
-  }
-  await db.whole();
+  await archive.takeBackup(roles.primary);
+  await judge.watch(async () => {
+    const endMs = performance.now() + options.minutes * 60_000;
+    const deck: string[] = [];
+    for (let count = 1; performance.now() < endMs; count += 1) {
+      if (deck.length === 0) deck.push(...random.shuffle(names));
+      const { primary } = roles;
+      const [replica, other] = random.chance(0.5)
+        ? [roles.replica, roles.other]
+        : [roles.other, roles.replica];
+      const [victim, ms] = [random.pick([primary, replica]), random.integer(0, 12_000)];
+      const name = deck.pop() ?? '';
+      judge.note(
+        `round ${count} ${name} (primary ${primary.name}, replica ${replica.name}, victim ${victim.name}, ${ms} ms)`,
+      );
+      const note = (text: string): void => judge.note(`  ${text}`);
+      roles = await play(name, {
+        db,
+        archive,
+        judge,
+        random,
+        primary,
+        replica,
+        other,
+        victim,
+        ms,
+        note,
+      });
+      judge.check();
+    }
+    await archive.checkRestore((await db.whole()).primary);
+    judge.note(`the restore has all confirmed commits`);
+  });
+}
+
+/** A round ends when three copies stream and the archive has no hole. */
+async function play(names: string, round: Round): Promise<Roles> {
+  const { db, archive, random, note } = round;
+  const gapMs = await db.writer.gapMs(async () => {
+    for (const word of names.split('+')) {
+      const name = word === 'any' ? random.pick(blows) : word;
+      if (name !== names) note(name);
+      await faults[name]?.(round);
+      if (name in lasting) await pause(random.pick([0, round.ms / 4, round.ms]));
+    }
+    note('all nodes are switched on');
+    await db.heal();
+    await db.whole();
+  });
+  // Until here the copies had to return beside the backups, the consumers and a sick archive.
+  await db.each(stopTools);
+  await db.each(dropConsumerSlot);
+  archive.become('well');
+  await archive.whole(await db.serving());
+  note(`gap ${gapMs} ms, ${db.writer.commits.length} commits`);
+  return db.whole();
 }

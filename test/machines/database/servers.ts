@@ -10,6 +10,7 @@ export const release: DebianRelease = chosenRelease();
 export const version: number = { bookworm: 15, trixie: 17 }[release];
 export const programs: string = `/usr/lib/postgresql/${version}/bin`;
 export const dataDirectory: string = `/var/lib/postgresql/${version}/main`;
+export const configDirectory: string = `/etc/postgresql/${version}/main`;
 
 function chosenRelease(): DebianRelease {
   const name = process.env.HOLDFAST_DATABASE_RELEASE ?? 'bookworm';
@@ -95,14 +96,44 @@ export async function writeWal(primary: Host, mb: number): Promise<void> {
   await sql(primary, `select pg_logical_emit_message(true, 'test', repeat('x', ${mb} << 20))`);
 }
 
-/** Limits what PostgreSQL sends to one replica to 0.5 Mbit/s, until `unthrottle` or a power-off. */
-export async function throttle(primary: Host, replica: Host): Promise<void> {
+/** Ends so many segments of WAL without a commit, and returns the name of the last one. */
+export async function switchWal(primary: Host, count: number = 1): Promise<string> {
+  const once = `select pg_logical_emit_message(false, 'test', 'x');
+    select pg_walfile_name(pg_switch_wal());`;
+  return (await sql(primary, once.repeat(count))).slice(-24);
+}
+
+/** The host gets nothing from the PostgreSQL of other hosts, until `mendPort` or a power-off. */
+export async function cutPort(host: Host): Promise<void> {
+  await shell(
+    host,
+    `nft 'add table inet port_cut; add chain inet port_cut input { type filter hook input priority 0; }
+    add rule inet port_cut input tcp sport 5432 drop'`,
+  );
+}
+
+export async function mendPort(host: Host): Promise<void> {
+  await host.exec(['nft', 'delete table inet port_cut']);
+}
+
+/** Limits what PostgreSQL sends to one replica, or to all of these together, until `unthrottle` or a power-off. */
+export async function throttle(
+  primary: Host,
+  replicas: Host | readonly Host[],
+  rate: string = '500kbit',
+): Promise<void> {
   for (const link of [0, 1]) {
+    const filters = [replicas]
+      .flat()
+      .map(
+        (replica) =>
+          `tc filter add dev net${link} parent 1: protocol ip u32 match ip dst ${replica.address(link)} match ip sport 5432 0xffff flowid 1:1`,
+      );
     await shell(
       primary,
       `tc qdisc add dev net${link} root handle 1: htb
-      tc class add dev net${link} parent 1: classid 1:1 htb rate 500kbit
-      tc filter add dev net${link} parent 1: protocol ip u32 match ip dst ${replica.address(link)} match ip sport 5432 0xffff flowid 1:1`,
+      tc class add dev net${link} parent 1: classid 1:1 htb rate ${rate}
+      ${filters.join('\n')}`,
     );
   }
 }

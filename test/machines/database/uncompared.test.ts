@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runOrThrow } from '../../lab/command.ts';
 import { currentDeb, withDatabase } from './database.ts';
-import { runFaults } from './random-faults.ts';
+import { machineDeck, runFaults } from './random-faults.ts';
 import { bootLab } from './servers.ts';
 
 /** The same package, except that all copies seem to have equal data in an election. */
@@ -27,7 +27,7 @@ test(
   async () =>
     withDatabase(await bootLab(), async (db) => {
       const deb = await withoutComparison(await currentDeb(), db.lab.directory);
-      const only = process.env.HOLDFAST_DATABASE_FAULTS?.split(',');
+      const only = process.env.HOLDFAST_DATABASE_FAULTS?.split(',') ?? machineDeck;
       const result = await runFaults(db, { minutes: 20, deb, only }).then(
         () => 'no violation',
         String,

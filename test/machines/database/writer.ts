@@ -29,6 +29,12 @@ export class Writer {
     return this.commits.slice(this.commits.findLastIndex(({ sentMs }) => sentMs < ms) + 1);
   }
 
+  /** The newest answer of a writable server, if it is from the last two seconds. */
+  get writable(): Answer | undefined {
+    const last = this.#sightings.at(-1);
+    return last !== undefined && nowMs() - last.sentMs < 2000 ? last : undefined;
+  }
+
   /** Waits for so many commits that begin after this call, and returns the last one. */
   next(count: number = 1): Promise<Answer> {
     const begunMs = nowMs();
@@ -67,7 +73,12 @@ export class Writer {
   }
 }
 
-function startClient(lab: Lab, words: readonly string[], answers: Answer[]): ChildProcess {
+/** The client exits when its input is closed. */
+export function startClient(
+  lab: Lab,
+  words: readonly string[],
+  answers: Answer[] = [],
+): ChildProcess {
   const program = [process.execPath, join(import.meta.dirname, './client.ts'), ...words];
   const { argv, env } = lab.outsideCommand(clientName, program, 'exec:client');
   const child = spawn(argv[0] ?? '', argv.slice(1), { env, stdio: ['pipe', 'pipe', 'inherit'] });

@@ -1,0 +1,75 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect } from 'vitest';
+import { emptyConfD, reload, writeTemplate } from './administrator.ts';
+import { nowMs } from './answers.ts';
+import { cutPort, mendPort, sql } from './servers.ts';
+import { type Scene, sharedCluster } from './shared-cluster.ts';
+
+const trial = sharedCluster();
+
+/** Each commit that the primary confirms during the cut is lost. */
+async function cutAndPowerOff({ db, primary, replica, other }: Scene): Promise<void> {
+  await Promise.all([replica, other].map(cutPort));
+  await pause(1000);
+  await primary.powerOff();
+  await Promise.all([replica, other].map(mendPort));
+  await db.serving();
+}
+
+trial('a template for postgresql.conf loses no commit in the next failover', async (scene) => {
+  await writeTemplate(scene.primary, 'postgresql.conf');
+  await reload(scene.primary);
+  await cutAndPowerOff(scene);
+});
+
+trial(
+  'a template with an empty list of standbys and an empty conf.d loses no commit',
+  async (scene) => {
+    await scene.db.each(async (host) => {
+      await writeTemplate(host, 'postgresql.conf', "synchronous_standby_names = ''\n");
+      await emptyConfD(host);
+      await reload(host);
+    });
+    await cutAndPowerOff(scene);
+  },
+);
+
+trial(
+  'commits still wait for a replica after a template, as status says',
+  async ({ db, primary }) => {
+    const begunMs = nowMs();
+    await writeTemplate(primary, 'postgresql.conf');
+    await reload(primary);
+    await db.writer.next(100);
+    await db.whole();
+    expect(db.writer.since(begunMs).filter(({ standbys }) => standbys === '').length).toBe(0);
+  },
+);
+
+trial(
+  'a changed password of holdfast_replica does not break a switchover to an earlier primary',
+  async ({ db, primary, replica }) => {
+    await db.type(`resource move db ${replica.name} --wait`);
+    await db.whole();
+    await sql(replica, "alter role holdfast_replica password 'of another cluster'");
+    await db.type(`resource move db ${primary.name} --wait`);
+    expect((await db.whole()).primary.name).toBe(primary.name);
+  },
+);
+
+trial(
+  'each commit has a replica in a switchover after pg_hba.conf was replaced',
+  async ({ db, replica, judge }) => {
+    const begunMs = nowMs();
+    await db.each(async (host) => {
+      await writeTemplate(host, 'pg_hba.conf');
+      await reload(host);
+    });
+    const gapMs = await db.writer.gapMs(async () => {
+      await db.type(`resource move db ${replica.name} --wait`);
+      await db.whole();
+    });
+    judge.note(`${gapMs} ms without a commit`);
+    expect(db.writer.since(begunMs).filter(({ standbys }) => standbys === '').length).toBe(0);
+  },
+);

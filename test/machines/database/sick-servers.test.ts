@@ -1,0 +1,74 @@
+import { expect } from 'vitest';
+import { fillConnections } from './administrator.ts';
+import { hang } from './hangs.ts';
+import { outrun, powerOffDiverged } from './machine-faults.ts';
+import { copyMark, writeWal } from './servers.ts';
+import { sharedCluster } from './shared-cluster.ts';
+
+const trial = sharedCluster({
+  max_wal_size: '128MB',
+  wal_keep_size: '96MB',
+  max_slot_wal_keep_size: '128MB',
+});
+
+trial(
+  'hung senders are repaired, and no replica loses its data',
+  async ({ db, primary, judge }) => {
+    const marks = await db.each(copyMark);
+    const gapMs = await db.writer.gapMs(async () => {
+      await hang(primary, 'walsender');
+      await db.whole();
+    });
+    judge.note(`${gapMs} ms without a commit`);
+    expect(await db.each(copyMark)).toEqual(marks);
+  },
+);
+
+trial(
+  'hung receivers are repaired, and no replica loses its data',
+  async ({ db, replica, other, judge }) => {
+    const marks = await db.each(copyMark);
+    const gapMs = await db.writer.gapMs(async () => {
+      await Promise.all([replica, other].map((host) => hang(host, 'walreceiver')));
+      await db.whole();
+    });
+    judge.note(`${gapMs} ms without a commit`);
+    expect(await db.each(copyMark)).toEqual(marks);
+  },
+);
+
+trial(
+  'two replicas that have lost their slots keep their data, and are copied one at a time',
+  async (scene) => {
+    const { db, replica, other } = scene;
+    const marks = await Promise.all([replica, other].map(copyMark));
+    await outrun(scene, [replica, other]);
+    await db.whole();
+    for (const host of [replica, other]) expect(marks).not.toContain(await copyMark(host));
+  },
+);
+
+trial(
+  'a failover does not wait for a replica whose replay hangs',
+  async ({ db, primary, replica, other, judge }) => {
+    await hang(replica, 'startup');
+    await writeWal(primary, 37);
+    const gapMs = await db.writer.gapMs(() => primary.powerOff());
+    judge.note(`${gapMs} ms without a commit`);
+    expect((await db.serving()).name).toBe(other.name);
+    expect(gapMs).toBeLessThan(30_000);
+  },
+);
+
+trial('a previous primary returns while clients fill max_connections', async (scene) => {
+  const { db, primary } = scene;
+  await powerOffDiverged(scene);
+  const next = await db.serving();
+  const release = await fillConnections(db.lab, [next]);
+  try {
+    await primary.powerOn();
+    await db.whole();
+  } finally {
+    release();
+  }
+});
