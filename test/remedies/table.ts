@@ -89,6 +89,7 @@ export const testedElsewhere: readonly {
 
 /** Problems that propose no command: they end by themselves, or with an edit of a file. */
 export const withoutRemedy: readonly string[] = [
+  ...['archive-behind', 'archive-failing', 'archive-hole', 'archive-refused'],
   'guard-held',
   'lease-awaited',
   'not-evicted',

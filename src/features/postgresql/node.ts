@@ -12,11 +12,12 @@ import { databaseOf, partId } from './model/database.ts';
 import { databaseReports } from './model/database-report.ts';
 import { hostsOf } from './model/replicas/candidates.ts';
 import { copyProtocol } from './model/replicas/protocol.ts';
+import { Archivists } from './node/archivists.ts';
 import { Keeper } from './node/keeper.ts';
 import { type View, viewOf } from './node/view.ts';
 
 export const featureNode: FeatureNode = {
-  part: (around) => new Keepers(around),
+  part: (around) => [new Keepers(around), new Archivists(around)],
   report: ({ state }) =>
     state.config?.databases?.length
       ? { databases: databaseReports(state.config, state.facts()) }

@@ -1,5 +1,6 @@
 import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
+import type { ArchiveCall } from './model/archive/protocol.ts';
 import { copyProtocol, type StepCall } from './model/replicas/protocol.ts';
 import { Databases } from './port/databases.ts';
 
@@ -14,8 +15,8 @@ class PostgresqlPort implements Port<StepCall> {
     this.#databases = new Databases(around);
   }
 
-  perform(call: StepCall): void {
-    void this.#databases.perform(call);
+  perform(call: StepCall | ArchiveCall): void {
+    void ('archive' in call ? this.#databases.archive(call) : this.#databases.perform(call));
   }
 
   carryOut(

@@ -2,6 +2,12 @@ import type { FeatureStatus } from '../../api/feature-status.ts';
 import { isOutdated } from '../../api/seen-status.ts';
 import { partsOfDatabase } from './model/database.ts';
 import type { DatabaseReport } from './model/database-report.ts';
+import {
+  type ArchiveProblemCode,
+  archiveMeanings,
+  archiveMetrics,
+  archiveProblems,
+} from './problems/archive-problems.ts';
 import { copyMetrics, copyTable, previewNotes } from './problems/copy-views.ts';
 import { currentDatabases, databaseProblems, isReplaced } from './problems/database-problems.ts';
 
@@ -18,6 +24,7 @@ declare module '../../api/requests.ts' {
 }
 
 type PostgresqlProblemCode =
+  | ArchiveProblemCode
   | 'data-unchosen'
   | 'primary-down'
   | 'no-replica'
@@ -29,11 +36,14 @@ type PostgresqlProblemCode =
 export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
   problems(status) {
     if (status.facts.disarmed !== undefined || isOutdated(status)) return [];
-    return currentDatabases(status).flatMap((it) => databaseProblems(it, status));
+    return [
+      ...currentDatabases(status).flatMap((it) => databaseProblems(it, status)),
+      ...archiveProblems(status),
+    ];
   },
   replaces: isReplaced,
   table: copyTable,
-  metrics: copyMetrics,
+  metrics: (status) => [...copyMetrics(status), ...archiveMetrics(status)],
   isPreviewed: ({ databases }) => databases !== undefined,
   previewed: previewNotes,
   unforeseen: (status, { databases = [] }) =>
@@ -41,6 +51,7 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
       .filter(({ name }) => !status.databases?.some((it) => it.name === name))
       .flatMap(partsOfDatabase),
   meanings: {
+    ...archiveMeanings,
     'data-unchosen':
       'A new database has no primary, because it is not clear which node has its data.',
     'primary-down': 'A copy of a database is promoted, but its server accepts no writes.',

@@ -11,6 +11,7 @@ import type { CopyHost } from '../host/server/copy-host.ts';
 import { type Note, NoteFiles } from '../host/server/note-file.ts';
 import type { Surroundings } from '../host/server/surroundings.ts';
 import { resourceKind } from '../kind.ts';
+import { type ArchiveCall, archiveAnswers } from '../model/archive/protocol.ts';
 import { databaseName, databaseOf, secretName } from '../model/database.ts';
 import { hostsOf } from '../model/replicas/candidates.ts';
 import { copyProtocol, type StepCall } from '../model/replicas/protocol.ts';
@@ -35,6 +36,11 @@ export class Databases {
       databaseOf(this.#around.state().config, resource)?.cluster,
     );
     this.#around.feed(copyProtocol.answer({ resource, look: await host.take(step) }));
+  }
+
+  async archive({ resource, archive: call }: ArchiveCall): Promise<void> {
+    const survey = await (await this.#hosts.get(resource)?.host)?.archive?.take(call);
+    if (call === 'survey') this.#around.feed(archiveAnswers.answer({ resource, survey }));
   }
 
   carryOut(

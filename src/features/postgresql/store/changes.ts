@@ -14,6 +14,7 @@ import type {
   SetCommand,
 } from '../model/replicas/replica-set.ts';
 import { granted, regrouped, settled, wins } from '../model/replicas/rule.ts';
+import { withArchiveChange } from './archives.ts';
 
 export function changeSet(state: State, command: SetCommand): Outcome {
   const { resource, node, incarnation, change } = command;
@@ -49,6 +50,8 @@ function changed(
   switch (change.kind) {
     case 'report':
       return reported(state, set, node, change.report);
+    case 'archive':
+      return withArchiveChange(state, set, node, change);
     case 'seal':
       return election
         ? { ...set, election: { ...election, seals: { ...election.seals, [node]: change.tip } } }

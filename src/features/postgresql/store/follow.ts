@@ -5,6 +5,7 @@ import { partId } from '../model/database.ts';
 import { type Around, copyOn, servingNode } from '../model/replicas/candidates.ts';
 import { isBeingRepaired, whyUnfit } from '../model/replicas/fitness.ts';
 import { emptySet, type ReplicaSet } from '../model/replicas/replica-set.ts';
+import { withCurrentArchive } from './archives.ts';
 import { aroundOf } from './changes.ts';
 
 /** What follows for the databases from any entry. */
@@ -24,7 +25,7 @@ export function followSets(state: State): void {
       around,
     );
     markUnfit(state, set, around);
-    return set;
+    return withCurrentArchive(state, set);
   });
 }
 

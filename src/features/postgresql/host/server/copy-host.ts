@@ -3,6 +3,7 @@ import { listText } from '../../../../model/reason-text.ts';
 import { ocf, result } from '../../../../runtime/resources/result.ts';
 import { lastTerm } from '../../model/replicas/lineage.ts';
 import type { Look, Source, Step } from '../../model/replicas/protocol.ts';
+import { ArchiveHost } from '../archive/archive-host.ts';
 import type { Role } from './config-texts.ts';
 import { CopySteps } from './copy-steps.ts';
 import { createInstallation, findInstallation, otherServers } from './installation.ts';
@@ -33,6 +34,8 @@ export class CopyHost {
   readonly #turns = new Turns();
   #found: { readonly steps: Promise<CopySteps | undefined>; readonly atMs: number } | undefined;
   #steps: CopySteps | undefined;
+  /** Undefined while this host has no server. */
+  archive: ArchiveHost | undefined;
   #look: Look | undefined;
   #others: { readonly names: readonly string[]; readonly atMs: number } = { names: [], atMs: 0 };
   /** The last operation on the owned copy, which names its gate. */
@@ -70,6 +73,7 @@ export class CopyHost {
   }
 
   close(): void {
+    this.archive?.close();
     void this.#steps?.interrupt();
     this.#steps?.server.session.close();
   }
@@ -242,6 +246,7 @@ export class CopyHost {
         ),
         unit,
       );
+    this.archive = this.#steps && new ArchiveHost(this.#steps.server);
     return this.#steps;
   }
 

@@ -5,9 +5,9 @@ import type { Note } from './note-file.ts';
 import { setRestarts } from './restarts.ts';
 
 /** Unused slots would keep all WAL from now on. `$1`: the server is to take writes again. */
-const stoppedScript = `cd "$PGDATA"; rm -rf pg_replslot/holdfast_[0-9]*; [ -z "$1" ] || rm -f standby.signal`;
+const stoppedScript = `cd "$PGDATA"; rm -rf pg_replslot/holdfast_[0-9]* pg_replslot/holdfast_archive; [ -z "$1" ] || rm -f standby.signal`;
 const runningScript = `pg_ctl -s reload
-psql -Xqw -h "$2" -p "$3" -d postgres -c "select pg_terminate_backend(active_pid, 5000), pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name ~ '^holdfast_[0-9]'"
+psql -Xqw -h "$2" -p "$3" -d postgres -c "select pg_terminate_backend(active_pid, 5000), pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name ~ '^holdfast_([0-9]|archive\\$)'"
 [ -z "$1" ] || [ ! -e "$PGDATA/standby.signal" ] || pg_ctl -s promote`;
 
 /** Leaves the server of a removed resource as a plain one. The last primary takes writes, and the other copies stay read-only. */

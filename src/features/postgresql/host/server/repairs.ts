@@ -1,6 +1,7 @@
 /* Both ways to replace data run while the server is down, and leave a replica that is not proven yet. */
 
 import type { Step } from '../../model/replicas/protocol.ts';
+import { rescueUnarchived } from '../archive/rescue.ts';
 import { hasUserFiles, positionIn, segmentName } from './disk-state.ts';
 import { placeBeside } from './places.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
@@ -76,6 +77,7 @@ export async function rewind(
   end: number,
   progress: Progress,
 ): Promise<void> {
+  await rescueUnarchived(server, progress.signal, end);
   const { installation } = server;
   const { segmentBytes } = await server.disk();
   const range = [step.fork, end].map((it) => segmentName(it, segmentBytes));
@@ -105,6 +107,7 @@ export async function copy(
   step: Extract<Repair, { kind: 'copy' }>,
   progress: Progress,
 ): Promise<void> {
+  await rescueUnarchived(server, progress.signal);
   const { installation, note } = server;
   const { hasFiles, identity } = await server.disk();
   const hasData = hasFiles && !note.isBroken;

@@ -1,6 +1,7 @@
 /* What the cluster's log holds about one replicated database (docs/dev/model/replicas.md). Nothing here is specific to PostgreSQL. */
 
 import type { NodeId, ResourceId } from '../../../../model/ids.ts';
+import type { Archive, ArchiveChange } from '../archive/archive.ts';
 import type { Lineage, Tip } from './lineage.ts';
 
 /**
@@ -30,6 +31,8 @@ export interface ReplicaSet {
   readonly refusals?: Readonly<Record<string, string>> | undefined;
   /** The last report of each node, which stays while the node is away. */
   readonly copies: Readonly<Record<string, CopyReport>>;
+  /** Undefined: the primary does not archive its records. Since feature level 29. */
+  readonly archive?: Archive | undefined;
 }
 
 export interface Origin {
@@ -110,6 +113,7 @@ export type SetChange =
   | { readonly kind: 'regroup'; readonly version: number; readonly wanted: readonly NodeId[] }
   | { readonly kind: 'settle' | 'late'; readonly version: number }
   | { readonly kind: 'decline'; readonly version: number; readonly reason: string }
+  | ArchiveChange
   /** The decisions of a person. */
   | { readonly kind: 'force' | 'replace' };
 
