@@ -61,17 +61,21 @@ export class Archive {
   }
 
   /** Waits until the archive has each file from the backup to the present position of the primary. */
-  async whole(primary: Host): Promise<void> {
-    const last = await switchWal(primary);
-    const timeline = last.slice(0, 8);
-    const history = await shell(
-      primary,
-      `[ ${timeline} = 00000001 ] || cat ${dataDirectory}/pg_wal/${timeline}.history`,
-    );
-    const needed = filesUpTo(last, history, this.#first);
+  async whole(): Promise<void> {
+    // A repair may restart the primary at any moment.
+    const needed = await waitFor('the primary ends a segment', async () => {
+      const primary = this.#db.lab.host((await this.#db.writer.next()).node);
+      const last = await switchWal(primary);
+      const timeline = last.slice(0, 8);
+      const history = await shell(
+        primary,
+        `[ ${timeline} = 00000001 ] || cat ${dataDirectory}/pg_wal/${timeline}.history`,
+      );
+      return filesUpTo(last, history, this.#first);
+    });
     await waitFor('the archive has no hole', async () => {
       const lacking = needed.filter((name) => !existsSync(this.#path(`archive/${name}.gz`)));
-      ok(lacking.length === 0, `up to ${last}, it lacks ${lacking.join(' ')}`);
+      ok(lacking.length === 0, `up to ${needed.at(-1)}, it lacks ${lacking.join(' ')}`);
       return true;
     });
   }
@@ -79,7 +83,7 @@ export class Archive {
   /** Restores the backup with the archive into a server of its own. Throws unless that has all confirmed commits. */
   async checkRestore(primary: Host): Promise<void> {
     const confirmed = this.#db.writer.commits.map(({ id }) => String(id));
-    await this.whole(primary);
+    await this.whole();
     const control = `runuser -u postgres -- ${programs}/pg_ctl -s -D ${restored}`;
     await shell(
       primary,

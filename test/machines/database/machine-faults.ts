@@ -111,7 +111,8 @@ export const machineFaults: Faults = {
   blackout: ({ db }) => db.each((host) => host.powerOff()),
   cut: ({ db, victim, ms }) => cutOff(db.lab, [victim], ms),
   'cut-all': ({ db, ms }) => cutOff(db.lab, db.nodes, ms),
-  'kill-postmaster': ({ victim }) => killPostmaster(victim),
+  'kill-postmaster': ({ victim }) =>
+    waitFor('the postmaster is killed', () => killPostmaster(victim).then(() => true)),
   'kill-backend': ({ primary }) => killBackend(primary),
   'kill-agent': ({ victim }) =>
     shell(victim, 'kill -KILL $(pgrep -P "$(systemctl show -P MainPID holdfast)" -f agent)'),

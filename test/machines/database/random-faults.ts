@@ -129,7 +129,7 @@ async function play(names: string, round: Round): Promise<Roles> {
   await db.each(stopTools);
   await db.each(dropConsumerSlot);
   archive.become('well');
-  await archive.whole(await db.serving());
+  await archive.whole();
   note(`gap ${gapMs} ms, ${db.writer.commits.length} commits`);
   return db.whole();
 }

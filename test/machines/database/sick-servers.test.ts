@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { fillConnections } from './administrator.ts';
 import { hang } from './hangs.ts';
 import { outrun, powerOffDiverged } from './machine-faults.ts';
-import { copyMark, writeWal } from './servers.ts';
+import { copyMark, throttle, writeWal } from './servers.ts';
 import { sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster({
@@ -40,8 +40,10 @@ trial(
 trial(
   'two replicas that have lost their slots keep their data, and are copied one at a time',
   async (scene) => {
-    const { db, replica, other } = scene;
+    const { db, primary, replica, other } = scene;
     const marks = await Promise.all([replica, other].map(copyMark));
+    // Copies that take several seconds would overlap.
+    await throttle(primary, [replica, other], '40mbit');
     await outrun(scene, [replica, other]);
     await db.whole();
     for (const host of [replica, other]) expect(marks).not.toContain(await copyMark(host));
