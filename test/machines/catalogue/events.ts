@@ -5,6 +5,7 @@ import { connection } from './clients.ts';
 import { HostView } from './host-view.ts';
 import type { RowEvidence } from './judge.ts';
 import { maintenance } from './maintenance.ts';
+import { reload } from './reload.ts';
 import { inRelease, type Row } from './row.ts';
 import type { Trial } from './trial.ts';
 
@@ -38,6 +39,8 @@ export const start: CatalogueEvent = {
 };
 
 export const events: readonly CatalogueEvent[] = [
+  // It comes first, because its check allows no earlier failure.
+  reload,
   {
     name: 'kill',
     title: 'a killed server answers again without a command',
