@@ -40,6 +40,24 @@ test('a parameter that resembles a setting gets the hint for parameters too', as
   expect((await run('resource set ip mac=auto')).error).toContain('with.mac=… sets a parameter');
 });
 
+test.each([
+  ['service nginx', 'is not a valid name of a systemd unit'],
+  ['ssh.service\ncron', 'is not a valid name of a systemd unit'],
+  ['getty@', 'is a template'],
+  ['dbus', 'holdfast itself needs it'],
+])('the unit %j is refused', async (unit, message) => {
+  const resources = `  job: { agent: ${JSON.stringify(`systemd:${unit}`)} }\n`;
+  for (const end of [
+    await served.run('resource', 'create', 'job', `systemd:${unit}`),
+    await withFile('config check', resources),
+    await withFile('apply', resources),
+  ]) {
+    expect(end.exitCode).not.toBe(0);
+    expect(end.error).toContain(message);
+  }
+  expect(served.status.resources).toEqual([]);
+});
+
 test('a second resource for a unit is refused', async () => {
   const message = 'job.service is also the unit of the resource job';
   await run('resource create job systemd:job');

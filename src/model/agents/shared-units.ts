@@ -1,8 +1,9 @@
 import type { ClusterConfig } from '../config.ts';
 import type { LateProblem } from '../config-file/problem-at.ts';
 import type { ResourceId } from '../ids.ts';
-import { kindOf } from '../kinds/kinds.ts';
+import { kindOf, unitOf } from '../kinds/kinds.ts';
 import { allPrimitives } from '../resources/resources.ts';
+import { unitRefusal } from './refused-units.ts';
 
 type Resources = Pick<ClusterConfig, 'resources'>;
 
@@ -27,13 +28,29 @@ export function sharedUnits(config: Resources): readonly SharedUnit[] {
 }
 
 /**
- * Those that a change brings. Not a part of `readConfig`, and not checked by the agent: a stored configuration, a backup and
+ * The refused and the shared units that a change brings. Not a part of `readConfig`, and not checked by the agent: a stored configuration, a backup and
  * an earlier revision must still be accepted. What `before` has already is no obstacle to other changes.
  */
 export function unitProblems(
   config: Resources,
   before: Resources | undefined,
 ): readonly LateProblem[] {
+  const refused = newRefusedUnits(config, before);
+  return refused.length > 0 ? refused : newSharedUnits(config, before);
+}
+
+function newRefusedUnits(config: Resources, before: Resources | undefined): readonly LateProblem[] {
+  const known = new Map(
+    before && allPrimitives(before).map(({ id, agent }) => [id, unitOf(agent)]),
+  );
+  return allPrimitives(config).flatMap(({ id, agent }) => {
+    const unit = unitOf(agent);
+    const refusal = unit === undefined || unit === known.get(id) ? undefined : unitRefusal(unit);
+    return refusal === undefined ? [] : [{ path: ['resources', id, 'agent'], ...refusal }];
+  });
+}
+
+function newSharedUnits(config: Resources, before: Resources | undefined): readonly LateProblem[] {
   const keysOf = ({ resource, first, unit }: SharedUnit): readonly string[] => [
     `${unit} ${resource}`,
     `${unit} ${first}`,

@@ -1,9 +1,15 @@
 import { existsSync } from 'node:fs';
 import { isSameData } from '../../base/same-data.ts';
 import type { GuardEntry } from '../../core/membership/heart-protocol.ts';
+import {
+  badUnitName,
+  isVitalUnit,
+  storedUnitRefusal,
+  unitRefusal,
+} from '../../model/agents/refused-units.ts';
 import { unitName } from '../../model/agents/unit-name.ts';
 import type { InstanceId, ResourceId } from '../../model/ids.ts';
-import type { GateNumber } from '../../model/lease/gate-number.ts';
+import { type GateNumber, gateOf } from '../../model/lease/gate-number.ts';
 import type { Hazards } from '../../model/lease/hazards.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { processesBelow } from '../gate/control-group.ts';
@@ -16,6 +22,7 @@ import { LeaseEnds } from './lease-ends.ts';
 import { ManualStops } from './manual-stops.ts';
 import { SystemdBus } from './systemd-bus.ts';
 import { hasStopCommands, isOver, isReloading, isWorking, type Unit } from './unit.ts';
+import { answerOfRefused } from './unit-doubts.ts';
 import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import { groupsByName, groupsOfUnit } from './unit-groups.ts';
 import { bareUnits, isOutOfReach, unitHazards } from './unit-hazards.ts';
@@ -121,6 +128,11 @@ export class SystemdUnits {
   ): Promise<OperationResult> {
     if (!existsSync(unitDirectory))
       return result('refused', ocf.notInstalled, 'systemd does not run on this host');
+    const refusal = storedUnitRefusal(unit, gateOf(operation) !== undefined);
+    if (refusal !== undefined) {
+      const [exitCode, reason] = answerOfRefused(operation, refusal);
+      return result('done', exitCode, reason);
+    }
     const begun = performance.now();
     const work = new UnitOperation(this.#parts, operation, unitName(unit), signal);
     const [exitCode, reason, status = 'done'] = await work.answer();
@@ -143,7 +155,8 @@ export class SystemdUnits {
    */
   async prepare(units: readonly GatedUnit[]): Promise<void> {
     const { protection, table } = this.#parts;
-    const gates = new Map(units.map(({ unit, gate }) => [unitName(unit), gate]));
+    const usable = units.filter(({ unit, gate }) => !storedUnitRefusal(unit, gate !== undefined));
+    const gates = new Map(usable.map(({ unit, gate }) => [unitName(unit), gate]));
     const fresh = [...gates.keys()].filter((name) => !protection.isProtected(name));
     await protection.prepare(gates);
     for (const family of fresh.flatMap((name) => table.last(name) ?? []))
@@ -153,7 +166,7 @@ export class SystemdUnits {
   /** From now on exactly these units may be started by others, which is reported. */
   invite(units: readonly string[]): void {
     const { protection, table } = this.#parts;
-    protection.invite(units);
+    protection.invite(units.filter((unit) => !unitRefusal(unit)));
     for (const family of units.flatMap((name) => table.last(name) ?? []))
       this.#reportIfUnordered(family);
   }
@@ -170,8 +183,10 @@ export class SystemdUnits {
 
   /** The units that need the permit of a unit of the configuration at the next boot; undefined until systemd has answered. */
   namesAtBoot(unit: string): readonly string[] | undefined {
-    if (this.#parts.protection.isForeign(unit)) return [];
     const family = this.#parts.table.last(unit);
+    // The unit may be an alias of a vital one.
+    const isRefused = unitRefusal(unit) !== undefined || isVitalUnit(family?.main.id ?? unit);
+    if (isRefused || this.#parts.protection.isForeign(unit)) return [];
     return family && [unit, ...otherNames(family), ...family.sockets.map(({ id }) => id)];
   }
 
@@ -182,11 +197,12 @@ export class SystemdUnits {
 
   /** The unit may no longer start on this node. */
   revoke(unit: string): void {
-    this.#parts.ties.revoke(unitName(unit));
+    if (!badUnitName(unit)) this.#parts.ties.revoke(unitName(unit));
   }
 
   /** Answers immediately, with the last that systemd has said. No unit is started while its reach is incomplete. */
   reachOf(unit: string): Reach {
+    if (unitRefusal(unit)) return { controlGroups: [] };
     const name = unitName(unit);
     const known = this.#reaches.get(name);
     if (known !== undefined || !existsSync(unitDirectory))
@@ -197,7 +213,7 @@ export class SystemdUnits {
 
   /** The heart is stopping the unit, because the lease has ended. */
   endWithLease(unit: string): void {
-    this.#parts.leaseEnds.begin(unitName(unit));
+    if (!unitRefusal(unit)) this.#parts.leaseEnds.begin(unitName(unit));
   }
 
   /** Undefined: the instance does not work at present or is being reloaded, so the host says nothing about what it consists of. */

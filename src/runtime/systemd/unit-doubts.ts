@@ -2,8 +2,9 @@
 
 import { nearestWord } from '../../base/nearest-word.ts';
 import { missingAgentText } from '../../model/agents/missing-agent.ts';
+import type { UnitRefusal } from '../../model/agents/refused-units.ts';
 import { BY_HAND_LEVEL } from '../../model/levels.ts';
-import type { OperationResult } from '../../model/operation.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
 import { handedWork } from '../hazards/handed-work.ts';
 import { type AgentPlaces, findUnits } from '../resources/find-agents.ts';
 import { ocf } from '../resources/result.ts';
@@ -16,6 +17,12 @@ export type Answer = readonly [
   reason: string,
   status?: OperationResult['status'] | 'held' | 'released',
 ];
+
+/** The cluster never starts a refused unit, so it has nothing to find or to stop. */
+export function answerOfRefused({ action }: Operation, { message }: UnitRefusal): Answer {
+  if (action === 'monitor') return [ocf.notRunning, message];
+  return [['stop', 'kill', 'release'].includes(action) ? ocf.ok : ocf.notConfigured, message];
+}
 
 export function whyUnusable({ name, main }: Family, places: AgentPlaces): Answer | undefined {
   if (main.loadState === 'not-found') {

@@ -1,5 +1,6 @@
 /** Which units make up a resource. For systemd a service is a graph of units, and all of them must run on one node only. */
 
+import { isVitalUnit } from '../../model/agents/refused-units.ts';
 import { isTrigger, typeOf, type Unit } from './unit.ts';
 
 export interface Member {
@@ -40,7 +41,8 @@ export async function readFamily(name: string, source: FamilySource): Promise<Fa
   const isNew = (id: string): boolean =>
     !found.has(id) &&
     memberTypes.includes(typeOf(id)) &&
-    !/^(?:holdfast[.-]|ask-holdfast@)/.test(id) &&
+    !/^holdfast[.-]/.test(id) &&
+    !isVitalUnit(id) &&
     !source.isResource(id);
   const read = async (ids: readonly string[], isMember: boolean): Promise<readonly Unit[]> => {
     const asked = [...new Set(ids)].filter(isNew).map((id) => source.unit(id, isMember));

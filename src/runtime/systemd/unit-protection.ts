@@ -1,3 +1,4 @@
+import { unitRefusal } from '../../model/agents/refused-units.ts';
 import type { GateNumber } from '../../model/lease/gate-number.ts';
 import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
@@ -316,7 +317,9 @@ export class UnitProtection {
     const wholes = ties.wholesOf(unit);
     if (wholes.some((whole) => isNeeded(whole) || ties.hasAddition(whole))) return false;
     if (wholes.length > 0) return this.#untie(unit);
-    if (!isDown((await table.read(unit, patience, 0)).main) || isNeeded(unit)) return false;
+    // An earlier release may have tied a unit that never stops, such as dbus.service.
+    const mayGo = unitRefusal(unit) || isDown((await table.read(unit, patience, 0)).main);
+    if (!mayGo || isNeeded(unit)) return false;
     onReleased(unit);
     return this.#untieFamily(unit);
   }

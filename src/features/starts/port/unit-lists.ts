@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { Basis } from '../../../base/basis.ts';
 import type { PortAround } from '../../../daemon/port.ts';
+import { unitRefusal } from '../../../model/agents/refused-units.ts';
+import { unitName } from '../../../model/agents/unit-name.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
@@ -45,7 +47,7 @@ export class UnitLists {
     const unitsWhere = (holds: (id: ResourceId) => boolean): readonly string[] =>
       allPrimitives(config).flatMap(({ id, agent }) => {
         const unit = fullUnitOf(agent);
-        return unit !== undefined && holds(id) ? unit : [];
+        return unit !== undefined && !unitRefusal(unit) && holds(id) ? unit : [];
       });
     // An earlier release would not keep the list current, and another manager starts its units itself.
     const isInCharge = level >= BY_HAND_LEVEL && disarmed?.manager === undefined;
@@ -76,11 +78,18 @@ export class UnitLists {
     const linesOf = (main: string): readonly string[] =>
       units.namesAtBoot(main)?.map((name) => `${name} ${main}`) ?? [
         `${main} ${main}`,
-        ...this.#bootFile.lines.filter((it) => it.endsWith(` ${main}`)),
+        ...this.#bootFile.lines.filter((it) => isLineOf(main, it)),
       ];
     this.#bootFile.set(this.#units.waiting.flatMap(linesOf));
     this.#overlapFile.set(this.#units.overlapping);
   }
+}
+
+/** An earlier release may have written lines for a name with a space in it. */
+function isLineOf(main: string, line: string): boolean {
+  const [unit = '', ...rest] = line.split(' ');
+  const isUnit = unit === unitName(unit) && !unitRefusal(unit.replace('@.', '@any.'));
+  return isUnit && rest.join(' ') === main;
 }
 
 /** Whether each node has a copy that needs no other resource first, such as a file system. */
