@@ -89,6 +89,9 @@ async function writeCompressed(at: (path: string) => string, options: TreeOption
 const programs: Readonly<Record<string, string>> = {
   'bin/holdfast': `${library}/bin/holdfast`,
   'bin/status-screen': `${library}/bin/status-screen`,
+  'bin/stand-ins/pacemaker-command': `${library}/bin/stand-ins/pacemaker-command`,
+  'bin/stand-ins/systemctl': `${library}/bin/stand-ins/systemctl`,
+  'bin/stand-ins/systemd-run': `${library}/bin/stand-ins/systemd-run`,
   'packaging/check-downgrade': `${library}/check-downgrade`,
   'packaging/after-install': `${library}/after-install`,
   'packaging/before-remove': `${library}/before-remove`,

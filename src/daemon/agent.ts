@@ -73,7 +73,7 @@ import { Refusals } from './refusals.ts';
 import { RemnantSweeper, resourceRemnants } from './remnants.ts';
 import { resourceInputs } from './resource-inputs.ts';
 import { lesserSockets } from './role-socket.ts';
-import { writeStandIns } from './stand-ins.ts';
+import { linkStandIns } from './stand-ins.ts';
 import { StoredLevel } from './stored-level.ts';
 import { UpdatePreparer } from './update-preparer.ts';
 import { WatchdogTrials } from './watchdog-trials.ts';
@@ -111,6 +111,7 @@ export class Agent {
   readonly #decisions: DecisionKeeper;
   readonly #guards: GuardUnits;
   readonly #remnants: RemnantSweeper;
+  readonly #standInTrouble: readonly string[];
   readonly #ports: FeaturePorts;
   readonly #fenceDevices: FenceDevices;
   readonly #trials = new WatchdogTrials({
@@ -171,11 +172,8 @@ export class Agent {
     );
     const { socket } = options;
     const commandSocket = join(dirname(socket), 'commands.sock');
-    const commandDirectory = writeStandIns({
-      stateDirectory: directories.state,
-      socket,
-      commandSocket,
-    });
+    const { directory: commandDirectory, trouble } = linkStandIns(directories.state);
+    this.#standInTrouble = trouble;
     const gate = openGates(directories.run);
     this.#guards = new GuardUnits({
       units: () => this.#resources.units,
@@ -184,7 +182,7 @@ export class Agent {
       send: (guard) => this.#heart.send(guard),
     });
     this.#resources = new Resources({
-      ...(commandDirectory === undefined ? {} : { commandDirectory }),
+      commandDirectory,
       gate,
       runDirectory: directories.run,
       node: node.node,
@@ -723,6 +721,7 @@ export class Agent {
       ...this.#peerRequests.trouble,
       ...this.#copied.trouble,
       ...this.#ports.trouble,
+      ...this.#standInTrouble,
     ];
     const authority = this.#peerRequests.authority.status;
     const status = await this.#ports.report({ ...response.status, trouble, authority });

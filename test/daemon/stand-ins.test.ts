@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, statSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,9 +9,10 @@ import type { ApiRequest, ApiResponse } from '../../src/api/requests.ts';
 import { PendingProposals } from '../../src/core/node/log/pending-proposals.ts';
 import { Attributes } from '../../src/core/node/work/attributes.ts';
 import { CommandServer } from '../../src/daemon/command-server.ts';
-import { standInNames, writeStandIns } from '../../src/daemon/stand-ins.ts';
+import { linkStandIns, standInNames } from '../../src/daemon/stand-ins.ts';
 import { FakeContext } from '../core/node/fake-context.ts';
 import { alpha, beta } from '../core/store/store-world.ts';
+import { projectRoot } from '../lab/project.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
@@ -24,10 +25,9 @@ let isEnding = false;
 const asked: { readonly request: ApiRequest; readonly by: string }[] = [];
 
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'stand-ins-'));
-  const commandSocket = join(directory, "run's.sock");
-  const place = { stateDirectory: directory, socket: '/nowhere', commandSocket };
-  commands = writeStandIns(place) ?? '';
+  directory = mkdtempSync(join(tmpdir(), "stand-in's-"));
+  const commandSocket = join(directory, 'commands.sock');
+  commands = linkStandIns(directory).directory;
   fake = new FakeContext();
   fake.world.join(alpha, beta);
   attributes = new Attributes(new PendingProposals());
@@ -62,7 +62,9 @@ interface Ended {
 /** Calls a command as an agent does. */
 function call(name: string, argv: readonly string[], variables = {}): Promise<Ended> {
   const { promise, resolve, reject } = Promise.withResolvers<Ended>();
-  const child = spawn(join(commands, name), argv, { env: { PATH: '/usr/bin:/bin', ...variables } });
+  const child = spawn(join(commands, name), argv, {
+    env: { PATH: '/usr/bin:/bin', HOLDFAST_RUN: directory, ...variables },
+  });
   const output = { stdout: '', stderr: '' };
   child.stdout.setEncoding('utf8').on('data', (piece: string) => {
     output.stdout += piece;
@@ -106,7 +108,7 @@ describe('a command of Pacemaker that an agent calls', () => {
     const former = createServer((connection) => {
       connection.destroy();
       former.close(() => refused.resolve());
-    }).listen(join(directory, "run's.sock"));
+    }).listen(join(directory, 'commands.sock'));
     await once(former, 'listening');
     const ended = call('crm_node', ['-n']);
     await refused.promise;
@@ -129,17 +131,24 @@ describe('a command of Pacemaker that an agent calls', () => {
 
   it('is for root alone', async () => {
     await server.open();
-    expect(statSync(join(directory, "run's.sock")).mode & 0o777).toBe(0o600);
-    for (const name of standInNames) {
-      expect(statSync(join(commands, name)).mode & 0o777).toBe(0o700);
-    }
+    expect(statSync(join(directory, 'commands.sock')).mode & 0o777).toBe(0o600);
+    expect(statSync(commands).mode & 0o777).toBe(0o700);
   });
 
-  it('runs with Node.js where the host has no Perl', () => {
-    const place = { stateDirectory: directory, socket: '/s', commandSocket: '/c' };
-    writeStandIns({ ...place, perl: '/nowhere/perl' });
-    const text = readFileSync(join(commands, 'crm_node'), 'utf8');
-    expect(text).toContain('stand-in/main.ts');
-    expect(text).toContain("HOLDFAST_SOCKET='/s'");
+  it('is a program of the package, even where an earlier release has written its own', () => {
+    rmSync(join(commands, 'crm_master'));
+    writeFileSync(join(commands, 'crm_master'), '#!/bin/sh\n', { mode: 0o700 });
+    expect(linkStandIns(directory).trouble).toEqual([]);
+    const program = realpathSync(join(projectRoot, 'bin/stand-ins/pacemaker-command'));
+    for (const name of standInNames) expect(realpathSync(join(commands, name))).toBe(program);
+  });
+
+  it('runs with Node.js where the host has no Perl', async () => {
+    linkStandIns(directory, '/nowhere/perl');
+    expect(await call('pacemakerd', ['-$'])).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Pacemaker/),
+    });
+    expect(realpathSync(join(commands, 'crm_node'))).not.toContain('pacemaker-command');
   });
 });

@@ -3,7 +3,13 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { unitCommands } from '../../src/daemon/unit-commands.ts';
+import {
+  dropInName,
+  dropInText,
+  needsPath,
+  partMark,
+} from '../../src/runtime/systemd/unit-ties.ts';
+import { projectRoot } from '../lab/project.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;
@@ -26,9 +32,9 @@ beforeEach(() => {
   for (const name of ['real', 'traces', 'units']) mkdirSync(join(directory, name));
   for (const name of ['systemctl', 'systemd-run']) {
     writeFileSync(join(directory, 'real', name), real, { mode: 0o755 });
-  }
-  const places = { programs: [join(directory, 'real')], units: join(directory, 'units') };
-  for (const [name, text] of unitCommands(places)) {
+    const text = readFileSync(join(projectRoot, 'bin/stand-ins', name), 'utf8')
+      .replace('real=/usr/bin', `real=${directory}/real`)
+      .replace('/run/systemd/system', `${directory}/units`);
     writeFileSync(join(directory, name), text, { mode: 0o755 });
   }
 });
@@ -59,8 +65,8 @@ describe('systemctl of a resource agent', () => {
       'systemctl -n0 start my',
     ]);
     expect(traces()).toEqual(['e5,web,start-1,maria.service']);
-    const file = join(directory, 'units/maria.service.d/50-holdfast.conf');
-    expect(readFileSync(file, 'utf8')).toContain('\n[Unit]\nAssertPathExists=/gate/e5\n');
+    const file = join(directory, 'units/maria.service.d', dropInName);
+    expect(readFileSync(file, 'utf8')).toBe(dropInText([needsPath('/gate/e5')]));
     expect(call('/gate/e5', ...argv)).toEqual(['systemctl -n0 start my']);
     expect(call('/gate/e6', ...argv)).toHaveLength(2);
   });
@@ -87,7 +93,7 @@ describe('systemctl of a resource agent', () => {
 
   test.each([
     ['a unit that the configuration has', '[Service]\nRestart=no\n'],
-    ['a part of one', '[Unit]\n# Belongs to all.service\nAssertPathExists=/permits/all.service\n'],
+    ['a part of one', dropInText([`${partMark}all.service`, needsPath('/permits/all.service')])],
   ])('does not touch %s', (_, text) => {
     mkdirSync(join(directory, 'units/new.service.d'));
     const file = join(directory, 'units/new.service.d/50-holdfast.conf');

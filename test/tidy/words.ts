@@ -53,7 +53,7 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /^src\/cli\/command-table\.ts$/, text: /\['stonith / },
   // OCF 1.0: names that agents of before its 1.1 ask for, and commands that agents call.
   {
-    file: /^(?:(?:src|test)\/(?:runtime\/resources\/ocf|stand-in|daemon\/stand-ins)|docs\/\w+\/resource-agents)/,
+    file: /^(?:(?:src|test)\/(?:runtime\/resources\/ocf|stand-in|daemon\/stand-ins)|docs\/\w+\/resource-agents|bin\/holdfast$)/,
     text: /'(?:master|slave)'|crm_master|:master\||master-|_(?:master|slave)_|stonith|Current DC/,
   },
   {

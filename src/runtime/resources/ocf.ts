@@ -37,6 +37,7 @@ import { type AgentPlaces, agentPlaces, findOcfAgents, writableByOthers } from '
 import type { Launcher } from './launcher.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { servicePath } from './service-command.ts';
+import { standInEnvironment } from './stand-in-environment.ts';
 
 export type OcfSpec = Extract<AgentSpec, { kind: 'ocf' }>;
 
@@ -195,7 +196,7 @@ export class OcfAgents {
     const { commandDirectory } = this.#options;
     makeStateDirectory();
     return {
-      PATH: commandDirectory === undefined ? servicePath : `${commandDirectory}:${servicePath}`,
+      ...standInEnvironment(commandDirectory, servicePath),
       // Agents call Pacemaker's commands by this path, where they do not leave it to PATH.
       ...(commandDirectory === undefined ? {} : { HA_SBIN_DIR: commandDirectory }),
       HOME: '/root',

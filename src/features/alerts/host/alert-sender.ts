@@ -5,6 +5,7 @@ import { type ClusterEvent, type Happening, UNREPORTED } from '../../../model/ev
 import { happeningText } from '../../../model/event-text.ts';
 import { utcText } from '../../../model/text/utc-time.ts';
 import { type WebAnswer, webRequest } from '../../../runtime/net/web-request.ts';
+import { standInEnvironment } from '../../../runtime/resources/stand-in-environment.ts';
 import { type ProgramOptions, programPath, runProgram } from '../../../runtime/run-program.ts';
 import { secretFile } from '../../../runtime/stored-secrets.ts';
 import { isProgram, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
@@ -78,7 +79,7 @@ export async function sendAlert(
     switch (channel.kind) {
       case 'script':
         undelivered = await runScript(notification as Of<'script'>, {
-          ...(commandDirectory === undefined ? {} : { PATH: `${commandDirectory}:${programPath}` }),
+          ...standInEnvironment(commandDirectory, programPath),
           ...settings,
         });
         break;

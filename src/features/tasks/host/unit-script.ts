@@ -1,7 +1,7 @@
 /**
  * Starts the systemd unit `$1`, waits for its end, and prints what it has logged. Exit code: that of its main process.
  *
- * `systemctl` is the one that resource agents use (`daemon/unit-commands`): it leaves a trace by which the heart finds the
+ * `systemctl` is the one that resource agents use (`bin/stand-ins`): it leaves a trace by which the heart finds the
  * processes of the unit, and lets the unit start only while the gate is open. So the unit ends with the lease.
  */
 export const unitScript: string = `
