@@ -30,6 +30,16 @@ export const levelChanges: readonly LevelChanges[] = [
           'After `--finish`, every copy of a PostgreSQL database with `archive_mode` keeps the WAL that is not archived yet, and may run `archive_command` after a promotion',
         remedy: 'make sure that the command works on every node',
       },
+      {
+        change:
+          'A resource with an invalid unit name, or with a [unit that holdfast itself needs](../guides/systemctl.md#units-that-cannot-be-resources), is refused. An existing one is no longer started or stopped, unless it is a clone of a valid unit',
+        remedy: 'delete the resource. If it is `blocked`, run `holdfast resource cleanup`',
+      },
+      {
+        change:
+          'With `noexec` on `/var`, a unit that an OCF agent starts now ends with the lease. A unit that was started before the upgrade does not',
+        remedy: 'on such hosts, restart those resources once after the upgrade',
+      },
     ],
   },
   {
