@@ -10,6 +10,7 @@ const root: string = join(import.meta.dirname, '..');
 export const slowUnitPatterns: readonly string[] = [
   'test/sim/scenarios/{databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,overload,screens,self-stop}.test.ts',
   'test/api/quorum.test.ts',
+  'test/features/postgresql/archive/world.test.ts',
   'test/bench/scheduler/clusters.test.ts',
   'test/build/hung-tests.test.ts',
   'test/build/man-pages.test.ts',

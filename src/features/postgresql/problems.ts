@@ -38,7 +38,7 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
     if (status.facts.disarmed !== undefined || isOutdated(status)) return [];
     return [
       ...currentDatabases(status).flatMap((it) => databaseProblems(it, status)),
-      ...archiveProblems(status),
+      ...archiveProblems(currentDatabases(status), status),
     ];
   },
   replaces: isReplaced,

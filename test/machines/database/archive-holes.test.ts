@@ -35,7 +35,7 @@ trial('a segment that only the lost primary has survives its repair', async (sce
   );
   await first.powerOn();
   await db.whole();
-  await db.type(`resource reinit db ${first.name} --yes --wait=3min`);
+  await db.type(`resource reinit db ${first.name} --yes`);
   await db.whole();
   await shell(first, `test ! -e ${dataDirectory}/pg_wal/${name}`);
   await setArchive(primary, 'back');
@@ -61,7 +61,7 @@ trial(
     await setArchive(next, 'back');
     const hole = new RegExp(`may lack ${name}, .* No node has that WAL`);
     await db.untilProblem(hole);
-    await db.type(`resource reinit db ${first.name} --yes --wait=3min`);
+    await db.type(`resource reinit db ${first.name} --yes`);
     await db.whole();
     await expect(untilArchived(db, next, 15_000)).rejects.toThrow();
     await db.untilProblem(hole);

@@ -46,7 +46,7 @@ export function archivingCluster(): (name: string, work: (scene: Scene) => Promi
     test(name, () =>
       db.explained(async () => {
         await db.heal();
-        await db.type('resource cleanup db');
+        await waitFor('the cluster takes commands', () => db.type('resource cleanup db'));
         const roles = await db.whole();
         await setArchive(roles.primary, 'back');
         await untilArchived(db, roles.primary);

@@ -36,8 +36,11 @@ interface Archived {
   readonly archive: Archive;
 }
 
-export function archiveProblems(status: StatusReport): readonly StatusProblem[] {
-  return archivesIn(status).flatMap((archived) => {
+export function archiveProblems(
+  databases: readonly DatabaseReport[],
+  status: StatusReport,
+): readonly StatusProblem[] {
+  return archivesIn(databases, status).flatMap((archived) => {
     const { database, set, archive } = archived;
     if (database.primary === undefined || !archive.isDescribed) return [];
     const hosts = archiveHosts({ config: status, status: status.facts });
@@ -54,7 +57,7 @@ export function archiveProblems(status: StatusReport): readonly StatusProblem[] 
 }
 
 export function archiveMetrics(status: StatusReport): readonly SectionMetric[] {
-  return archivesIn(status).flatMap(({ database, set, archive }) => {
+  return archivesIn(currentDatabases(status), status).flatMap(({ database, set, archive }) => {
     const labels = { resource: database.name };
     return [
       {
@@ -71,8 +74,11 @@ export function archiveMetrics(status: StatusReport): readonly SectionMetric[] {
   });
 }
 
-function archivesIn(status: StatusReport): readonly Archived[] {
-  return currentDatabases(status).flatMap((database) => {
+function archivesIn(
+  databases: readonly DatabaseReport[],
+  status: StatusReport,
+): readonly Archived[] {
+  return databases.flatMap((database) => {
     const set = status.facts.replicaSets?.find((it) => it.resource === partId(database, 'server'));
     return set?.archive ? { database, set, archive: set.archive } : [];
   });

@@ -10,7 +10,7 @@ import { Turns } from '../server/waiting.ts';
 import { type Archiver, archiverQuery, slotQuery } from './archive-queries.ts';
 import { setMarks } from './marks.ts';
 import { Pusher } from './pusher.ts';
-import { dataMark, type Listing, savedPath, takeStock } from './stock-taking.ts';
+import { dataMark, type Listing, Outdated, savedPath, takeStock } from './stock-taking.ts';
 
 /** A file may wait this long for an archiver that fails, or that finishes no other file. */
 const FAILS_SECONDS = 10;
@@ -40,7 +40,9 @@ export class ArchiveHost {
   take(call: Task | 'survey'): Promise<Survey | undefined> {
     return this.#turns
       .take(() => (call === 'survey' ? this.#survey() : this.#perform(call)))
-      .catch(({ message }: Error) => {
+      .catch((error: Error) => {
+        if (error instanceof Outdated) return undefined;
+        const { message } = error;
         if (message !== this.#error)
           journal('info', `agent: ${this.server.around.resource}: WAL archive: ${message}`);
         this.#error = message;

@@ -3,7 +3,7 @@ import type { Push } from '../../model/archive/protocol.ts';
 import { placeBeside } from '../server/places.ts';
 import type { Server } from '../server/server.ts';
 import { expanded, exportsIn, quoted, testedWord } from './commands.ts';
-import { dataMark, savedPath } from './stock-taking.ts';
+import { dataMark, Outdated, savedPath } from './stock-taking.ts';
 
 /** A command that takes longer for one file is ended, and tried again later. */
 const COMMAND_MS = 300_000;
@@ -16,9 +16,6 @@ cp "$2" sending/; [ -f "$2" ]; cat "$ETC/environment" 2>/dev/null || true`;
 const commandScript = `umask 077; cd "$PGDATA"; export PGBACKREST_ARCHIVE_ASYNC=n; eval "$(cat)"`;
 
 const settingsScript = `for name in archive_mode archive_library archive_command; do postgres -D "$ETC" -C "$name"; done`;
-
-/** The file is no longer what the survey has seen. That is no failure of the archive. */
-export class Outdated extends Error {}
 
 /** Archives one file, or throws. A refusal counts as a success if the archive has an equal file. `mark`: the `dataMark` of the survey. */
 export async function pushFile(

@@ -2,7 +2,8 @@ import { journal } from '../../../../runtime/journal.ts';
 import type { Failure, Push, Task } from '../../model/archive/protocol.ts';
 import type { Server } from '../server/server.ts';
 import { setMarks } from './marks.ts';
-import { Outdated, pushFile } from './push-file.ts';
+import { pushFile } from './push-file.ts';
+import { Outdated } from './stock-taking.ts';
 
 /** The pause after a failure doubles up to the second time. */
 const PAUSE_FIRST_MS = 250;
@@ -15,9 +16,8 @@ export class Pusher {
   readonly #pushed = new Set<string>();
   /** The oldest attempt is first. */
   readonly #failures = new Map<string, Failure>();
-  #queue: { readonly pushes: Push[]; readonly backup: Task['backup']; readonly mark: unknown } = {
+  #queue: Pick<Task, 'backup' | 'isAway'> & { readonly pushes: Push[]; readonly mark: unknown } = {
     pushes: [],
-    backup: undefined,
     mark: undefined,
   };
   #isWorking = false;
@@ -38,8 +38,10 @@ export class Pusher {
   }
 
   /** `mark`: the `dataMark` of the survey that has led to the task. */
-  take({ pushes, backup }: Task, mark: unknown): void {
-    this.#queue = { pushes: [...pushes], backup, mark };
+  take({ pushes, backup, isAway }: Task, mark: unknown): void {
+    if (isAway)
+      for (const [name, it] of this.#failures) this.#failures.set(name, { ...it, isAway });
+    this.#queue = { pushes: [...pushes], backup, isAway, mark };
     if (pushes.length === 0) this.#retry = { atMs: 0, pauseMs: PAUSE_FIRST_MS };
     if (this.#isWorking) return;
     this.#isWorking = true;
@@ -56,7 +58,7 @@ export class Pusher {
   async #work(): Promise<void> {
     const { signal } = this.#ending;
     while (!signal.aborted && performance.now() >= this.#retry.atMs) {
-      const { pushes, backup, mark } = this.#queue;
+      const { pushes, backup, isAway, mark } = this.#queue;
       const push = pushes.shift();
       if (push === undefined) return;
       if (this.#pushed.has(push.name)) continue;
@@ -64,7 +66,7 @@ export class Pusher {
         .then(() => this.#succeeded(push))
         .catch((error: Error) => {
           if (error instanceof Outdated || signal.aborted) return;
-          this.#failed(push, { name: push.name, error: error.message, backup });
+          this.#failed(push, { name: push.name, error: error.message, backup, isAway });
         });
     }
   }

@@ -27,6 +27,9 @@ if cd "$PGDATA/pg_wal" 2>/dev/null; then
 fi
 echo end`;
 
+/** A repair or a promotion has changed the data in the meantime. That is no failure of the archive. */
+export class Outdated extends Error {}
+
 export interface Position {
   readonly identity: string;
   readonly position: number;
@@ -51,8 +54,8 @@ export async function takeStock(
   const before = dataMark(server);
   const words = [live?.timeline ? `${live.timeline}.history` : '', live ? '' : 'yes'];
   const text = await server.installation.sh(script, words);
-  if (!text.endsWith('end\n') || !isSameData(before, dataMark(server)))
-    throw new Error('its WAL could not be listed');
+  if (!text.endsWith('end\n')) throw new Error('pg_wal has too many files');
+  if (!isSameData(before, dataMark(server))) throw new Outdated('its data has changed');
   const lines = (kind: string): readonly string[] =>
     text.match(new RegExp(`(?<=^${kind} ).*\\S.*`, 'gm')) ?? [];
   const control = (name: string): string | undefined => lines(`control ${name}:`)[0]?.trim();

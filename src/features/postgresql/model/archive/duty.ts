@@ -97,6 +97,7 @@ class Work {
         pushes: this.#pushes().slice(0, BATCH),
         discards: this.#discards().slice(0, BATCH),
         backup: archive.backup,
+        isAway: archive.stall !== undefined,
       },
     };
   }
@@ -132,7 +133,7 @@ class Work {
     const [archive, { set, hosts }] = [this.#archive, this.#scene];
     const hole = holeOf(archive, set, hosts);
     const isFinal = hole.nodes.length === 0 && hosts.present.length === hosts.all.length;
-    const refused = this.#survey.failures.flatMap(({ name, backup }) =>
+    const refused = this.#refusals().flatMap(({ name, backup }) =>
       backup === archive.backup ? (numberOf(archive, name) ?? []) : [],
     );
     const untried = hosts.all.map((node) => {
@@ -150,8 +151,12 @@ class Work {
     return segment > backup && !includes(owed, segment) ? segment : this.#archive.backup;
   }
 
+  #refusals(): Survey['failures'] {
+    return this.#survey.failures.filter(({ isAway }) => !isAway);
+  }
+
   #holding(): Holding {
-    const errors = new Map(this.#survey.failures.map(({ name, error }) => [name, error]));
+    const errors = new Map(this.#refusals().map(({ name, error }) => [name, error]));
     const refused = this.#held.filter(({ name }) => errors.has(name));
     return {
       files: rangesOf(this.#held.map(({ file }) => file)),
@@ -160,11 +165,12 @@ class Work {
     };
   }
 
-  /** A hole that this node cannot fill keeps no WAL here. */
+  /** A file is kept until the log knows that it is archived. A hole that this node cannot fill keeps no WAL here. */
   #firstKept(): number {
     const first = firstOfTerm(this.#archive, this.#scene.set.lineage);
     const [coming = first] = common(this.#archive.owed, [[first, END]])[0] ?? [];
-    return this.#held.find((it) => it.file >= 0 && it.savedIn === undefined)?.file ?? coming;
+    const kept = this.#found.find((it) => it.file >= 0 && it.savedIn === undefined);
+    return Math.min(kept?.file ?? coming, coming);
   }
 
   #share(): Ranges {
@@ -236,7 +242,8 @@ class Work {
     const archive = this.#archive;
     return this.#survey.saved.filter(({ term, name }) => {
       const file = numberOf(archive, name);
-      const isKnown = this.#scene.set.lineage.some((it) => it.term === term);
+      // The files of an earlier origin are not those that this record speaks of.
+      const isKnown = this.#scene.set.lineage.some((it) => it.term <= term);
       return isKnown && file !== undefined && !includes(archive.owed, file);
     });
   }

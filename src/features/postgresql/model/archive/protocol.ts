@@ -36,11 +36,10 @@ export interface Stock {
   readonly saved: readonly SavedFile[];
 }
 
-export interface Failure {
+/** `backup` and `isAway` are those of the task when the attempt began. A later task with `isAway` sets that too. */
+export interface Failure extends Pick<Task, 'backup' | 'isAway'> {
   readonly name: string;
   readonly error: string;
-  /** That of the task when the attempt began. */
-  readonly backup: number | undefined;
 }
 
 export interface Survey extends Stock {
@@ -85,6 +84,8 @@ export interface Task {
   readonly pushes: readonly Push[];
   readonly discards: readonly SavedFile[];
   readonly backup?: number | undefined;
+  /** The archiver of the primary is stuck too, so a failure says nothing about this node or about one file. */
+  readonly isAway?: boolean | undefined;
 }
 
 export interface ArchiveCall {
