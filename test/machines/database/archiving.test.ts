@@ -12,9 +12,7 @@ const trial = sharedCluster({ ...archiveSettings, wal_level: 'logical' });
 const heldUpMs = 15_000;
 
 async function switchOver({ db, replica, judge }: Scene): Promise<void> {
-  const gapMs = await db.writer.gapMs(() =>
-    db.type(`resource move db ${replica.name} --wait=3min`),
-  );
+  const gapMs = await db.writer.gapMs(() => db.moveTo(replica));
   judge.note(`switchover: ${gapMs} ms without a commit`);
   expect(gapMs).toBeLessThan(heldUpMs);
 }
@@ -35,7 +33,7 @@ async function endConsumer({ db }: Scene): Promise<void> {
 for (const state of ['slow', 'absent'] as const) {
   trial(`a switchover leaves no hole in an archive that is ${state}`, async (scene) => {
     scene.archive.become(state);
-    await switchWal(scene.primary, 6);
+    await switchWal(scene.primary, 8);
     await switchOver(scene);
     await expectRestore(scene);
   });
@@ -43,7 +41,7 @@ for (const state of ['slow', 'absent'] as const) {
 
 trial('a power-off and a rewind leave no hole in an archive that is absent', async (scene) => {
   scene.archive.become('absent');
-  await switchWal(scene.primary, 6);
+  await switchWal(scene.primary, 8);
   await scene.db.whole();
   await powerOffDiverged(scene);
   await scene.db.serving();

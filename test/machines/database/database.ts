@@ -103,6 +103,16 @@ export class Database {
     return shell(this.#running, `holdfast ${words}`);
   }
 
+  /** A switchover. The command refuses a replica that is behind, so it is repeated until that replica has caught up. */
+  async moveTo({ name }: Host): Promise<void> {
+    const argv = ['holdfast', 'resource', 'move', 'db', name, '--wait=3min'];
+    const { exitCode, stderr } = await waitFor(`${name} is fit`, async () => {
+      const result = await this.#running.exec(argv, { timeoutMs: 200_000 });
+      return !/cannot move.*behind/.test(result.stderr) && result;
+    });
+    ok(exitCode === 0, `resource move has exited with ${exitCode}: ${stderr}`);
+  }
+
   async status(host: Host = this.#running): Promise<{
     readonly status: StatusReport;
     readonly problems: readonly StatusProblem[];

@@ -79,7 +79,7 @@ export const machineFaults: Faults = {
     await other.exec(['holdfast', 'resource', 'move', 'db', replica.name]);
     await pause(ms);
   },
-  switchover: ({ db, replica }) => db.type(`resource move db ${replica.name} --wait`),
+  switchover: ({ db, replica }) => db.moveTo(replica),
   async 'switchover-power-off'({ db, replica, victim, ms }) {
     await db.type(`resource move db ${replica.name}`);
     await pause(ms / 20);
