@@ -13,8 +13,15 @@ while read -r name mark; do
   esac
 done`;
 
-/** Changes what the archiver of the server will do with these files. */
-export async function setMarks({ installation }: Server, marks: Task['marks']): Promise<void> {
+const archiverQuery = "select to_json(pid) from pg_stat_activity where backend_type = 'archiver'";
+
+/** Changes what the archiver of the server will do with these files. The signal wakes the archiver, which would sleep for up to a minute. */
+export async function setMarks(
+  { installation, session }: Server,
+  marks: Task['marks'],
+): Promise<void> {
   if (marks.length === 0) return;
   await installation.sh(script, [], { input: marks.map((it) => `${it.join(' ')}\n`).join('') });
+  const pid = await session.ask<number | null>(archiverQuery).catch(() => null);
+  if (pid) await installation.sh('kill -s USR1 "$1" || true', [String(pid)]);
 }
