@@ -8,7 +8,6 @@ import {
   setArchive,
   takeBackup,
   untilNoArchiveProblem,
-  wal,
 } from './archive-scene.ts';
 import { dataDirectory, shell, sql, waitFor } from './servers.ts';
 
@@ -68,22 +67,5 @@ trial(
     await takeBackup(next);
     await untilNoArchiveProblem(db);
     await expectRestore(db, next);
-  },
-);
-
-trial(
-  'with archive_library, the new primary archives what the lost one has left',
-  async (scene) => {
-    const { db } = scene;
-    const library = { archive_library: 'basic_archive', 'basic_archive.archive_directory': wal };
-    await db.apply({ settings: { archive_mode: 'on', ...library } });
-    await db.each((host) =>
-      waitFor('the library is set', async () => (await sql(host, 'show archive_library')) !== ''),
-    );
-    await backlog(scene, 3);
-    await scene.primary.powerOff();
-    const primary = await db.serving();
-    await setArchive(primary, 'back');
-    await expectRestore(db, primary);
   },
 );

@@ -101,6 +101,17 @@ test('with archive_mode=always, the files that wait for the archiver are left to
   expect(dutyOfBravo({ owed }, 'ready').task?.marks).toEqual([[name, 'done']]);
 });
 
+test('a refused file of a previous primary, or a partial one, does not block the archiver', () => {
+  const marksFor = (file: string) => {
+    const primary = { timelines, handed: new Set([file]), stall: { kind: 'fails', file } } as const;
+    const server = { mode: 'on', hasLibrary: false, segmentBytes, primary } as const;
+    return dutyOfBravo({}, 'ready', { server }).task?.marks;
+  };
+  expect(marksFor(name)).toEqual([[name, 'none']]);
+  expect(marksFor(`${name}.partial`)).toEqual([[`${name}.partial`, 'done']]);
+  expect(marksFor('000000020000000000000009')).toEqual([]);
+});
+
 test('a hole keeps no WAL, and a base backup ends it only if no absent node may fill it', () => {
   const holdings = { alpha: nothing, bravo: nothing };
   expect(dutyOfBravo({ holdings }, 'done').task?.keepsFrom).toBe(3 * segmentBytes);

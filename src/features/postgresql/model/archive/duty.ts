@@ -222,7 +222,10 @@ class Work {
           : [];
       },
     );
-    return [...marks, ...outdated.map((name) => [name, 'done'] as const)];
+    // Two promotions can leave the same segment unfinished. No restore reads that file, so it must not block the archiver.
+    const { kind, file = '' } = primary?.stall ?? {};
+    const partial = kind === 'fails' && file.endsWith('.partial') ? [file] : [];
+    return [...marks, ...[...outdated, ...partial].map((name) => [name, 'done'] as const)];
   }
 
   /** After a promotion, the archiver would send these files, although the archive has them or no restore reads them. */
