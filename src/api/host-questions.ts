@@ -1,6 +1,6 @@
 import type { TrialState } from '../model/fencing/watchdog-trial.ts';
 import type { NodeId, ResourceId } from '../model/ids.ts';
-import { TRIAL_LEVEL } from '../model/levels.ts';
+import { REPLACEMENT_LEVEL, TRIAL_LEVEL } from '../model/levels.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Need } from '../model/readiness/needs.ts';
 import type { HostCheckUp } from './host-check-up.ts';
@@ -70,6 +70,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'secret-value': 12,
   'watchdog-trial': TRIAL_LEVEL,
   'provider-test': 16,
+  'database-check': REPLACEMENT_LEVEL,
 };
 
 export const powerActions = ['leave', 'reboot', 'poweroff'] as const;

@@ -5,7 +5,7 @@ import type { NodeId, ResourceId } from './ids.ts';
 import type { Snapshot } from './plan.ts';
 import type { DeclaredNeed, HostUse } from './readiness/host-needs.ts';
 import type { Reason } from './reason.ts';
-import type { ClusterStatus } from './status.ts';
+import type { ClusterStatus, UnfitCause } from './status.ts';
 
 /**
  * What the configuration of a feature means for the rest. It is apart from `FeatureConfig`, because the agent and
@@ -53,6 +53,8 @@ export interface FeatureModel extends Ranked {
   ): boolean;
   /** The configuration with those amounts in `uses`; the same object as long as they are the same. */
   withMeasuredUses?(config: ClusterConfig, status: ClusterStatus): ClusterConfig;
+  /** The words for a cause that it has recorded, as a fragment that follows "because". */
+  unfitReason?(cause: UnfitCause): string | undefined;
   /** Whether the cluster can ask this resource how far it is behind its primary. */
   reportsLag?(primitive: PrimitiveConfig): boolean;
 }

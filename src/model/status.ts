@@ -242,8 +242,10 @@ export function isSameComplaint(
 
 /** Why a copy is not fit. `leftOutCopies` says whether it is left out because of that. */
 export interface Unfit {
-  /** Undefined: it has not been checked since its start. */
+  /** As its node has worded it. Without this and `cause`, it has not been checked since its start. */
   readonly reason?: string;
+  /** The fact that a feature has recorded. `unfitText` words it. Since feature level 29. */
+  readonly cause?: UnfitCause;
   /** The copy's data is old: clients would see the past, and a promotion would lose what it lacks. */
   readonly isBehind?: true;
   /** It is fetching its data from another copy. A restart of either would undo that work. */
@@ -251,6 +253,11 @@ export interface Unfit {
   readonly sinceMs: number;
   /** Index of the log entry: of several copies, the one that was fit until last has the highest. */
   readonly index: number;
+}
+
+export interface UnfitCause {
+  readonly kind: string;
+  readonly bytes?: number;
 }
 
 /** Whether an instance runs without a problem that the cluster knows of. */

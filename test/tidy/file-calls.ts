@@ -127,6 +127,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/containers/host/networks.ts': 1,
   'src/features/containers/host/podman.ts': 1,
   'src/features/containers/host/process-limit.ts': 1,
+  'src/features/postgresql/host/server/processes.ts': 4,
+  'src/features/postgresql/host/server/shutdown.ts': 1,
   'src/features/containers/host/run-arguments.ts': 3,
   'src/features/containers/host/running-volumes.ts': 5,
   'src/features/containers/host/volumes.ts': 1,

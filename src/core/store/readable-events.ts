@@ -17,7 +17,7 @@ const addedBy: Readonly<Record<number, readonly (Happening['kind'] | Reason['rul
     'data-unchosen',
     'no-fit-replica',
   ],
-  29: [],
+  29: ['commits-unguarded'],
 };
 
 /** Call it before the level is lowered. Keeps the events that the programs of `level` can print, or none if that is unknown. */

@@ -10,6 +10,7 @@ declare module '../../model/event.ts' {
 type DatabaseHappening = { readonly resource: ResourceId; readonly node: NodeId } & (
   | { readonly kind: 'replicas-changed'; readonly replicas: readonly NodeId[] }
   | { readonly kind: 'loss-accepted' }
+  | { readonly kind: 'commits-unguarded' }
   | { readonly kind: 'primary-restarted' }
   | { readonly kind: 'copy-repaired'; readonly way: 'rewinding' | 'copying' }
 );
@@ -21,6 +22,8 @@ export const eventTexts: EventTexts<DatabaseHappening> = {
       : `commits of ${resource} on ${node} wait for ${replicas.join(' or ')}`,
   'loss-accepted': ({ resource, node }) =>
     `${resource} continues with the data of ${node}, as an administrator has decided`,
+  'commits-unguarded': ({ resource, node }) =>
+    `the primary of ${resource} on ${node} was not waiting for its replicas, so none is promoted until it has caught up`,
   'primary-restarted': ({ resource, node }) =>
     `the primary of ${resource} has restarted on ${node}`,
   'copy-repaired': ({ resource, node, way }) =>

@@ -1,6 +1,7 @@
 import type { FeatureModel } from '../../model/feature-model.ts';
 import { databaseWithPart } from './model/database.ts';
 import { barredCopies, promotionScores, readerBans } from './model/placement.ts';
+import { causeText } from './model/replicas/fitness.ts';
 
 export const featureModel: FeatureModel = {
   unpromotable: barredCopies,
@@ -15,4 +16,5 @@ export const featureModel: FeatureModel = {
   secrets: ({ databases = [] }) =>
     databases.map(({ settings }) => ({ texts: [], files: [], parameters: settings })),
   attributes: promotionScores,
+  unfitReason: causeText,
 };

@@ -6,6 +6,7 @@ import { append, refuse } from '../../core/node/next-command.ts';
 import type { NodePart } from '../../core/node/node-part.ts';
 import { Currency } from '../../core/node/work/currency.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { REPLACEMENT_LEVEL } from '../../model/levels.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import type { Order } from '../../model/status.ts';
 import { databaseOf, partId } from './model/database.ts';
@@ -30,6 +31,12 @@ export const featureNode: FeatureNode = {
     if (databaseOf(state.config, resource) === undefined)
       return refuse('not-found', `${name} is no resource with the agent postgresql`);
     if (incarnation === undefined) return refuse('not-found', `there is no node ${node}`);
+    if (kind === 'discard' && state.level < REPLACEMENT_LEVEL)
+      return refuse(
+        'conflict',
+        `--discard needs feature level ${REPLACEMENT_LEVEL}`,
+        'holdfast cluster upgrade --finish',
+      );
     return append({ kind: 'replica-set', resource, node, incarnation, change: { kind } });
   },
 };

@@ -27,6 +27,9 @@ type PostgresqlProblemCode =
   | ArchiveProblemCode
   | 'data-unchosen'
   | 'primary-down'
+  | 'commits-hang'
+  | 'database-risk'
+  | 'slot-unsynchronized'
   | 'no-replica'
   | 'copy-blocked'
   | 'copy-trouble'
@@ -55,9 +58,13 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
     'data-unchosen':
       'A new database has no primary, because it is not clear which node has its data.',
     'primary-down': 'A copy of a database is promoted, but its server accepts no writes.',
+    'commits-hang': 'Commits of a database have been waiting for a replica for several seconds.',
+    'database-risk':
+      'A setting, a missing locale or a client can make a database lose commits or refuse clients.',
+    'slot-unsynchronized': 'A replica lacks a logical slot that is meant to survive a failover.',
     'no-replica': 'The primary of a database has no synchronous replica, so it cannot fail over.',
     'copy-blocked':
-      'A copy of a database has data that the primary lacks, and is only replaced on request.',
+      'A copy of a database is only replaced on request: it has data that the primary lacks, or no room for a new copy.',
     'copy-trouble': 'A node cannot copy, rewind or configure its copy of a database.',
     'replica-differs':
       'A replica has other settings than its primary, which clients would notice after a failover.',

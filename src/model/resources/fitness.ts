@@ -57,8 +57,22 @@ export function reportsLag(primitive: PrimitiveConfig): boolean {
 }
 
 /** Why a copy is not fit, as a fragment that follows "because". */
-export function unfitText({ reason }: Unfit): string {
-  return reason ?? 'it has not been checked since its start';
+export function unfitText(unfit: Unfit): string {
+  return unfitReason(unfit) ?? 'it has not been checked since its start';
+}
+
+/** Undefined: the copy has not been checked since its start. */
+export function unfitReason({ reason, cause }: Unfit): string | undefined {
+  return reason ?? (cause && featureModels.flatMap((it) => it.unfitReason?.(cause) ?? [])[0]);
+}
+
+/** The facts with a `reason` for each cause, for programs that read the status. */
+export function withUnfitReasons(facts: ClusterStatus): ClusterStatus {
+  if (!facts.instances.some(({ unfit }) => unfit?.cause)) return facts;
+  const instances = facts.instances.map((it) =>
+    it.unfit?.cause ? { ...it, unfit: { ...it.unfit, reason: unfitText(it.unfit) } } : it,
+  );
+  return { ...facts, instances };
 }
 
 /** Whether a report says nothing new. The figures in a reason change all the time. */
@@ -113,13 +127,14 @@ export function unfitCopies(
   return facts.instances.flatMap((status) => {
     const { instance, node, unfit } = status;
     // One that is just being checked for the first time is no problem.
-    if (unfit?.reason === undefined || !isInUse(status, joined)) return [];
+    if (unfit === undefined || unfitReason(unfit) === undefined || !isInUse(status, joined))
+      return [];
     const effect = leftOut.has(copyKey(status))
       ? 'It gets no clients until it is fit again'
       : 'It remains in use, because no fit copy takes its place';
     const isLacking = unfit.isBehind === true && status.role !== 'promoted';
     const more = isLacking ? ', and is not promoted, because it lacks data' : '';
-    const text = `${instance} on ${node} is not fit: ${unfit.reason}. ${effect}${more}`;
+    const text = `${instance} on ${node} is not fit: ${unfitText(unfit)}. ${effect}${more}`;
     return [{ instance, text }];
   });
 }
@@ -134,7 +149,7 @@ function isInUse(status: InstanceStatus, joined: ReadonlySet<NodeId>): boolean {
 
 /** The most useful copy first, if none is fit. */
 function byUse(a: InstanceStatus, b: InstanceStatus): number {
-  const isNew = ({ unfit }: InstanceStatus): number => Number(unfit?.reason === undefined);
+  const isNew = ({ unfit }: InstanceStatus): number => Number(!unfit || !unfitReason(unfit));
   const isOld = ({ unfit }: InstanceStatus): number => Number(unfit?.isBehind === true);
   return (
     isNew(a) - isNew(b) || isOld(a) - isOld(b) || (b.unfit?.index ?? 0) - (a.unfit?.index ?? 0)

@@ -14,6 +14,7 @@ import { certainEndMs } from '../../../model/fencing/watchdog.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
 import { firstStarts } from '../../../model/resources/first-start.ts';
+import { withUnfitReasons } from '../../../model/resources/fitness.ts';
 import { heldByStorm } from '../../fencing/fence-step.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
@@ -96,7 +97,7 @@ export function statusReport(
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],
     ...(state.config?.defaults === undefined ? {} : { defaults: state.config.defaults }),
-    facts: state.facts(),
+    facts: withUnfitReasons(state.facts()),
     leaving: state.leaving,
     assignments: planned?.plan.assignments ?? [],
     actions: planned?.plan.actions ?? [],

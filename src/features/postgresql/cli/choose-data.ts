@@ -58,6 +58,7 @@ export async function replaceCopy(
   status: StatusReport,
   database: DatabaseReport,
   named: string,
+  choice: 'replace' | 'discard',
 ): Promise<void> {
   const [{ name }, { node }] = [database, copyNamed(database, named)];
   checkTended(database, status);
@@ -65,17 +66,22 @@ export async function replaceCopy(
     const message = `${node} is in maintenance, so the cluster does not touch its data`;
     throw new UserError('unsafe', message, 'holdfast status');
   }
-  await choose(client, { resource: name, node, choice: 'replace' }, (now, copy, { facts }) => {
+  await choose(client, { resource: name, node, choice }, (now, copy, { facts }) => {
     const set = facts.replicaSets?.find((it) => it.resource === partId(now, 'server'));
     if (set?.replaced?.includes(node))
-      return [{ text: `${name} on ${node}: ${copyState(copy)}`, obstacle: copyProblem(now, copy) }];
+      return [
+        {
+          text: `${name} on ${node}: ${copyState(copy)}`,
+          obstacle: copy.lacksRoom ? undefined : copyProblem(now, copy),
+        },
+      ];
     const refusal = set?.refusals?.[node];
     if (refusal !== undefined) {
       const message = `${name} on ${node} is unchanged, because its present data cannot be kept: ${refusal}`;
       throw new UserError(
         'unsafe',
         message,
-        'correct that, or stop that server and move its data to a safe place; then run this again',
+        `make room and run this again; or, to delete that data: holdfast resource reinit ${name} ${node} --discard`,
       );
     }
     // A copy that has failed, or whose node is on standby, gets the data and stays stopped.
@@ -89,7 +95,7 @@ async function choose(
   request: {
     readonly resource: ResourceId;
     readonly node: NodeId;
-    readonly choice: 'force' | 'replace';
+    readonly choice: 'force' | 'replace' | 'discard';
   },
   awaitedOf: (
     database: DatabaseReport,

@@ -1,6 +1,9 @@
+import type { ClusterConfig } from '../../../model/config.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
+import type { LateProblem } from '../../../model/config-file/problem-at.ts';
 import { shown } from '../../../model/config-file/shown.ts';
 import { ownSettings } from '../model/database.ts';
+import { isOff, neededSettings } from '../model/risks.ts';
 
 /** Debian's tools read these from the files of each host, to find its server. */
 const hostSettings: readonly string[] = [
@@ -21,7 +24,7 @@ export function checkServerSetting(name: string, value: string, place: Place): v
   if (!/^[a-z_][a-z0-9_]*(\.[a-z_][a-z0-9_]*)*$/.test(name)) {
     const hint = 'such as work_mem or auto_explain.log_analyze';
     place.addKey(`'${shown(name)}' cannot name a setting of PostgreSQL`, hint);
-  } else if (ownSettings.includes(name)) {
+  } else if (ownSettings.includes(name) && name !== 'restore_command') {
     place.addKey(
       `holdfast sets ${name} itself, because a safe failover depends on it`,
       'remove it',
@@ -38,4 +41,17 @@ export function checkServerSetting(name: string, value: string, place: Place): v
       'a transaction that accepts this risk can use SET LOCAL synchronous_commit',
     );
   }
+}
+
+/** The settings that are accepted although they undo a guarantee. */
+export function unsafeSettings({ databases = [] }: ClusterConfig): readonly LateProblem[] {
+  return databases.flatMap(({ name, settings }) =>
+    Object.entries(neededSettings)
+      .filter(([setting]) => isOff(settings[setting] ?? 'on'))
+      .map(([setting, effect]) => ({
+        path: ['resources', name, 'with'],
+        message: `${setting} is off for ${name}, so ${effect}`,
+        hint: `holdfast resource set ${name} settings.${setting}=on`,
+      })),
+  );
 }

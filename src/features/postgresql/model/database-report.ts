@@ -14,7 +14,8 @@ import {
   servingNode,
 } from './replicas/candidates.ts';
 import { goalOf } from './replicas/goal.ts';
-import type { CopyState, ReplicaSet } from './replicas/replica-set.ts';
+import { type CopyState, missingSlots, type ReplicaSet } from './replicas/replica-set.ts';
+import type { Risk } from './risks.ts';
 
 /** A database in the status report. */
 export interface DatabaseReport extends Pick<DatabaseConfig, 'name' | 'withoutReplica'> {
@@ -48,6 +49,13 @@ export interface CopyRow {
   /** The settings and files in which it differs from the primary. */
   readonly differences: readonly string[];
   readonly trouble?: string | undefined;
+  /** It needs a full copy, and `trouble` says how much room that lacks. */
+  readonly lacksRoom?: boolean | undefined;
+  /** Of a primary: a commit has been waiting for a replica for seconds. */
+  readonly commitsHang?: boolean | undefined;
+  /** The logical slots that its promotion would lose, although they are to survive one. */
+  readonly missingSlots?: readonly string[] | undefined;
+  readonly risks?: readonly Risk[] | undefined;
 }
 
 export function databaseReports(
@@ -88,6 +96,7 @@ function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: 
       ),
     ];
   const copy = copyOn(set, node, around);
+  const slots = server && usual ? missingSlots(set, node) : [];
   return {
     node,
     isStarted: copy !== undefined && !copy.degraded?.isStoppedByHand,
@@ -106,5 +115,9 @@ function rowOf(database: DatabaseConfig, set: ReplicaSet, node: NodeId, around: 
     pendingRestart: server?.pendingRestart ?? [],
     differences: differences ?? [],
     trouble: own?.trouble,
+    lacksRoom: own?.lacksRoom,
+    commitsHang: own?.commitsHang,
+    missingSlots: slots.length > 0 ? slots : undefined,
+    risks: server?.risks,
   };
 }

@@ -7,7 +7,7 @@ import { promotionAttribute } from '../../../model/status.ts';
 import { databaseName, databaseOf, partId } from './database.ts';
 import { betterThan, copyOn, hostsOf, prospectOf, servingNode } from './replicas/candidates.ts';
 import { lastTerm } from './replicas/lineage.ts';
-import type { ReplicaSet } from './replicas/replica-set.ts';
+import { missingSlots, type ReplicaSet } from './replicas/replica-set.ts';
 
 export function barredCopies(snapshot: Snapshot): readonly Unpromotable[] {
   return (snapshot.status.replicaSets ?? []).flatMap((set) => {
@@ -54,12 +54,18 @@ export function promotionScores(
     if (tip !== undefined && betterThan(set, tip, running).length > 0) return 2;
     if (!running.includes(node)) return 1;
     if (set.primary?.node === node) return 4;
-    return tip === undefined ? 2 : 3;
+    return (tip === undefined ? 2 : 3) - Number(disappointsClients(set, node));
   };
   const sets = snapshot.status.replicaSets ?? [];
   return Object.fromEntries(
     sets.map((set) => [promotionAttribute(set.resource), String(scoreOf(set))]),
   );
+}
+
+/** Whether some clients of the last primary could not continue on this copy. */
+function disappointsClients(set: ReplicaSet, node: NodeId): boolean {
+  const lacksLocale = set.copies[node]?.server?.risks?.some(({ kind }) => kind === 'locale');
+  return lacksLocale === true || missingSlots(set, node).length > 0;
 }
 
 /** The address for readers belongs on a fit replica, or else on the primary. */

@@ -3,12 +3,14 @@ import { sortedTexts } from '../../../base/order.ts';
 import { isSameData } from '../../../base/same-data.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { copyOn, hostsOf } from '../model/replicas/candidates.ts';
-import type { Look } from '../model/replicas/protocol.ts';
+import type { Follower, Look } from '../model/replicas/protocol.ts';
 import type { SetChange } from '../model/replicas/replica-set.ts';
 import type { View } from './view.ts';
 
 /** How long commits may wait for a running replica that is not connected. */
 const RECONNECT_MS = 10_000;
+/** The same for one that is still applying the records of the previous primary. */
+const REPLAY_MS = 1500;
 
 /** The primary's choice of the replicas that its commits wait for. */
 export class Grouping {
@@ -18,7 +20,9 @@ export class Grouping {
   #position = Infinity;
 
   /** Call it for each look. A replica has caught up if it has what the primary had one look earlier. */
-  see({ server, followers = [], position = Infinity }: Look, now: Instant): void {
+  see(look: Look, now: Instant): void {
+    const { server, position = Infinity } = look;
+    const followers = workingFollowers(look);
     if (server !== 'primary') this.#seen.clear();
     for (const { node } of followers) this.#seen.set(node, now);
     const mark = Math.min(this.#position, position);
@@ -30,6 +34,10 @@ export class Grouping {
     const { members, wanted, version } = view.set;
     const { server, inForce, followers = [] } = look;
     if (server !== 'primary') return undefined;
+    if (look.lapsedIn !== undefined) {
+      const change = lapseChange(view, look.lapsedIn);
+      if (change !== undefined) return change;
+    }
     const next = this.#wanted(view, look, now);
     if (!isSameData(next, wanted)) return { kind: 'regroup', version, wanted: next };
     if (isSameData(members, wanted) || inForce?.version !== version) return undefined;
@@ -39,16 +47,18 @@ export class Grouping {
     return isCovered ? { kind: 'settle', version } : undefined;
   }
 
-  #wanted(view: View, { followers = [] }: Look, now: Instant): readonly NodeId[] {
+  #wanted(view: View, look: Look, now: Instant): readonly NodeId[] {
     const { set, self, database, isLeftAlone } = view;
-    const connected = followers.map(({ node }) => node);
+    const connected = workingFollowers(look).map(({ node }) => node);
     // In maintenance a replica keeps working while holdfast is stopped on its node.
     const able = hostsOf(view).filter(
       (node) => node !== self && (isAble(view, node) || (isLeftAlone && connected.includes(node))),
     );
     for (const node of this.#seen.keys()) if (!able.includes(node)) this.#seen.delete(node);
     for (const node of able) if (!this.#seen.has(node)) this.#seen.set(node, now);
-    const near = able.filter((node) => msBetween(this.#seen.get(node) ?? now, now) < RECONNECT_MS);
+    const limitOf = (node: NodeId): number =>
+      set.copies[node]?.isReplaying ? REPLAY_MS : RECONNECT_MS;
+    const near = able.filter((node) => msBetween(this.#seen.get(node) ?? now, now) < limitOf(node));
     const kept = near.filter((node) => set.wanted.includes(node));
     const waits = database.withoutReplica === 'wait';
     const isBlocked =
@@ -57,6 +67,24 @@ export class Grouping {
     const next = sortedTexts(new Set([self, ...kept, ...added]));
     return next.length === 1 && (waits || near.length > 0) ? set.wanted : next;
   }
+}
+
+/** D10. The new version also voids a `settle` that is on its way. Level 28 can only say that the primary is alone. */
+function lapseChange(
+  { set, self, hasTurns, database }: View,
+  lapsedIn: number,
+): SetChange | undefined {
+  const { version, members } = set;
+  if (members.length === 1 && version > lapsedIn) return undefined;
+  if (hasTurns) return { kind: 'lapse', version };
+  return database.withoutReplica === 'continue'
+    ? { kind: 'regroup', version, wanted: [self] }
+    : undefined;
+}
+
+/** A replica that is connected and takes no records is no better than one that is not connected. */
+function workingFollowers({ followers = [] }: Look): readonly Follower[] {
+  return followers.filter((it) => !it.isStalled);
 }
 
 function isAble(view: View, node: NodeId): boolean {

@@ -9,10 +9,12 @@ import { isJoined, servingNode } from '../model/replicas/candidates.ts';
 import { goalOf, nextToConfigure } from '../model/replicas/goal.ts';
 import { lastTerm } from '../model/replicas/lineage.ts';
 import { copyProtocol, type Look, type Step } from '../model/replicas/protocol.ts';
+import { turnOf } from '../model/replicas/replacement.ts';
 import type { SetChange } from '../model/replicas/replica-set.ts';
-import { Candidacy, type Move } from './candidacy.ts';
+import { Candidacy } from './candidacy.ts';
 import { Grouping } from './grouping.ts';
-import { replicaStep } from './replica-steps.ts';
+import { idle, type Move } from './move.ts';
+import { replicaMove } from './replica-steps.ts';
 import { Reporter } from './reporter.ts';
 import { lineageIn, offerOf, type View } from './view.ts';
 
@@ -20,8 +22,6 @@ import { lineageIn, offerOf, type View } from './view.ts';
 const CALM_MS = 1000;
 const EAGER_MS = 100;
 const EAGER_FOR_MS = 3000;
-
-const idle: Move = { step: { kind: 'look' } };
 
 /** Keeps this node's copy of one database in line with the log. It decides only between two steps, so its look is never outdated by them. */
 export class Keeper {
@@ -81,15 +81,14 @@ export class Keeper {
     const look = this.#look;
     if (look === undefined) return idle.step;
     const move = look.work === undefined ? this.#move(view, look, context.now) : idle;
-    const obstacle = typeof move === 'string' ? move : undefined;
-    const { step, change } = typeof move === 'string' ? idle : move;
-    const report = this.#reporter.news(view, look, obstacle, context.now);
+    const report = this.#reporter.news(view, look, move, context.now);
     if (report !== undefined) this.#propose('report', { kind: 'report', report }, view, context);
-    this.#propose('change', change, view, context);
-    return step;
+    this.#propose('change', move.change, view, context);
+    this.#propose('turn', look.work ? undefined : turnChange(view, move), view, context);
+    return move.step;
   }
 
-  #move(view: View, look: Look, now: Instant): Move | string {
+  #move(view: View, look: Look, now: Instant): Move {
     const { set, self, own, primary } = view;
     const lineage = lineageIn(view, look);
     if (look.strayedAt !== undefined && lineage && own?.role === 'promoted') {
@@ -113,17 +112,15 @@ export class Keeper {
     if (primary === undefined)
       return look.source && !view.isLeftAlone ? { step: { kind: 'seal' } } : idle;
     if (primary === self) return this.#lead(view, look, now);
-    const step = replicaStep(view, look, primary);
-    if (typeof step === 'string') return step;
-    if (step.kind === 'copy' && step.keeps && look.refusal !== undefined)
-      return { step, change: { kind: 'decline', version: set.version, reason: look.refusal } };
+    const move = replicaMove(view, look, primary);
+    const { step } = move;
     const follows = step.kind === 'follow' && isSameData(step.source, look.source);
-    return { step: (follows ? configureStep(view, look) : undefined) ?? step };
+    return { ...move, step: (follows ? configureStep(view, look) : undefined) ?? step };
   }
 
   #lead(view: View, look: Look, now: Instant): Move {
     const { set, self, own, order, database } = view;
-    const { lineage, version, wanted, origin } = set;
+    const { lineage, version, members, wanted, origin } = set;
     const isOrdered =
       order !== undefined &&
       order.id === set.primary?.order &&
@@ -143,6 +140,7 @@ export class Keeper {
       label: { set: origin.id, lineage },
       offer: offerOf(view, lastTerm(lineage)),
       waitsFor: isAlone ? undefined : wanted.filter((node) => node !== self),
+      members,
       version,
     };
     const change = this.#grouping.change(view, look, now);
@@ -168,6 +166,7 @@ export class Keeper {
       const set = state.facts().replicaSets?.find((it) => it.resource === resource);
       if (set === undefined || state.member(node)?.incarnation !== incarnation) return true;
       if ('version' in change) return set.version !== change.version;
+      if (change.kind === 'turn') return turnOf(set, node) === change.repair;
       return (
         change.kind === 'report' &&
         canonicalJson(set.copies[node] ?? {}) === canonicalJson(change.report)
@@ -180,6 +179,12 @@ export class Keeper {
       now,
     );
   }
+}
+
+/** A turn is asked for only while it is free, and is given back as soon as the repair is over or has to wait. */
+function turnChange({ set, self, hasTurns }: View, { turn }: Move): SetChange | undefined {
+  const repair = turn && (set.turns?.[turn] ?? self) === self ? turn : undefined;
+  return hasTurns && turnOf(set, self) !== repair ? { kind: 'turn', repair } : undefined;
 }
 
 function configureStep(view: View, look: Look): Step | undefined {

@@ -1,8 +1,10 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
+import { LAG_MAX_BYTES } from '../model/replicas/fitness.ts';
 import { tipOf } from '../model/replicas/lineage.ts';
 import type { Look } from '../model/replicas/protocol.ts';
 import type { CopyReport, CopyState } from '../model/replicas/replica-set.ts';
+import type { Move } from './move.ts';
 import { counts, lineageIn, type View } from './view.ts';
 
 /** Figures change all the time, and each report makes a new plan. */
@@ -18,24 +20,38 @@ export class Reporter {
   #reportedAt: Instant | undefined;
 
   /** Undefined: the log is current enough. */
-  news(view: View, look: Look, obstacle: string | undefined, now: Instant): CopyReport | undefined {
+  news(
+    view: View,
+    look: Look,
+    { obstacle, lackOfRoom }: Move,
+    now: Instant,
+  ): CopyReport | undefined {
     const known = view.set.copies[view.self];
     const { data, identity, isOrigin, percent, goal, followers, position } = look;
     const lineage = lineageIn(view, look);
     const lags = followers?.map(({ node, lag }) => [node, lag - (lag % LAG_STEP)]);
+    const lagging = followers?.flatMap((it) =>
+      it.lag > LAG_MAX_BYTES || it.isStalled ? it.node : [],
+    );
     const report: CopyReport = {
       ...{ data, identity, isOrigin, percent, goal },
       counts: counts(view, look),
       term: lineage && position !== undefined ? tipOf(lineage, position).term : known?.term,
       sealsStopped: (look.server === 'stopped' && look.isSealed) || undefined,
       state: obstacle === undefined ? this.#state(view, look, now) : 'blocked',
-      trouble: obstacle ?? look.trouble,
+      trouble: obstacle ?? lackOfRoom ?? look.trouble,
+      lacksRoom: lackOfRoom !== undefined || undefined,
+      isReplaying: look.end !== undefined || undefined,
+      isPreparing: look.isPreparing || undefined,
+      commitsHang: look.commitsHang || undefined,
       lags: lags && Object.fromEntries(lags),
+      lagging: lagging?.length ? lagging : undefined,
       server: look.facts ?? known?.server,
     };
     const isRecent =
       this.#reportedAt !== undefined && msBetween(this.#reportedAt, now) < FIGURES_MS;
-    const compared = isRecent ? { ...report, percent: known?.percent, lags: known?.lags } : report;
+    const figures = { percent: known?.percent, lags: known?.lags, lagging: known?.lagging };
+    const compared = isRecent ? { ...report, ...figures } : report;
     if (known !== undefined && canonicalJson(compared) === canonicalJson(known)) return undefined;
     this.#reportedAt = now;
     return report;

@@ -1,6 +1,7 @@
 import type { NodeContext } from '../../../core/node/context.ts';
 import { instanceId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isLeftAlone } from '../../../model/lease/outside.ts';
+import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
 import { isOutside } from '../../../model/runs/run-record.ts';
 import type { InstanceStatus, Order } from '../../../model/status.ts';
 import type { DatabaseConfig } from '../model/database.ts';
@@ -21,6 +22,8 @@ export interface View extends Around {
   readonly primary: NodeId | undefined;
   /** It is in maintenance or unmanaged: nothing is restarted or replaced. */
   readonly isLeftAlone: boolean;
+  /** All nodes know the changes `turn` and `lapse`. */
+  readonly hasTurns: boolean;
 }
 
 export function viewOf(
@@ -40,6 +43,7 @@ export function viewOf(
     own: copyOn(set, self, { status }),
     order: status.orders.find((it) => it.node === self && isOwn(it) && it.action !== 'probe'),
     primary: mayWrite ? holder : undefined,
+    hasTurns: state.level >= REPLACEMENT_LEVEL,
     isLeftAlone: isLeftAlone(state.actingConfig, instanceId(set.resource), self),
   };
 }

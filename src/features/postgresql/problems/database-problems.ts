@@ -6,6 +6,7 @@ import { listText } from '../../../model/reason-text.ts';
 import type { InstanceStatus } from '../../../model/status.ts';
 import { partId } from '../model/database.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
+import { riskTexts } from '../model/risks.ts';
 import { impasseProblem, isTended } from './impasse-problems.ts';
 
 /** The databases of which this node knows the present state. */
@@ -28,6 +29,7 @@ export function databaseProblems(
       const text = `${name} on ${node} was stopped by hand, and has no data to start with`;
       return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
     }),
+    ...database.copies.flatMap((copy) => riskProblems(database, copy)),
     ...differenceProblems(database),
     restartProblem(database) ?? [],
   ].flat();
@@ -47,8 +49,12 @@ function primaryProblem(database: DatabaseReport, status: StatusReport): StatusP
     const text = `clients cannot reach ${name}: listen_addresses on ${primary.node} does not include its address. Remove that setting, and restart the server`;
     return problem('critical', 'primary-down', name, text);
   }
-  if (copies.some(({ state, isSynchronous }) => isSynchronous && state === 'streaming'))
-    return undefined;
+  const hasReplica = copies.some((it) => it.isSynchronous && it.state === 'streaming');
+  if (primary.commitsHang && (hasReplica || withoutReplica === 'continue')) {
+    const text = `commits of ${name} hang on ${primary.node}, because no replica confirms them`;
+    return problem('critical', 'commits-hang', name, text, logsOf(database));
+  }
+  if (hasReplica) return undefined;
   const resting = copies.find(({ node }) => node !== primary.node && status.nodes[node]?.standby);
   const online = resting && `holdfast node online ${resting.node}`;
   if (withoutReplica === 'continue') {
@@ -63,7 +69,7 @@ function primaryProblem(database: DatabaseReport, status: StatusReport): StatusP
 /** What keeps a copy from its next step. */
 export function copyProblem(
   database: DatabaseReport,
-  { node, state, trouble, isOutdated }: CopyRow,
+  { node, state, trouble, isOutdated, lacksRoom }: CopyRow,
 ): StatusProblem | undefined {
   const { name } = database;
   if (state === 'blocked') {
@@ -71,8 +77,27 @@ export function copyProblem(
     return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
   }
   if (trouble === undefined) return undefined;
-  const text = `${name} on ${node}${isOutdated ? ' has not applied its settings' : ''}: ${trouble}`;
+  if (lacksRoom) {
+    const text = `${name} on ${node} needs a full copy, and keeps its present data until that is complete: ${trouble}`;
+    const next = `make room there; or, to delete that data first: ${reinitOf(name, node)} --discard`;
+    return problem('warning', 'copy-blocked', name, text, next);
+  }
+  const isPending = isOutdated && (state === 'streaming' || state === 'primary');
+  const text = `${name} on ${node}${isPending ? ' has not applied its settings' : ''}: ${trouble}`;
   return problem('warning', 'copy-trouble', name, text, logsOf(database));
+}
+
+function riskProblems({ name }: DatabaseReport, copy: CopyRow): readonly StatusProblem[] {
+  const { node, role, risks = [], missingSlots } = copy;
+  const problems = risks.flatMap((risk) => {
+    const severity = risk.kind === 'locale' && role === 'primary' ? 'critical' : 'warning';
+    return riskTexts(risk, name, node).map((text) =>
+      problem(severity, 'database-risk', name, text),
+    );
+  });
+  if (missingSlots === undefined || copy.state !== 'streaming') return problems;
+  const text = `${name} on ${node} does not have the logical slot ${listText(missingSlots)} yet, so its promotion would lose it. PostgreSQL synchronizes a slot while its consumer is running`;
+  return [...problems, problem('warning', 'slot-unsynchronized', name, text)];
 }
 
 /** While new settings go from copy to copy, the copies differ on purpose. */

@@ -3,18 +3,22 @@ import { isSameData } from '../../../base/same-data.ts';
 import { record } from '../../../core/store/event-log.ts';
 import type { State } from '../../../core/store/state.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import { databaseName, databaseOf } from '../model/database.ts';
 import { type Around, copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
 import { lastTerm, tipOf } from '../model/replicas/lineage.ts';
+import { withTurn } from '../model/replicas/replacement.ts';
 import type {
   CopyReport,
   ReplicaSet,
   SetChange,
   SetCommand,
 } from '../model/replicas/replica-set.ts';
-import { granted, regrouped, settled, wins } from '../model/replicas/rule.ts';
+import { granted, lapsed, regrouped, settled, wins } from '../model/replicas/rule.ts';
 import { withArchiveChange } from './archives.ts';
+
+const newerChanges: readonly SetChange['kind'][] = ['lapse', 'turn', 'discard'];
 
 export function changeSet(state: State, command: SetCommand): Outcome {
   const { resource, node, incarnation, change } = command;
@@ -24,6 +28,8 @@ export function changeSet(state: State, command: SetCommand): Outcome {
   if (member?.presence !== 'joined' || member.incarnation !== incarnation)
     return refused('stale', `${node} is no working member now`);
   if ('version' in change && change.version !== set.version) return unchanged;
+  // Such a change may have been on its way while the level was lowered.
+  if (newerChanges.includes(change.kind) && state.level < REPLACEMENT_LEVEL) return unchanged;
   const next = changed(state, set, node, change);
   if (typeof next === 'string') return refused('unsafe', next);
   if (isSameData(next, set)) return unchanged;
@@ -34,6 +40,12 @@ export function changeSet(state: State, command: SetCommand): Outcome {
     const what = { resource: databaseName(resource), node, replicas };
     record(state, state.lastMs, { kind: 'replicas-changed', ...what });
   }
+  if (change.kind === 'lapse' && set.members.length > 1)
+    record(state, state.lastMs, {
+      kind: 'commits-unguarded',
+      resource: databaseName(resource),
+      node,
+    });
   return applied;
 }
 
@@ -69,6 +81,10 @@ function changed(
     }
     case 'settle':
       return leads ? settled(set, state.index) : set;
+    case 'lapse':
+      return leads ? lapsed(set, node, state.index) : set;
+    case 'turn':
+      return withTurn(set, node, change.repair);
     case 'decline':
       if (!set.replaced?.includes(node)) return set;
       return {
@@ -83,6 +99,7 @@ function changed(
         ? { ...set, forced: node }
         : `${name} does not run on ${node}`;
     case 'replace':
+    case 'discard':
       if (serving === undefined) return `${name} has no primary that ${node} could copy`;
       if (serving === node) return `${node} is the primary of ${name}`;
       return {
@@ -91,6 +108,12 @@ function changed(
           set.refusals &&
           Object.fromEntries(Object.entries(set.refusals).filter(([it]) => it !== node)),
         replaced: sortedTexts(new Set([...(set.replaced ?? []), node])),
+        ...((change.kind === 'discard' || set.discarded) && {
+          discarded: [
+            ...(set.discarded ?? []).filter((it) => it !== node),
+            ...(change.kind === 'discard' ? [node] : []),
+          ],
+        }),
       };
   }
 }

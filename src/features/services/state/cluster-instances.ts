@@ -7,7 +7,12 @@ import {
   type ResourceId,
 } from '../../../model/ids.ts';
 import { reasonText } from '../../../model/reason-text.ts';
-import { copyKey, leftOutCopies, unfitText } from '../../../model/resources/fitness.ts';
+import {
+  copyKey,
+  leftOutCopies,
+  unfitReason,
+  unfitText,
+} from '../../../model/resources/fitness.ts';
 import type {
   ClusterStatus,
   InstanceStatus,
@@ -204,7 +209,7 @@ function partFinding(
   if (silence !== undefined) return critical(`${instance} does not answer: ${silence}`);
   const { unfit } = status;
   const isLeftOut = leftOut.has(copyKey(status));
-  if (unfit !== undefined && (isLeftOut || unfit.reason !== undefined)) {
+  if (unfit !== undefined && (isLeftOut || unfitReason(unfit) !== undefined)) {
     const output = `${instance} is not fit: ${unfitText(unfit)}`;
     return { status: isLeftOut ? 'critical' : 'warning', output };
   }

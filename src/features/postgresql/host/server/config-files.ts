@@ -5,6 +5,7 @@ import {
   accessLines,
   baseText,
   fileText,
+  pinText,
   type Role,
   raisedLimits,
   roleText,
@@ -14,14 +15,46 @@ import {
 import type { Installation } from './installation.ts';
 import { AGENT_ROLE, REPLICA_ROLE } from './session.ts';
 
-const baseFile = 'conf.d/zz-holdfast-base.conf';
-const roleFile = 'conf.d/zz-holdfast-role.conf';
+export const baseFile = 'conf.d/zz-holdfast-base.conf';
+export const roleFile = 'conf.d/zz-holdfast-role.conf';
 export const PASSWORD_FILE = 'holdfast.pgpass';
+/**
+ * In the data directory, where no template reaches it, and included by postgresql.auto.conf, which is read last. Backup tools leave
+ * out each pgsql_tmp, so a restored server does not wait for replicas.
+ */
+export const pinFile = 'pgsql_tmp/holdfast.conf';
+const pinLine = `include_if_exists = '${pinFile}' # added by holdfast`;
 
-/** Replaces the file `$1` by the input, durably. A new file gets the umask `$2`. */
+/**
+ * Writes the role file from the input, and the pin from `$1`. ALTER SYSTEM replaces our line in postgresql.auto.conf by the settings of
+ * the pin, so those go. If the data disk is full, the pin is removed, because a previous list must not stay in effect.
+ */
+const roleScript = `umask 022; mkdir -p "$ETC/conf.d"; role=$ETC/${roleFile}; auto=postgresql.auto.conf
+cat >"$role.new"; chmod 644 "$role.new"
+if [ -f "$PGDATA/PG_VERSION" ]; then
+  cd "$PGDATA"; umask 077
+  if ! grep -qsxF "$2" $auto; then
+    { echo "$2" && { { echo "$2"; cat ${pinFile} 2>/dev/null; } | grep -svxFf - $auto || [ ! -s $auto ] || [ -r $auto ]; }; } >$auto.holdfast &&
+      { [ ! -e $auto ] || chmod --reference=$auto $auto.holdfast; } && sync $auto.holdfast && mv $auto.holdfast $auto || rm -f $auto.holdfast
+  fi
+  mkdir -p pgsql_tmp && printf %s "$1" >${pinFile}.new && sync ${pinFile}.new && mv ${pinFile}.new ${pinFile} || rm -f ${pinFile}
+fi
+sync "$role.new"; exec mv -f "$role.new" "$role"`;
+
+/** Prints whether the role file is not the input, or the pin is not in effect as `$1`. */
+const compareScript = `cmp -s - "$ETC/${roleFile}" && cd "$PGDATA" && grep -qsxF "$2" postgresql.auto.conf && printf %s "$1" | cmp -s - ${pinFile} || echo differs`;
+
+const unpinScript = `cd "$PGDATA" 2>/dev/null && [ -f postgresql.auto.conf ] || exit 0
+{ echo "$1"; cat ${pinFile} 2>/dev/null; } | grep -vxFf - postgresql.auto.conf >postgresql.auto.conf.holdfast || [ $? = 1 ]
+chmod --reference=postgresql.auto.conf postgresql.auto.conf.holdfast; sync postgresql.auto.conf.holdfast
+mv postgresql.auto.conf.holdfast postgresql.auto.conf; rm -f ${pinFile}; rmdir pgsql_tmp 2>/dev/null || true`;
+
+/** Replaces the file `$1` by the input, durably, and prints a word unless it had that text. A new file gets the umask `$2`. */
 const putScript = `cd "$ETC"; umask "$2"; file=$1
 [ ! -L "$file" ] || file=$(readlink -f "$file")
 new=$file.$$; trap 'rm -f "$new"' EXIT; cat >"$new"
+! cmp -s "$new" "$file" || exit 0
+echo changed
 [ "$2" != 027 ] || chmod "$(stat -c %a "$file")" "$new"
 sync "$new"; exec mv -f "$new" "$file"`;
 
@@ -39,18 +72,26 @@ export class ConfigFiles {
   }
 
   async writeRole(role: Role): Promise<void> {
-    await this.#put(roleFile, roleText(role), '022');
+    await this.#installation.sh(roleScript, [pinText(role), pinLine], { input: roleText(role) });
   }
 
-  /** Returns the goal with only those limits that had to be raised. */
-  async writeBase(goal: Goal): Promise<Goal> {
+  async hasRole(role: Role): Promise<boolean> {
+    const words = [pinText(role), pinLine];
+    return (await this.#installation.sh(compareScript, words, { input: roleText(role) })) === '';
+  }
+
+  /** Returns the goal with only those limits that had to be raised, and whether a file has changed. */
+  async writeBase(goal: Goal): Promise<{ readonly written: Goal; readonly isChanged: boolean }> {
     const [space = '', ...lines] = (await this.#installation.sh(ownScript)).split('\n');
     const [blocks = 0, blockBytes = 0] = space.split(' ').map(Number);
     const own = settingsIn(lines.join('\n'));
-    if (!lines.some((line) => /^\s*include_dir\b.*conf\.d/.test(line)))
-      await this.#edit('postgresql.conf', [], ["include_dir = 'conf.d'"]);
-    await this.#put(baseFile, baseText(goal, own, blocks * blockBytes), '022');
-    return { ...goal, limits: raisedLimits(goal, own) };
+    const isIncluded = lines.some((line) => /^\s*include_dir\b[^#]*conf\.d/.test(line));
+    const isNew = await this.#put(baseFile, baseText(goal, own, blocks * blockBytes), '022');
+    if (!isIncluded) await this.#edit('postgresql.conf', [], ["include_dir = 'conf.d'"]);
+    return {
+      written: { ...goal, limits: raisedLimits(goal, own) },
+      isChanged: isNew || !isIncluded,
+    };
   }
 
   /** Why the server would not start with its files. */
@@ -77,6 +118,10 @@ export class ConfigFiles {
     );
   }
 
+  async removePassword(): Promise<void> {
+    await this.#installation.sh('exec rm -f "$ETC/$1"', [PASSWORD_FILE]);
+  }
+
   /** Comments out the lines that would override the role, in postgresql.auto.conf and in these files. */
   async silence(files: readonly string[] = []): Promise<void> {
     const script = `lines=$1; shift
@@ -86,13 +131,14 @@ done`;
     await this.#installation.sh(script, [`^\\s*(${ownSettings.join('|')})\\b`, ...files]);
   }
 
-  /** `limits`: a replica would not start with less, so those stay. */
+  /** `limits`: a replica would not start with less, so those stay, with the line that includes them. */
   async remove(limits: Goal['limits']): Promise<void> {
-    const { limits: raised = {} } = await this.writeBase({ id: 0, settings: {}, limits });
-    for (const name of ['pg_ident.conf', 'pg_hba.conf', 'postgresql.conf'])
-      await this.#edit(name, []);
+    const { limits: raised = {} } = (await this.writeBase({ id: 0, settings: {}, limits })).written;
+    for (const name of ['pg_ident.conf', 'pg_hba.conf']) await this.#edit(name, []);
+    await this.#installation.sh(unpinScript, [pinLine]);
     await this.#installation.sh('cd "$ETC"; rm -f "$@"', [baseFile, roleFile, PASSWORD_FILE]);
     if (Object.keys(raised).length > 0) await this.#put(baseFile, fileText(raised), '022');
+    else await this.#edit('postgresql.conf', []);
   }
 
   async #edit(name: string, first: readonly string[], last?: readonly string[]): Promise<boolean> {
@@ -103,7 +149,7 @@ done`;
   }
 
   /** With the umask 027, the file keeps its mode. */
-  async #put(name: string, input: string, umask: '022' | '027' | '077'): Promise<void> {
-    await this.#installation.sh(putScript, [name, umask], { input });
+  async #put(name: string, input: string, umask: '022' | '027' | '077'): Promise<boolean> {
+    return (await this.#installation.sh(putScript, [name, umask], { input })) !== '';
   }
 }

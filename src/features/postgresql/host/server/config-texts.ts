@@ -12,7 +12,12 @@ type Values = Readonly<Record<string, string | number>>;
 
 export type Role =
   | { readonly kind: 'sealed' }
-  | { readonly kind: 'primary'; readonly waitsFor: readonly NodeId[] | undefined }
+  | {
+      readonly kind: 'primary';
+      readonly waitsFor: readonly NodeId[] | undefined;
+      /** Logical consumers get only what the replicas of all these slots have, so that none is ahead of the next primary. */
+      readonly standbySlots?: readonly string[] | undefined;
+    }
   /** `isSlow`: the source has refused for a while, and each attempt is a line in the log. */
   | {
       readonly kind: 'replica';
@@ -20,6 +25,9 @@ export type Role =
       readonly place: string;
       readonly slot: string;
       readonly isSlow: boolean;
+      /** It copies the logical slots of its source that are to survive a promotion. */
+      readonly syncsSlots?: true | undefined;
+      readonly restoreCommand?: string | undefined;
     };
 
 /** No node can have this name. A replica has such a list too, because PostgreSQL notices only late that an empty one has been filled. */
@@ -34,6 +42,8 @@ const sealedValues: Values = {
   wal_retrieve_retry_interval: '1min',
 };
 
+const requiredValues: Values = { hot_standby: 'on', wal_log_hints: 'on' };
+
 /** The server shows this mark once it has read the file. */
 export function roleMark(role: Role): string {
   const words = role.kind === 'replica' ? [role.source.node, role.source.key] : [];
@@ -45,18 +55,36 @@ export function sourceIn(mark: string | null | undefined): Source | undefined {
   return kind === 'replica' ? { node: nodeId(node), key: Number(key) } : undefined;
 }
 
-export function roleText(role: Role): string {
-  const replica = role.kind === 'replica' ? role : undefined;
+export function standbyNames(role: Role): string {
   const waitsFor = role.kind === 'primary' ? role.waitsFor : [];
   const names = (waitsFor?.length ? waitsFor : [impossibleName]).map((name) => `"${name}"`);
+  return waitsFor === undefined ? '' : `ANY 1 (${names.join(', ')})`;
+}
+
+/** Whether a server with this value of `synchronous_standby_names` confirms no commit without one of these nodes. */
+export function waitsOnlyFor(value: string, nodes: readonly string[]): boolean {
+  const names = /^ANY 1 \("(.*)"\)$/.exec(value)?.[1]?.split('", "');
+  return names?.every((name) => name === impossibleName || nodes.includes(name)) === true;
+}
+
+/** The settings that must hold even for the second after a template has replaced the configuration. */
+export function pinText(role: Role): string {
+  return fileText({ synchronous_standby_names: standbyNames(role), ...requiredValues });
+}
+
+export function roleText(role: Role): string {
+  const replica = role.kind === 'replica' ? role : undefined;
+  const slots = role.kind === 'primary' ? role.standbySlots : undefined;
   return fileText({
     primary_conninfo: replica?.place ?? '',
     primary_slot_name: replica?.slot ?? '',
-    synchronous_standby_names: waitsFor === undefined ? '' : `ANY 1 (${names.join(', ')})`,
-    restore_command: '',
+    synchronous_standby_names: standbyNames(role),
+    restore_command: replica?.restoreCommand ?? '',
     recovery_min_apply_delay: 0,
     wal_retrieve_retry_interval: replica?.isSlow ? '1s' : '50ms',
     ...(role.kind === 'sealed' && sealedValues),
+    ...(slots && { synchronized_standby_slots: slots.join() }),
+    ...(replica?.syncsSlots && { sync_replication_slots: 'on', hot_standby_feedback: 'on' }),
     'holdfast.role': roleMark(role),
   });
 }
@@ -89,10 +117,11 @@ export function baseText(goal: Goal, own: Values, diskBytes: number): string {
   return fileText({
     listen_addresses: '*',
     ...Object.fromEntries(Object.entries(defaults).filter(([name]) => own[name] === undefined)),
-    ...goal.settings,
+    ...Object.fromEntries(
+      Object.entries(goal.settings).filter(([name]) => name !== 'restore_command'),
+    ),
     ...raisedLimits(goal, own),
-    hot_standby: 'on',
-    wal_log_hints: 'on',
+    ...requiredValues,
     recovery_target_timeline: 'latest',
   });
 }

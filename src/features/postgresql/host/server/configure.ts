@@ -24,7 +24,7 @@ export async function configure(
     ? Object.fromEntries(carried)
     : highest([goal.limits, (await server.disk()).limits]);
   try {
-    const applied = await files.writeBase({ ...goal, limits });
+    const { written: applied } = await files.writeBase({ ...goal, limits });
     const fault = await files.fault();
     if (fault !== undefined) return fault;
     await server.reload(live);

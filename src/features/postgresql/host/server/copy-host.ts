@@ -10,7 +10,8 @@ import { createInstallation, findInstallation, otherServers } from './installati
 import { NoteFiles } from './note-file.ts';
 import { forgetStarts, setRestarts } from './restarts.ts';
 import { Server } from './server.ts';
-import { startFailure } from './start-failure.ts';
+import { whileReleasing } from './shutdown.ts';
+import { blamesData, startFailure } from './start-failure.ts';
 import type { Surroundings } from './surroundings.ts';
 import { comesTrue, Turns } from './waiting.ts';
 
@@ -126,7 +127,7 @@ export class CopyHost {
     await installation.sh(': >"$PGDATA/standby.signal"');
     await server.files.silence();
     await server.writeBase();
-    await server.allowAccess(undefined, 0);
+    await server.allowAccess(undefined, true);
     await server.writeRole(
       isProven ? { kind: 'sealed' } : await this.#firstRole(server, lastTerm(label.lineage)),
     );
@@ -266,19 +267,21 @@ async function hasNoData({ isRepairing, server }: CopySteps): Promise<boolean> {
   return isRepairing || server.note.isBroken === true || !(await server.disk()).hasFiles;
 }
 
-/** Data that does not start after its repair is copied again, unless the configuration is the cause. */
+/** Data that does not start after its repair is copied again, if PostgreSQL says that the data is the cause. */
 async function started({ server }: CopySteps, perform: Perform): Promise<OperationResult> {
   const answer = await perform();
   if (answer.status !== 'done' || answer.exitCode === ocf.ok) return answer;
   const { label, isProven } = server.noteFor((await server.disk()).identity);
-  if (label !== undefined && !isProven && (await server.files.fault()) === undefined)
+  const failure = await startFailure(server.installation);
+  if (label !== undefined && !isProven && blamesData(failure))
     await server.amend({ isBroken: true });
-  return { ...answer, reason: (await startFailure(server.installation)) ?? answer.reason };
+  return { ...answer, reason: failure ?? answer.reason };
 }
 
 /** A postmaster can hang if its shutdown meets the failure of its start, and the unit would wait for an hour. A replica loses nothing by a quit. */
 async function stopped({ server }: CopySteps, perform: Perform): Promise<OperationResult> {
-  if ((await server.live()) !== undefined) return await perform();
+  if ((await server.live()) !== undefined)
+    return await whileReleasing(server.installation, (await server.disk()).pid, perform);
   const quit = async (): Promise<void> => {
     if ((await server.disk()).isStandby) await server.signal('QUIT');
   };

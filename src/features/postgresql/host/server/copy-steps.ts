@@ -1,26 +1,23 @@
 import { isSameData } from '../../../../base/same-data.ts';
-import { journal } from '../../../../runtime/journal.ts';
-import type { Goal, Look, Step } from '../../model/replicas/protocol.ts';
+import { lastTerm } from '../../model/replicas/lineage.ts';
+import type { Goal, Look, Source, Step } from '../../model/replicas/protocol.ts';
+import { Clearances, checkSource } from './clearances.ts';
 import { configure } from './configure.ts';
 import { Examiner } from './examiner.ts';
 import { Following } from './following.ts';
+import { copy, removeLeftovers } from './full-copy.ts';
+import { LastingError } from './lasting-error.ts';
 import { Leading } from './leading.ts';
 import type { Live } from './queries.ts';
-import {
-  checkSource,
-  complete,
-  copy,
-  type Progress,
-  type Repair,
-  rewind,
-  whyNotKept,
-} from './repairs.ts';
+import { complete, type Progress, type Repair } from './repairs.ts';
+import { prepareRewind, rewind, Unrewindable } from './rewind.ts';
 import type { Server } from './server.ts';
+import { Tending } from './tending.ts';
+import { comesTrue } from './waiting.ts';
 
-/** Steps fail for a moment at each change of the primary, so only an error that lasts is reported. */
-const QUIET_MS = 5000;
 const RETRY_FIRST_MS = 500;
 const RETRY_MAX_MS = 30_000;
+const REQUEST_MS = 30_000;
 
 /** How a repair takes the server down and up, without the cluster seeing a failure. */
 export interface UnitSwitch {
@@ -34,25 +31,25 @@ interface Work extends Progress {
   done?: Promise<void>;
 }
 
-/** Whether the present data can be kept beside a new copy. */
-interface Room {
-  isKnown: boolean;
-  refusal?: string | undefined;
-}
-
 /** Carries out the steps of the keeper on one server. */
 export class CopySteps {
   readonly server: Server;
   readonly examiner: Examiner;
   readonly leading: Leading;
   readonly #following: Following;
+  readonly #tending: Tending;
+  readonly #clearances: Clearances;
   readonly #unit: UnitSwitch;
   #work: Work | undefined;
-  #room: Room | undefined;
   /** Data is gone, and no look has said so yet. Such a look ends the request of a reinit. */
   #isCleared = false;
-  #retry = { atMs: 0, pauseMs: RETRY_FIRST_MS };
-  #error: { readonly text: string; readonly sinceMs: number } | undefined;
+  /** The removal of what a full copy has left. An earlier agent may have left something too. */
+  #tidying: Promise<void> | undefined;
+  #unrewindableTo: Source | undefined;
+  /** `percent`: how far the work had got when it failed. */
+  #retry = { atMs: 0, pauseMs: RETRY_FIRST_MS, percent: 0 };
+  readonly #stepError: LastingError;
+  readonly #workError: LastingError;
   #rejected:
     | { readonly goal: number; readonly settings: unknown; readonly text: string }
     | undefined;
@@ -62,6 +59,10 @@ export class CopySteps {
     this.examiner = new Examiner(server);
     this.leading = new Leading(server, this.examiner);
     this.#following = new Following(server, this.examiner);
+    this.#tending = new Tending(server, this.examiner);
+    this.#clearances = new Clearances(server);
+    this.#stepError = new LastingError(server.around.resource);
+    this.#workError = new LastingError(server.around.resource);
     this.#unit = unit;
   }
 
@@ -73,50 +74,28 @@ export class CopySteps {
     return this.#work !== undefined;
   }
 
-  /** The error of the last step, once it has lasted. */
+  /** The error of the last step, once it has lasted. That of a repair holds until another attempt has got further. */
   get trouble(): string | undefined {
-    return this.#error && performance.now() - this.#error.sinceMs > QUIET_MS
-      ? this.#error.text
-      : undefined;
+    const isOvercome = (this.#work?.percent ?? 0) > this.#retry.percent;
+    return this.#stepError.text ?? (isOvercome ? undefined : this.#workError.text);
   }
 
   async take(step: Step): Promise<Look> {
-    const keeps = this.#work === undefined && step.kind === 'copy' && step.keeps;
-    const room = keeps ? this.#measureRoom() : undefined;
-    if (room === undefined || room.isKnown) this.#room = undefined;
-    if (room !== undefined && (!room.isKnown || room.refusal !== undefined))
-      return { ...(await this.look()), refusal: room.refusal };
     if (this.#work === undefined && step.kind !== 'look')
       await this.#perform(step, await this.server.live()).catch((error: Error) =>
-        this.#failed(error),
+        this.#stepError.failed(error),
       );
-    return await this.look();
-  }
-
-  async look(): Promise<Look> {
-    const { server, examiner } = this;
-    const { kind: work, percent } = this.#work ?? {};
+    const { server } = this;
     const isGone = this.#isCleared || server.note.isBroken;
     this.#isCleared = false;
-    if (this.isRepairing || isGone)
-      return {
-        data: isGone ? 'none' : 'unknown',
-        server: 'stopped',
-        work,
-        percent,
-        trouble: this.trouble,
-      };
-    const look = await examiner.look(await server.live()).catch(() => examiner.look(undefined));
-    if (!isSameData(this.#rejected?.settings, server.around.database()?.settings))
-      this.#rejected = undefined;
-    const { isLost, trouble } = look.server === 'replica' ? this.#following.findings : {};
-    return {
-      ...{ ...look, work, isLost },
-      inForce: look.server === 'primary' ? this.leading.inForce : undefined,
-      goal: server.note.applied?.id,
-      rejectedGoal: this.#rejected?.goal,
-      trouble: this.trouble ?? this.#rejected?.text ?? trouble ?? look.trouble,
-    };
+    if (this.isRepairing || isGone) {
+      const { kind: work, percent } = this.#work ?? {};
+      const data = isGone ? 'none' : 'unknown';
+      return { data, server: 'stopped', work, percent, trouble: this.trouble };
+    }
+    const live = await server.live();
+    await this.#tend(live, step);
+    return await this.#look(live);
   }
 
   /** Returns when no work touches the server any more. */
@@ -124,32 +103,67 @@ export class CopySteps {
     this.#work?.abort();
     await this.#work?.done;
     this.#following.forget();
-    this.#error = undefined;
+    this.#clearances.forget();
+    this.#stepError.clear();
+    this.#workError.clear();
   }
 
-  /** Runs beside the steps, because the size of a large database takes long to find, and a seal must not wait for it. */
-  #measureRoom(): Room {
-    if (this.#room !== undefined) return this.#room;
-    const room: Room = { isKnown: false };
-    this.#room = room;
-    void whyNotKept(this.server)
-      .catch(({ message }: Error) => message)
-      .then((refusal) => Object.assign(room, { isKnown: true, refusal }));
-    return room;
+  async #look(live: Live | undefined): Promise<Look> {
+    const { server, examiner } = this;
+    const look = await examiner.look(live).catch(() => examiner.look(undefined));
+    if (!isSameData(this.#rejected?.settings, server.around.database()?.settings))
+      this.#rejected = undefined;
+    const follows = look.server === 'replica' || look.server === 'starting';
+    const { isLost, trouble } = follows ? this.#following.findings : {};
+    const term = lastTerm(server.around.set()?.lineage ?? []);
+    return this.#tending.amended({
+      ...{ ...look, work: this.#work?.kind, isLost },
+      end: live && !look.isSealed ? this.#following.endOf(live) : undefined,
+      resistsRewind: this.#unrewindableTo?.key === term,
+      clearance: this.#clearances.present,
+      inForce: look.server === 'primary' ? this.leading.inForce : undefined,
+      goal: server.note.applied?.id,
+      rejectedGoal: this.#rejected?.goal,
+      trouble: this.trouble ?? this.#rejected?.text ?? trouble ?? look.trouble,
+    });
+  }
+
+  /** Only data of the set is tended, and only while the cluster runs it. */
+  async #tend(live: Live | undefined, { kind }: Step): Promise<void> {
+    const { note, around } = this.server;
+    const isOfSet = note.label !== undefined && note.label.set === around.set()?.origin?.id;
+    if (!isOfSet || (live && live.identity !== note.identity) || this.#work) return;
+    if (live) this.#tidying ??= removeLeftovers(this.server).catch(() => {});
+    await this.#tending.tend(live, kind === 'lead' && typeof live?.timeline === 'string');
   }
 
   async #perform(step: Exclude<Step, { kind: 'look' }>, live: Live | undefined): Promise<void> {
-    if (step.kind === 'rewind' || step.kind === 'copy' || step.kind === 'configure') {
-      if (performance.now() < this.#retry.atMs) return;
-      return step.kind === 'configure'
-        ? this.#configure(step.goal, live)
-        : await this.#repair(step, live);
+    const isPaused = performance.now() < this.#retry.atMs;
+    switch (step.kind) {
+      case 'check':
+        if (isPaused) return;
+        return await this.#clearances.check(step, (error) =>
+          error ? this.#stepError.failed(error) : this.#stepError.clear(),
+        );
+      case 'configure':
+        return isPaused ? undefined : this.#configure(step.goal, live);
+      case 'rewind':
+      case 'copy':
+        return isPaused ? undefined : await this.#repair(step, live);
+      case 'seal':
+        await this.#following.seal(live, step.offer);
+        break;
+      case 'follow':
+        await this.#following.follow(live, step.source, step.label);
+        break;
+      case 'found':
+        await this.leading.found(live, step.label);
+        break;
+      case 'lead':
+        await this.leading.lead(live, step);
     }
-    if (step.kind === 'seal') await this.#following.seal(live, step.offer);
-    else if (step.kind === 'follow') await this.#following.follow(live, step.source, step.label);
-    else if (step.kind === 'found') await this.leading.found(live, step.label);
-    else await this.leading.lead(live, step);
-    this.#error = undefined;
+    this.#stepError.clear();
+    if (step.kind === 'lead' || this.#following.isWorking) this.#workError.clear();
   }
 
   #configure(goal: Goal, live: Live | undefined): void {
@@ -164,20 +178,37 @@ export class CopySteps {
 
   async #repair(step: Repair, live: Live | undefined): Promise<void> {
     const { server } = this;
+    const { self, set } = server.around;
     if (step.kind === 'rewind' && live === undefined) return;
-    const identity = await checkSource(server, step);
+    this.#clearances.forget();
+    const identity = await checkSource(server, step.kind, step.source);
+    this.#stepError.clear();
     const { data, label } = await this.examiner.look(live);
-    const isKeptOrOwn = (step.kind === 'copy' && step.keeps) || label?.set === step.label.set;
+    const isAsked = (): boolean => set()?.replaced?.includes(self) === true;
+    const isOwn = label?.set === step.label.set;
+    const isAllowed =
+      step.kind === 'copy' && (step.old === 'keep' || set()?.discarded?.includes(self));
     // Only a running server shows that it has no roles or functions either.
-    if (!isKeptOrOwn && data !== 'none' && !(data === 'empty' && live)) return;
+    if (!isOwn && !isAllowed && data !== 'none' && !(data === 'empty' && live)) return;
     this.#begin(step.kind === 'copy' ? 'copying' : 'rewinding', async (progress) => {
+      if (step.kind === 'rewind') await prepareRewind(server, step, progress);
+      await this.#tidying;
       await this.#unit.stop();
       try {
         if ((await server.disk()).pid !== undefined)
           throw new Error('PostgreSQL runs outside its unit: stop it');
         if (step.kind === 'copy') await copy(server, step, progress);
         else await rewind(server, step, live?.position ?? step.fork, progress);
+        // The request of a person ends with a report that the data is gone.
+        if (isAllowed) await comesTrue(() => !isAsked() || progress.signal.aborted, REQUEST_MS);
         await complete(server, step, identity);
+        [this.#unrewindableTo, this.#tidying] = [
+          undefined,
+          removeLeftovers(server).catch(() => {}),
+        ];
+      } catch (error) {
+        if (error instanceof Unrewindable) this.#unrewindableTo = step.source;
+        throw error;
       } finally {
         this.#following.forget();
         server.session.close();
@@ -199,24 +230,20 @@ export class CopySteps {
     this.#work = work;
     work.done = perform(work)
       .then(() => {
-        [this.#error, this.#retry] = [undefined, { atMs: 0, pauseMs: RETRY_FIRST_MS }];
+        this.#workError.clear();
+        this.#retry = { atMs: 0, pauseMs: RETRY_FIRST_MS, percent: 0 };
       })
       .catch((error: Error) => {
         const { pauseMs } = this.#retry;
         this.#retry = {
           atMs: performance.now() + pauseMs,
           pauseMs: Math.min(RETRY_MAX_MS, 2 * pauseMs),
+          percent: work.percent ?? 0,
         };
-        if (!work.signal.aborted) this.#failed(error);
+        if (!work.signal.aborted) this.#workError.failed(error);
       })
       .finally(() => {
         this.#work = undefined;
       });
-  }
-
-  #failed({ message: text }: Error): void {
-    if (text !== this.#error?.text)
-      journal('info', `agent: ${this.server.around.resource}: ${text}`);
-    this.#error = { text, sinceMs: this.#error?.sinceMs ?? performance.now() };
   }
 }

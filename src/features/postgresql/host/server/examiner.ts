@@ -2,8 +2,10 @@ import { listText } from '../../../../model/reason-text.ts';
 import type { Look } from '../../model/replicas/protocol.ts';
 import { roleMark, sourceIn } from './config-texts.ts';
 import { type DiskState, hasUserFiles, lsnText, segmentName } from './disk-state.ts';
+import { survivingSlots } from './logical-slots.ts';
 import { type Facts, factsQuery, type Live, userObjectsQuery } from './queries.ts';
 import { forgetStarts } from './restarts.ts';
+import { RiskFinder } from './risk-finder.ts';
 import { highest, type Server } from './server.ts';
 
 /** For these facts the server parses its files. */
@@ -17,12 +19,14 @@ const nextRecordScript = `cd "$PGDATA/pg_wal"; for file in ????????"$2"; do :; d
 export class Examiner {
   readonly #server: Server;
   #facts: { readonly value: Facts; readonly atMs: number } | undefined;
+  readonly #risks: RiskFinder;
   #startedAt: string | undefined;
   /** The system identifier of data that is known not to be empty. */
   #used: string | undefined;
 
   constructor(server: Server) {
     this.#server = server;
+    this.#risks = new RiskFinder(server.session);
   }
 
   async look(live: Live | undefined): Promise<Look> {
@@ -60,15 +64,15 @@ export class Examiner {
       isOrigin: !isStandby || leads !== undefined,
       server: pid === undefined ? 'stopped' : 'starting',
       position: isSealed ? cleanEnd : undefined,
-      source: sourceIn(server.writtenRole),
+      source: server.role?.kind === 'replica' ? server.role.source : undefined,
       trouble:
-        pid && /authentication|password|too many|does not exist/.test(refusal)
+        pid && /authentication|password|too many|does not exist|pg_hba|locale/.test(refusal)
           ? `holdfast cannot log in: ${refusal}`
           : undefined,
     };
   }
 
-  async facts(maxAgeMs: number): Promise<Facts> {
+  async facts(maxAgeMs: number = FACTS_MS): Promise<Facts> {
     const atMs = performance.now();
     if (this.#facts === undefined || atMs - this.#facts.atMs >= maxAgeMs)
       this.#facts = { value: await this.#server.session.ask<Facts>(factsQuery), atMs };
@@ -77,9 +81,8 @@ export class Examiner {
 
   /** Whether a replica takes no more WAL, and has replayed all that is on its disk. */
   async isSealed(live: Live): Promise<boolean> {
-    const { role, hasSource, receiver, wait, received, position, segmentBytes } = live;
-    const isCut = role === roleMark({ kind: 'sealed' }) && !hasSource && receiver === null;
-    if (!isCut || wait !== 'RecoveryRetrieveRetryInterval') return false;
+    const { wait, received, position, segmentBytes } = live;
+    if (!isCut(live) || wait !== 'RecoveryRetrieveRetryInterval') return false;
     if ((received ?? 0) <= position) return true;
     // The startup process also waits once before it reads what a receiver has left. The rest may be a part of a record too.
     const words = [lsnText(position), segmentName(position, segmentBytes)];
@@ -106,6 +109,7 @@ export class Examiner {
     const { label, isProven, leads, strayedAt } = server.noteFor(identity);
     const facts = await this.facts(isNew ? 0 : FACTS_MS);
     const { port, traits, pendingRestart } = facts;
+    const [slots, risks] = [survivingSlots(facts, isPrimary), await this.#risks.find(live, facts)];
     const floating = server.around.database()?.address?.split('/')[0];
     const covering = ['*', floating?.includes(':') ? '::' : '0.0.0.0', floating];
     const missesAddress =
@@ -119,6 +123,7 @@ export class Examiner {
       source: isPrimary ? undefined : sourceIn(live.role),
       isStreaming: live.receiver?.isStreaming,
       followers: isPrimary ? live.followers : undefined,
+      lapsedIn: isPrimary ? server.note.lapsedIn : undefined,
       // Replicas must have a higher limit before their primary restarts with it.
       facts: {
         port,
@@ -126,6 +131,8 @@ export class Examiner {
         missesAddress,
         traits,
         pendingRestart,
+        ...(slots.length > 0 && { slots }),
+        ...(risks.length > 0 && { risks }),
         limits: highest([facts.limits, isPrimary ? facts.nextLimits : {}]),
       },
       trouble: label && troubleIn(facts),
@@ -147,6 +154,11 @@ export class Examiner {
       this.#used = identity;
     return this.#used !== identity;
   }
+}
+
+/** Whether a replica takes no more WAL. */
+export function isCut({ role, hasSource, receiver }: Live): boolean {
+  return role === roleMark({ kind: 'sealed' }) && !hasSource && receiver === null;
 }
 
 function troubleIn({ overridden, traits }: Facts): string | undefined {

@@ -1,20 +1,20 @@
 import { isSameData } from '../../../../base/same-data.ts';
-import { processStat } from '../../../../runtime/gate/proc.ts';
 import type { Label, Look, Step } from '../../model/replicas/protocol.ts';
-import { roleMark } from './config-texts.ts';
+import { type Role, roleMark, standbyNames, waitsOnlyFor } from './config-texts.ts';
 import type { Examiner } from './examiner.ts';
 import { output } from './installation.ts';
-import { type Live, rolesQuery } from './queries.ts';
+import type { Live } from './queries.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
+import { awaitShutdown, holdArchiver, type Stragglers } from './shutdown.ts';
+import { type Vitals, vitalsQuery } from './vitals.ts';
 import { comesTrue } from './waiting.ts';
 
 type Lead = Extract<Step, { readonly kind: 'lead' }>;
 
 /** A longer promotion continues, and later looks show its end. */
 const PROMOTION_MS = 2000;
-/** A server that has written its last checkpoint waits this long for slow replicas and its archiver. */
-const LINGER_MS = 1000;
 const HANG_MS = 10_000;
+const noStragglers: Stragglers = { behind: [], archiver: undefined };
 
 /** The way of a server to the role of the primary, its steps there, and the way back. */
 export class Leading {
@@ -25,7 +25,6 @@ export class Leading {
   servedTerm: number | undefined;
   /** A checkpoint after the list of replicas of this version was read. */
   #guard: { readonly version: number; isDone: boolean } | undefined;
-  #password: string | undefined;
 
   constructor(server: Server, examiner: Examiner) {
     this.#server = server;
@@ -55,20 +54,23 @@ export class Leading {
 
   async lead(before: Live | undefined, step: Lead): Promise<void> {
     const server = this.#server;
-    const { label, offer, waitsFor } = step;
+    const { label, offer } = step;
     if (before === undefined) return;
     const isNewTerm = !isSameData(label, server.note.label);
     const isReplica = before.timeline === null;
     if (isReplica && label.lineage.length > 1 && before.position !== label.lineage.at(-1)?.start)
       throw new Error('its WAL no longer ends where it was elected');
+    const role = this.#roleFor(before, step);
+    const noted = { label, isProven: true, leads: {}, strayedAt: undefined, lapsedIn: undefined };
     // A full disk or too few slots must keep neither the list of replicas nor the promotion back. Later steps report that.
     const offered = server.offer(before, offer);
-    await Promise.all([
+    const results = await Promise.allSettled([
+      (isNewTerm || isReplica) && server.amend(noted),
+      !isReplica && this.#judge(before, step),
+      server.takeRole(role, before),
       offered.catch(() => {}),
-      (isNewTerm || isReplica) &&
-        server.amend({ label, isProven: true, leads: {}, strayedAt: undefined }),
-      server.takeRole({ kind: 'primary', waitsFor }, before),
     ]);
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
     if (isReplica) {
       await server.session.ask('select to_json(pg_promote(false))');
       const isPromoted = (): Promise<boolean> =>
@@ -77,9 +79,8 @@ export class Leading {
       return;
     }
     this.servedTerm = offer.key;
-    this.#confirm(before, step);
+    this.#confirm(before, role, step);
     await server.allowAccess(before);
-    await this.#setPassword();
     await offered;
   }
 
@@ -91,8 +92,7 @@ export class Leading {
     const hangs = await session.hangs(HANG_MS);
     const live = hangs ? undefined : await server.live();
     if (!server.noteFor((await server.disk()).identity).label) return;
-    // Clients still work during this checkpoint, and it leaves little for the one of the shutdown.
-    if (live !== undefined) await session.checkpoint(timeoutMs / 2).catch(() => {});
+    const stragglers = live ? await this.#windDown(live, timeoutMs / 2) : noStragglers;
     await installation.sh(': >"$PGDATA/standby.signal"');
     await server.writeRole({ kind: 'sealed' });
     const { pid } = await server.disk();
@@ -100,24 +100,67 @@ export class Leading {
     if (hangs) await output(['systemctl', 'kill', '--signal=KILL', installation.unit]);
     else if (live === undefined) await server.signal('INT');
     else await output(['systemctl', 'try-restart', '--no-block', installation.unit]);
-    const isGone = (): boolean => (processStat(pid)?.state ?? 'Z') === 'Z';
-    const endsAtMs = performance.now() + timeoutMs / 2;
-    let isClean = false;
-    while (!(await comesTrue(isGone, LINGER_MS / 2))) {
-      if (performance.now() > endsAtMs) throw new Error('PostgreSQL does not shut down');
-      const disk = await server.disk();
-      if (isClean && disk.pid === pid) await server.signal('QUIT');
-      isClean = disk.cleanEnd !== undefined;
+    if (!(await awaitShutdown(installation, pid, stragglers, timeoutMs / 2)))
+      throw new Error('PostgreSQL does not shut down');
+  }
+
+  /** Clients still work during this checkpoint, and it leaves little for the one of the shutdown. */
+  async #windDown({ position }: Live, timeoutMs: number): Promise<Stragglers> {
+    const { installation, session, around } = this.#server;
+    const vitals = (): Promise<Vitals | undefined> =>
+      session.ask<Vitals>(vitalsQuery(installation.configDirectory)).catch(() => undefined);
+    await session.checkpoint(timeoutMs).catch(() => {});
+    const { senders = [], workers = [] } = (await vitals()) ?? {};
+    // Only if the log knows what is not archived does another node make up for it.
+    const archiver = around.set()?.archive && workers.find(({ type }) => type === 'archiver')?.pid;
+    if (archiver !== undefined) await holdArchiver(installation, archiver);
+    return {
+      archiver,
+      behind: senders.flatMap((it) => ((it.position ?? 0) < position ? it.pid : [])),
+    };
+  }
+
+  #roleFor({ slots }: Live, { waitsFor, offer }: Lead): Role {
+    const server = this.#server;
+    const hasConsumers = server.around.set()?.copies[server.around.self]?.server?.slots?.length;
+    // PostgreSQL rejects the name of a slot that does not exist yet.
+    const standbySlots = waitsFor
+      ?.map((node) => server.slotOf(offer.key, node))
+      .filter((name) => slots.includes(name));
+    return {
+      kind: 'primary',
+      waitsFor,
+      ...(hasConsumers && standbySlots?.length && { standbySlots }),
+    };
+  }
+
+  /** D10. The note outlasts the repair of the list, until the log counts on the primary alone. */
+  async #judge({ standbyNames: names, namesakes }: Live, step: Lead): Promise<void> {
+    const server = this.#server;
+    const { members, version, waitsFor = [] } = step;
+    const isPromised =
+      members.length > 1 || (waitsFor.length > 0 && this.inForce?.version === version);
+    if (!waitsOnlyFor(names, [...members, ...waitsFor]) || namesakes.length > 0) {
+      this.#guard = undefined;
+      if (isPromised) {
+        this.inForce = undefined;
+        return await server.amend({ lapsedIn: version });
+      }
     }
+    if (members.length === 1 && version > (server.note.lapsedIn ?? Infinity))
+      await server.amend({ lapsedIn: undefined });
   }
 
   /** D7. Senders read a new list each at its own time, and commits begin to wait only when the checkpointer has read one. */
-  #confirm({ role, rivals, acknowledging }: Live, { version, waitsFor }: Lead): void {
-    const { session, around } = this.#server;
-    const isRead = role === roleMark({ kind: 'primary', waitsFor }) && rivals.length === 0;
-    if (this.inForce?.version === version || !isRead) return;
-    if (!acknowledging.every((name) => waitsFor?.some((node) => node === name))) return;
-    if (waitsFor?.length && around.set()?.members.length === 1) {
+  #confirm(live: Live, wanted: Role, { version, waitsFor, members }: Lead): void {
+    const { session } = this.#server;
+    const holds = (it: Live): boolean =>
+      it.role === roleMark(wanted) &&
+      it.standbyNames === standbyNames(wanted) &&
+      it.rivals.length + it.namesakes.length === 0;
+    if (this.inForce?.version === version || !holds(live)) return;
+    if (!live.acknowledging.every((name) => waitsFor?.some((node) => node === name))) return;
+    if (waitsFor?.length && members.length === 1) {
       if (this.#guard?.version !== version) {
         const guard = { version, isDone: false };
         this.#guard = guard;
@@ -130,17 +173,7 @@ export class Leading {
     }
     // This position is read after all of the above.
     void this.#server.live().then((after) => {
-      if (after?.timeline && after.role === role)
-        this.inForce = { version, position: after.position };
+      if (after?.timeline && holds(after)) this.inForce = { version, position: after.position };
     });
-  }
-
-  async #setPassword(): Promise<void> {
-    const { around, session } = this.#server;
-    const password = await around.password(true);
-    if (password === undefined || password === this.#password) return;
-    await session.ask(rolesQuery(password));
-    session.close();
-    this.#password = password;
   }
 }

@@ -17,6 +17,8 @@ export interface Note {
   /** holdfast has promoted it, to this timeline if that is known, and it has followed no other server since. */
   readonly leads?: { readonly timeline?: string } | undefined;
   readonly strayedAt?: number | undefined;
+  /** As in a look. */
+  readonly lapsedIn?: number | undefined;
   /** A rewind or a copy has begun and not ended, so the directory holds nothing of value. */
   readonly isBroken?: boolean | undefined;
   /** The last settings with which the server has worked. */

@@ -17,3 +17,17 @@ export async function placeBeside(installation: Installation, ending: Ending): P
     await output(['sh', '-ec', rootScript, 'sh', place, `${owner.uid}:${owner.gid}`]);
   return place;
 }
+
+const testScript = `if [ ! -e "$1" ] && [ ! -L "$1" ]; then [ -w "\${1%/*}/" ] || echo "\${1%/*}/ is read-only"
+elif [ ! -d "$1" ] || [ -n "$(ls -A "$1")" ]; then echo "$1 belongs to another user"; fi`;
+
+/** Why `placeBeside` would fail. It changes nothing. */
+export async function placeFault(
+  installation: Installation,
+  ending: Ending,
+): Promise<string | undefined> {
+  const place = `${installation.dataDirectory}.${ending}`;
+  if ((await installation.sh('[ -d "$1" ] && [ -w "$1" ] || echo no', [place])) === '')
+    return undefined;
+  return (await output(['sh', '-ec', testScript, 'sh', place])).trim() || undefined;
+}

@@ -1,11 +1,11 @@
-import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { ownSettings } from '../../model/database.ts';
 import type { Follower } from '../../model/replicas/protocol.ts';
 import type { ServerFacts } from '../../model/replicas/replica-set.ts';
+import { neededSettings } from '../../model/risks.ts';
 import { FIRST_USER_OID, limitSettings, segmentName } from './disk-state.ts';
 import { AGENT_ROLE, REPLICA_ROLE, sqlList } from './session.ts';
 
-const isOurFile = "sourcefile like '%/zz-holdfast-%'";
+const isOurFile = "sourcefile ~ '/(zz-holdfast-[^/]*|pgsql_tmp/holdfast.conf)$'";
 
 /** What a running server says about itself. */
 export interface Live {
@@ -22,11 +22,15 @@ export interface Live {
   /** The mark of the role file that is in effect. */
   readonly role: string | null;
   readonly hasSource: boolean;
+  /** `synchronous_standby_names`, as it is in effect. */
+  readonly standbyNames: string;
   /** The files of others that set one of `ownSettings`. */
   readonly rivals: readonly string[];
   readonly followers: readonly Follower[];
   /** The connections whose acknowledgements count. */
   readonly acknowledging: readonly string[];
+  /** Those of them that are not holdfast's. */
+  readonly namesakes: readonly string[];
   readonly slots: readonly string[];
   readonly lostSlots: readonly string[];
   readonly segmentBytes: number;
@@ -36,7 +40,8 @@ export interface Live {
 export const liveQuery: string = `select json_build_object(
   'identity', (select system_identifier::text from pg_control_system()),
   'startedAt', pg_postmaster_start_time(),
-  'receiver', (select json_build_object('pid', pid, 'isStreaming', status = 'streaming') from pg_stat_wal_receiver),
+  'receiver', (select json_build_object('pid', pid, 'isStreaming', exists(select from pg_stat_wal_receiver where status = 'streaming'))
+    from pg_stat_activity where backend_type = 'walreceiver' limit 1),
   'wait', (select wait_event from pg_stat_activity where backend_type = 'startup'),
   'timeline', case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end,
   'acknowledging', array(select application_name from pg_stat_replication where sync_priority > 0),
@@ -44,6 +49,8 @@ export const liveQuery: string = `select json_build_object(
   'received', pg_last_wal_receive_lsn() - '0/0',
   'role', current_setting('holdfast.role', true),
   'hasSource', current_setting('primary_conninfo') || current_setting('restore_command') <> '',
+  'standbyNames', current_setting('synchronous_standby_names'),
+  'namesakes', array(select distinct application_name from pg_stat_replication where sync_priority > 0 and state <> 'startup' and usename <> '${REPLICA_ROLE}'),
   'rivals', array(select distinct sourcefile from pg_settings where name = any(${sqlList(ownSettings)}) and context = 'sighup' and not ${isOurFile}),
   'followers', array(select json_build_object('node', application_name, 'position', flush_lsn - '0/0', 'lag', greatest(0, pg_current_wal_flush_lsn() - replay_lsn))
     from pg_stat_replication where not pg_is_in_recovery() and usename = '${REPLICA_ROLE}' and application_name not like '% %' and flush_lsn is not null order by application_name),
@@ -59,6 +66,24 @@ export interface Facts extends ServerFacts {
   readonly isRestartDue: boolean;
   /** The settings of holdfast that a later file overrides. */
   readonly overridden: readonly string[];
+  /** Those of `neededSettings` that are off. */
+  readonly unsafe: readonly string[];
+  /** The databases and roles whose commits do not wait for a replica's disk. */
+  readonly unwaited: readonly string[];
+  /** Those of the C library that its databases use. */
+  readonly locales: readonly string[];
+  readonly logicalSlots: readonly LogicalSlot[];
+}
+
+export interface LogicalSlot {
+  readonly name: string;
+  /** Its consumer has asked that it survives a promotion, which needs PostgreSQL 17. */
+  readonly isFailover: boolean;
+  /** It was made as a copy of a primary's slot. */
+  readonly isSynced: boolean;
+  /** It is permanent and valid. */
+  readonly isUsable: boolean;
+  readonly isActive: boolean;
 }
 
 const traits = [
@@ -84,6 +109,14 @@ select json_build_object(
     from pg_hba_file_rules where not user_name && ${sqlList([AGENT_ROLE, REPLICA_ROLE])}),
   'pendingRestart', array(select name from pg_settings where pending_restart order by name),
   'isRestartDue', exists(select from pg_settings where pending_restart and (${isOurFile} or name in (select name from last where ${isOurFile}))),
+  'unsafe', array(select name from pg_settings where name = any(${sqlList(Object.keys(neededSettings))}) and setting = 'off' order by name),
+  'unwaited', array(select concat_ws(' in ', 'the role ' || rolname, 'the database ' || datname)
+    from pg_db_role_setting left join pg_database d on d.oid = setdatabase left join pg_roles r on r.oid = setrole, unnest(setconfig) line
+    where line ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)' order by 1 limit 20),
+  'locales', array(select distinct name from pg_database, unnest(array[datcollate, datctype]::text[]) name where datallowconn order by 1),
+  'logicalSlots', array(select json_build_object('name', slot_name, 'isActive', active, 'isFailover', fields @> '{"failover": true}', 'isSynced', fields @> '{"synced": true}',
+      'isUsable', not temporary and wal_status is distinct from 'lost' and fields ->> 'invalidation_reason' is null)
+    from pg_replication_slots it, to_jsonb(it) fields where slot_type = 'logical' order by slot_name),
   'overridden', array(select name || ' in ' || last.sourcefile from last join files using (name)
     where files.${isOurFile} and not last.${isOurFile} and files.setting <> last.setting and name <> all(${sqlList(ownSettings)})))`;
 
@@ -98,35 +131,18 @@ export const userObjectsQuery: string = `select to_json(exists(select from pg_la
   .map((catalog) => `exists(select from pg_${catalog} where oid >= ${FIRST_USER_OID})`)
   .join(' or ')})`;
 
+export function holdersQuery(slots: readonly string[]): string {
+  return `select to_json(array(select active_pid from pg_replication_slots where slot_name = any(${sqlList(slots)}) and active))`;
+}
+
 export function dropSlotsQuery(names: readonly string[]): string {
   return `do $$ begin
   perform pg_terminate_backend(active_pid, 5000) from pg_replication_slots where slot_name = any(${sqlList(names)}) and active;
-  perform pg_drop_replication_slot(name) from unnest(${sqlList(names)}) name; end $$`;
+  perform pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name = any(${sqlList(names)}); end $$`;
 }
 
 export function createSlotsQuery(names: readonly string[]): string {
   return `do $$ begin perform pg_create_physical_replication_slot(name, true) from unnest(${sqlList(names)}) name; end $$`;
-}
-
-/** The commit cannot wait for a replica, because none could log in before it. The functions are those that pg_rewind calls. */
-export function rolesQuery(password: string): string {
-  return `do $$ begin
-  set local synchronous_commit = local;
-  if to_regrole('${AGENT_ROLE}') is null then create role ${AGENT_ROLE} superuser login; end if;
-  if to_regrole('${REPLICA_ROLE}') is null then create role ${REPLICA_ROLE} replication login in role pg_checkpoint; end if;
-  alter role ${REPLICA_ROLE} password '${scramVerifier(password)}';
-  grant connect on database postgres to ${REPLICA_ROLE};
-  grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
-    pg_read_binary_file(text, bigint, bigint, boolean) to ${REPLICA_ROLE}; end $$`;
-}
-
-/** RFC 5803. A statement may end up in the log of the server, so it must not contain the password. */
-function scramVerifier(password: string): string {
-  const [salt, rounds] = [randomBytes(16), 4096];
-  const salted = pbkdf2Sync(password.normalize('NFKC'), salt, rounds, 32, 'sha256');
-  const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
-  const stored = createHash('sha256').update(key('Client Key')).digest('base64');
-  return `SCRAM-SHA-256$${rounds}:${salt.toString('base64')}$${stored}:${key('Server Key').toString('base64')}`;
 }
 
 /** What a replica learns from its source. */

@@ -4,27 +4,28 @@ import type { NodeId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
 import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
-import { type Role, roleMark } from './config-texts.ts';
+import { type Role, roleMark, standbyNames } from './config-texts.ts';
 import { type DiskState, readDisk } from './disk-state.ts';
 import { type Installation, output } from './installation.ts';
 import type { Note, NoteFiles } from './note-file.ts';
+import { endProcess } from './processes.ts';
 import {
   createSlotsQuery,
   dropSlotsQuery,
+  holdersQuery,
   type Live,
   liveQuery,
   type SourceState,
   sourceQuery,
 } from './queries.ts';
-import { psql, REPLICA_ROLE, Session } from './session.ts';
+import { type PsqlLimits, psql, REPLICA_ROLE, Session } from './session.ts';
+import { whileReleasing } from './shutdown.ts';
 import type { Surroundings } from './surroundings.ts';
 import { comesTrue, Turns } from './waiting.ts';
 
 /** The longest time that a timer can have. */
 export const ENDLESS_MS: number = 2 ** 31 - 1;
 const RELOAD_MS = 5000;
-/** A configuration manager may have replaced pg_hba.conf since then. */
-const ACCESS_MS = 30_000;
 /** Both ends notice a dead path within seconds, and the replica then tries the next address of its source. */
 const patience =
   "connect_timeout=3 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 options='-c tcp_user_timeout=5000 -c tcp_keepalives_idle=2 -c tcp_keepalives_interval=1 -c statement_timeout=0'";
@@ -38,11 +39,11 @@ export class Server {
   readonly #notes: NoteFiles;
   readonly #noting = new Turns();
   #note: Note;
-  /** The mark of the role file, if this agent has written it. */
-  writtenRole: string | undefined;
+  /** The role in the files, if this agent has written or seen it. */
+  #role: Role | undefined;
   /** Why the server has not answered the last time. */
   silence: unknown;
-  #access = { text: '', atMs: 0 };
+  #access = '';
   #password: string | undefined;
 
   constructor(
@@ -61,6 +62,10 @@ export class Server {
 
   get note(): Note {
     return this.#note;
+  }
+
+  get role(): Role | undefined {
+    return this.#role;
   }
 
   /** The note without what it says about other data. */
@@ -108,51 +113,62 @@ export class Server {
   }
 
   async writeRole(role: Role): Promise<void> {
-    this.writtenRole = undefined;
+    this.#role = undefined;
     await this.files.writeRole(role);
-    this.writtenRole = roleMark(role);
+    this.#role = role;
   }
 
   /** Throws unless the role is in effect afterwards, on a server that answers. */
   async takeRole(role: Role, live: Live | undefined): Promise<void> {
     const mark = roleMark(role);
-    const holds = (it: Live): boolean => it.role === mark && it.rivals.length === 0;
-    if (live ? holds(live) && (this.writtenRole ?? mark) === mark : this.writtenRole === mark)
+    const holds = (it: Live | undefined): boolean =>
+      it?.role === mark && it.rivals.length === 0 && it.standbyNames === standbyNames(role);
+    const written = this.#role && roleMark(this.#role);
+    if (live ? holds(live) && (written ?? mark) === mark : written === mark) {
+      this.#role = role;
       return;
-    if (live?.role && live.rivals.length > 0) {
-      if (this.around.isLeftAlone())
-        throw new Error(`${listText(live.rivals)} overrides the settings of replication`);
-      await this.files.silence(live.rivals);
     }
-    await this.writeRole(role);
-    await this.reload(live);
-    const after = live && (await this.live());
-    if (live && !(after && holds(after)))
-      throw new Error('PostgreSQL has not applied the settings of replication');
+    let present = live;
+    // A template may have removed the line that includes the role, or brought settings that override it.
+    for (const isFirst of [true, false]) {
+      await this.writeRole(role);
+      if (present && (!isFirst || !present.role)) await this.writeBase();
+      if (present?.rivals.length && !this.around.isLeftAlone() && (present.role || !isFirst))
+        await this.files.silence(present.rivals);
+      await this.reload(live);
+      present = live && (await this.live());
+      if (live === undefined || holds(present)) return;
+    }
+    throw new Error(
+      present?.rivals.length
+        ? `${listText(present.rivals)} overrides the settings of replication`
+        : 'PostgreSQL has not applied the settings of replication',
+    );
   }
 
-  /** Writes the last good settings, with the limits that the WAL on this disk and the primary demand. */
-  async writeBase(): Promise<void> {
+  /** Writes the last good settings, with the limits that the WAL on this disk and the primary demand. Returns whether a file has changed. */
+  async writeBase(): Promise<boolean> {
     const { applied = { id: 0, settings: {} } } = this.#note;
     const disk = await this.disk();
     const { copies, primary } = this.around.set() ?? {};
     const needed = disk.isStandby
       ? [disk.limits, copies?.[primary?.node ?? '']?.server?.limits]
       : [];
-    const written = await this.files.writeBase({
+    const { written, isChanged } = await this.files.writeBase({
       ...applied,
       limits: highest([applied.limits, ...needed]),
     });
     const isRaised = !isSameData(written.limits, applied.limits ?? {});
     await this.amend({ applied: isRaised ? { ...written, id: 0 } : written });
+    return isChanged;
   }
 
-  /** Lets the agent, the other nodes and the clients log in. */
-  async allowAccess(live: Live | undefined, maxAgeMs: number = ACCESS_MS): Promise<void> {
+  /** Lets the agent, the other nodes and the clients log in. Unless `isDoubted`, the files are taken to be as they were left. */
+  async allowAccess(live: Live | undefined, isDoubted = false): Promise<void> {
     const peers = this.around.hosts().flatMap(({ addresses }) => addresses.map(({ host }) => host));
     const { clients = [] } = this.around.database() ?? {};
-    const access = { text: JSON.stringify([peers, clients]), atMs: performance.now() };
-    if (access.text === this.#access.text && access.atMs - this.#access.atMs < maxAgeMs) return;
+    const access = JSON.stringify([peers, clients]);
+    if (access === this.#access && !isDoubted) return;
     if (await this.files.writeAccess(peers, clients)) {
       await this.reload(live);
       this.session.close();
@@ -160,12 +176,40 @@ export class Server {
     this.#access = access;
   }
 
+  /** Puts back what a configuration manager has removed. */
+  async restoreFiles(live: Live | undefined): Promise<void> {
+    const role = this.#role;
+    const lacksRole = role !== undefined && !(await this.files.hasRole(role));
+    if (lacksRole) await this.writeRole(role);
+    const lackedBase = await this.writeBase();
+    if (lackedBase || lacksRole) await this.reload(live);
+    if (role?.kind === 'replica') await this.#writePassword(true);
+    await this.allowAccess(live, true);
+  }
+
+  /** No receiver can log in afterwards, whatever source it has in mind. */
+  async forgetPassword(): Promise<void> {
+    this.#password = undefined;
+    await this.files.removePassword();
+  }
+
+  async #writePassword(isDoubted: boolean): Promise<void> {
+    const password = await this.around.password(false);
+    if (password === undefined) throw new Error('it does not have the password of replication yet');
+    if (isDoubted || password !== this.#password) await this.files.writePassword(password);
+    this.#password = password;
+  }
+
   /** The slots of holdfast are exactly those of this offer afterwards. */
   async offer({ slots, lostSlots }: Live, offer: Offer | undefined): Promise<void> {
     const wanted = offer?.nodes.map((node) => this.slotOf(offer.key, node)) ?? [];
     const old = slots.filter((name) => !wanted.includes(name) || lostSlots.includes(name));
     const missing = wanted.filter((name) => !slots.includes(name) || old.includes(name));
-    if (old.length > 0) await this.session.ask(dropSlotsQuery(old));
+    if (old.length > 0) {
+      for (const pid of await this.session.ask<number[]>(holdersQuery(old)))
+        endProcess(this.installation, pid);
+      await this.session.ask(dropSlotsQuery(old));
+    }
     if (missing.length > 0) await this.session.ask(createSlotsQuery(missing));
   }
 
@@ -176,17 +220,20 @@ export class Server {
   /** The connection string for a source. Its acknowledgements count only under the plain name of this node. */
   async placeOf({ node }: Source, acknowledges = false): Promise<string> {
     const { around, installation } = this;
-    const password = await around.password(false);
-    if (password === undefined) throw new Error('it does not have the password of replication yet');
-    if (password !== this.#password) await this.files.writePassword(password);
-    this.#password = password;
+    await this.#writePassword(false);
     const hosts = around
       .hosts()
       .find((it) => it.node === node)
       ?.addresses.map(({ host }) => host);
     const port = around.set()?.copies[node]?.server?.port ?? installation.port;
     const name = acknowledges ? around.self : `new ${around.self}`;
-    return `host=${hosts?.join()} port=${port} user=${REPLICA_ROLE} passfile='${installation.configDirectory}/${PASSWORD_FILE}' application_name='${name}' gssencmode=disable ${patience}`;
+    return `host=${hosts?.join()} port=${port} user=${REPLICA_ROLE} dbname=postgres passfile='${installation.configDirectory}/${PASSWORD_FILE}' application_name='${name}' gssencmode=disable ${patience}`;
+  }
+
+  /** Asks over a connection of replication, which `max_connections` does not limit. */
+  async askOf<Value>(source: Source, sql: string, limits: PsqlLimits = {}): Promise<Value> {
+    const place = `${await this.placeOf(source)} replication=database`;
+    return await psql<Value>(this.installation, place, sql, limits);
   }
 
   /** Throws unless the source is the primary of that term. */
@@ -194,11 +241,7 @@ export class Server {
     const { installation } = this;
     // The server may have been created again, without the file.
     this.#password = undefined;
-    const state = await psql<SourceState>(
-      installation,
-      await this.placeOf(source),
-      sourceQuery(this.slotOf(source.key)),
-    );
+    const state = await this.askOf<SourceState>(source, sourceQuery(this.slotOf(source.key)));
     const { position, version } = state;
     if (version !== installation.version)
       throw new Error(
@@ -211,10 +254,13 @@ export class Server {
   /** Returns when the server answers again, and throws if it has exited. A unit that is down stays down. */
   async restart(signal?: AbortSignal): Promise<void> {
     await this.session.checkpoint(ENDLESS_MS).catch(() => {});
-    await output(['systemctl', 'try-restart', this.installation.unit], {
-      timeoutMs: ENDLESS_MS,
-      ...(signal && { signal }),
-    });
+    const { installation } = this;
+    await whileReleasing(installation, (await this.disk()).pid, () =>
+      output(['systemctl', 'try-restart', installation.unit], {
+        timeoutMs: ENDLESS_MS,
+        ...(signal && { signal }),
+      }),
+    );
     await comesTrue(async () => {
       signal?.throwIfAborted();
       if ((await this.disk()).pid === undefined)

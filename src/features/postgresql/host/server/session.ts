@@ -7,6 +7,8 @@ import { Turns } from './waiting.ts';
 export const AGENT_ROLE = 'holdfast_agent';
 export const REPLICA_ROLE = 'holdfast_replica';
 
+const NO_PRIVILEGE = '42501';
+const TOO_MANY_CONNECTIONS = '53300';
 const ANSWER_MS = 10_000;
 /** Each refused login is a line in the log of the server. */
 const LOGIN_PAUSE_MS = 60_000;
@@ -41,8 +43,12 @@ export class Session {
       try {
         return await this.#query<Value>(this.#client, sql, ANSWER_MS);
       } catch (error) {
-        if (Object(error).severity !== 'ERROR') this.close();
-        throw error;
+        const isDemoted = Object(error).code === NO_PRIVILEGE;
+        if (isDemoted || Object(error).severity !== 'ERROR') this.close();
+        if (!isDemoted) throw error;
+        // An administrator has taken the rights of our role away.
+        this.#refusedAtMs = performance.now();
+        return await this.#query<Value>(undefined, sql, ANSWER_MS);
       }
     });
   }
@@ -75,13 +81,14 @@ export class Session {
     this.#refusedAtMs = -Infinity;
   }
 
-  /** Undefined: the server refuses our role. */
-  async #connect(timeoutMs: number): Promise<Client | undefined> {
+  /** Undefined: the server refuses our role. A connection of replication can run SQL too, and `max_connections` does not limit it. */
+  async #connect(timeoutMs: number, isSender = false): Promise<Client | undefined> {
     if (performance.now() - this.#refusedAtMs < LOGIN_PAUSE_MS) return undefined;
     const { socketDirectory: host, port } = this.#installation;
     const client = new Client({
       ...{ host, port, options, user: AGENT_ROLE, password: 'none', database: 'postgres' },
-      application_name: 'holdfast',
+      ...(isSender && { replication: 'database' }),
+      application_name: 'holdfast agent',
       connectionTimeoutMillis: ANSWER_MS,
       query_timeout: timeoutMs,
     });
@@ -92,7 +99,9 @@ export class Session {
       await client.connect();
       return client;
     } catch (error) {
-      if (!String(Object(error).code).startsWith('28')) throw error;
+      const code = String(Object(error).code);
+      if (code === TOO_MANY_CONNECTIONS && !isSender) return await this.#connect(timeoutMs, true);
+      if (!code.startsWith('28') && code !== NO_PRIVILEGE) throw error;
       this.#refusedAtMs = performance.now();
       return undefined;
     }
@@ -111,19 +120,24 @@ export class Session {
 /** The first message of a client that asks for TLS, which needs no login. */
 const sslRequest = Buffer.from('0000000804d2162f', 'hex');
 
+export interface PsqlLimits {
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
 export async function psql<Value>(
   installation: Installation,
   place: string,
   input: string,
-  {
-    timeoutMs = ANSWER_MS,
-    options: settings = '',
-  }: { readonly timeoutMs?: number; readonly options?: string } = {},
+  { options: settings = '', ...limits }: PsqlLimits & { readonly options?: string } = {},
 ): Promise<Value> {
   const script = 'PGOPTIONS=$2 exec psql -XqAtw -v ON_ERROR_STOP=1 -d "$1 dbname=postgres"';
-  return JSON.parse(
-    (await installation.sh(script, [place, settings], { input, timeoutMs })).trim() || 'null',
-  );
+  const text = await installation.sh(script, [place, settings], {
+    input,
+    timeoutMs: ANSWER_MS,
+    ...limits,
+  });
+  return JSON.parse(text.trim() || 'null');
 }
 
 export function sqlList(texts: readonly string[]): string {

@@ -14,3 +14,10 @@ export function failureIn(log: string): string | undefined {
   const [, error, detail] = [...errors].at(-1) ?? [];
   return detail === undefined ? error : `${error}: ${detail.replace(/\.$/, '')}`;
 }
+
+/** Whether a recovery has failed because the WAL and the files do not fit together. */
+export function blamesData(failure: string | undefined): boolean {
+  const causes =
+    /checkpoint record|redo location|requested timeline|WAL ends before|WAL contains references to invalid pages|invalid page|backup_label|control file/;
+  return causes.test(failure ?? '') && !/Permission denied|No space left/.test(failure ?? '');
+}

@@ -3,7 +3,7 @@
 import type { NodeId, ResourceId } from '../../../../model/ids.ts';
 import { PortProtocol } from '../../../../model/port-protocol.ts';
 import type { Lineage } from './lineage.ts';
-import type { DataState, ServerFacts } from './replica-set.ts';
+import type { DataState, RepairKind, ServerFacts } from './replica-set.ts';
 
 /** What a node has durably noted about its data. Invariant: the data is a prefix of what this lineage has written. */
 export interface Label {
@@ -50,9 +50,13 @@ export type Step =
       readonly offer: Offer;
       /** Commits wait for any one of these, so forever if it is empty. Undefined: they do not wait. */
       readonly waitsFor: readonly NodeId[] | undefined;
+      /** D10: the server must wait for no other replicas than these. */
+      readonly members: readonly NodeId[];
       readonly version: number;
     }
-  /** Both leave a replica of the source that is not proven yet. `keeps`: the present data is moved aside. */
+  /** Finds out whether a repair can work, and changes nothing. Looks then show a `clearance`. */
+  | { readonly kind: 'check'; readonly repair: RepairKind; readonly source: Source }
+  /** Both leave a replica of the source that is not proven yet. */
   | {
       readonly kind: 'rewind';
       readonly source: Source;
@@ -63,7 +67,8 @@ export type Step =
       readonly kind: 'copy';
       readonly source: Source;
       readonly label: Label;
-      readonly keeps: boolean;
+      /** The present data is deleted first, held until the new copy is complete, or moved aside for good. */
+      readonly old: 'clear' | 'hold' | 'keep';
     }
   /** Applies settings, with a restart if they need one. */
   | { readonly kind: 'configure'; readonly goal: Goal };
@@ -73,6 +78,18 @@ export interface Follower {
   /** It has all records up to here on its disk. */
   readonly position: number;
   readonly lag: number;
+  /** It has taken no record for seconds, although there are some. */
+  readonly isStalled?: boolean | undefined;
+}
+
+/** The source has just answered as the primary of its term, and takes connections for this repair. */
+export interface Clearance {
+  readonly repair: RepairKind;
+  readonly source: Source;
+  /** Why a new copy does not fit beside the present data. */
+  readonly lack?: string | undefined;
+  /** It is too old to act on. */
+  readonly isStale?: boolean | undefined;
 }
 
 export interface Look {
@@ -88,10 +105,19 @@ export interface Look {
   /** The end of the records on its disk. It is exact for a sealed replica, and for a stopped primary it covers all commits. */
   readonly position?: number | undefined;
   readonly isSealed?: boolean | undefined;
+  /** Of a replica that takes no more records and is still applying some: a position in or after its last record. */
+  readonly end?: number | undefined;
   readonly source?: Source | undefined;
   readonly isStreaming?: boolean | undefined;
-  /** Its source no longer has the records that it needs. */
+  /** D9: its source has shown that it no longer has the records that this copy needs, or that it has other ones. */
   readonly isLost?: boolean | undefined;
+  /** D9: a trial with a working source has shown that it cannot be rewound. */
+  readonly resistsRewind?: boolean | undefined;
+  readonly clearance?: Clearance | undefined;
+  /** D10: under the `lead` of this version, the server was found not to wait for its replicas. */
+  readonly lapsedIn?: number | undefined;
+  readonly commitsHang?: boolean | undefined;
+  readonly isPreparing?: boolean | undefined;
   /** Of a primary: each commit after this position has waited as the `lead` of this version says. */
   readonly inForce?: { readonly version: number; readonly position: number } | undefined;
   /** The proven replicas that are connected. */
@@ -101,8 +127,6 @@ export interface Look {
   /** The `id` of the last goal that it has reached, and of one that it has rejected. */
   readonly goal?: number | undefined;
   readonly rejectedGoal?: number | undefined;
-  /** Only in the answer to a `copy` with `keeps`: why the present data cannot be kept. Nothing was changed. */
-  readonly refusal?: string | undefined;
   readonly facts?: ServerFacts | undefined;
   readonly trouble?: string | undefined;
 }

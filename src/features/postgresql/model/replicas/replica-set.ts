@@ -2,6 +2,7 @@
 
 import type { NodeId, ResourceId } from '../../../../model/ids.ts';
 import type { Archive, ArchiveChange } from '../archive/archive.ts';
+import type { Risk } from '../risks.ts';
 import type { Lineage, Tip } from './lineage.ts';
 
 /**
@@ -27,6 +28,10 @@ export interface ReplicaSet {
   readonly forced?: NodeId | undefined;
   /** A person has allowed the data of these nodes to be replaced. */
   readonly replaced?: readonly NodeId[] | undefined;
+  /** Those of `replaced` whose data need not be kept. Since feature level 29. */
+  readonly discarded?: readonly NodeId[] | undefined;
+  /** D9: the one node that may begin each kind of repair. Since feature level 29. */
+  readonly turns?: Readonly<Partial<Record<RepairKind, NodeId>>> | undefined;
   /** Why each of these nodes has not carried out its last such request. */
   readonly refusals?: Readonly<Record<string, string>> | undefined;
   /** The last report of each node, which stays while the node is away. */
@@ -34,6 +39,8 @@ export interface ReplicaSet {
   /** Undefined: the primary does not archive its records. Since feature level 29. */
   readonly archive?: Archive | undefined;
 }
+
+export type RepairKind = 'copy' | 'rewind';
 
 export interface Origin {
   /** `id` is in the labels of the copies, and `identity` in their data. */
@@ -80,10 +87,20 @@ export interface CopyReport {
   readonly percent?: number | undefined;
   /** What keeps it from its next step. */
   readonly trouble?: string | undefined;
+  /** It needs a full copy, and its disk has no room for that beside the present data. */
+  readonly lacksRoom?: true | undefined;
+  /** It cannot connect before it has applied the records on its disk. */
+  readonly isReplaying?: true | undefined;
+  /** Of a primary: replicas cannot log in yet. */
+  readonly isPreparing?: true | undefined;
+  /** Of a primary: a commit has been waiting for a replica for seconds. */
+  readonly commitsHang?: true | undefined;
   /** Identifies the settings that it runs with. */
   readonly goal?: number | undefined;
   /** Of a primary: the bytes that each connected replica has yet to apply. */
   readonly lags?: Readonly<Record<string, number>> | undefined;
+  /** Of a primary: the replicas that are too far behind for readers, or have stopped taking records. */
+  readonly lagging?: readonly NodeId[] | undefined;
   readonly server?: ServerFacts | undefined;
 }
 
@@ -97,6 +114,9 @@ export interface ServerFacts {
   /** What must be equal on all copies, or clients notice a promotion. */
   readonly traits: Readonly<Record<string, string>>;
   readonly pendingRestart: readonly string[];
+  /** The slots of logical consumers that are to survive a promotion. A replica lists those that would. */
+  readonly slots?: readonly string[] | undefined;
+  readonly risks?: readonly Risk[] | undefined;
 }
 
 /** What a node asks of the log. A change with a `version` is void once the set has another one. */
@@ -114,8 +134,12 @@ export type SetChange =
   | { readonly kind: 'settle' | 'late'; readonly version: number }
   | { readonly kind: 'decline'; readonly version: number; readonly reason: string }
   | ArchiveChange
-  /** The decisions of a person. */
-  | { readonly kind: 'force' | 'replace' };
+  /** The primary has confirmed commits without the members. Since feature level 29. */
+  | { readonly kind: 'lapse'; readonly version: number }
+  /** Takes the turn for this repair if it is free, and gives up any other. Since feature level 29. */
+  | { readonly kind: 'turn'; readonly repair: RepairKind | undefined }
+  /** The decisions of a person; `discard` since feature level 29. */
+  | { readonly kind: 'force' | 'replace' | 'discard' };
 
 export interface SetCommand {
   readonly kind: 'replica-set';
@@ -140,4 +164,10 @@ declare module '../../../../model/status.ts' {
 
 export function emptySet(resource: ResourceId, version: number): ReplicaSet {
   return { resource, lineage: [], members: [], wanted: [], version, copies: {} };
+}
+
+/** The slots of the last primary that a promotion of this copy would lose. */
+export function missingSlots({ copies, primary }: ReplicaSet, node: NodeId): readonly string[] {
+  const own = copies[node]?.server?.slots ?? [];
+  return copies[primary?.node ?? '']?.server?.slots?.filter((it) => !own.includes(it)) ?? [];
 }

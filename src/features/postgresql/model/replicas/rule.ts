@@ -56,6 +56,11 @@ export function regrouped(set: ReplicaSet, wanted: readonly NodeId[], index: num
   return { ...set, members, wanted, version: index };
 }
 
+/** D10: the primary may have commits that no other member has, so the replicas must settle again. */
+export function lapsed(set: ReplicaSet, primary: NodeId, index: number): ReplicaSet {
+  return { ...set, members: [primary], version: index };
+}
+
 /** D7: only the wanted replicas acknowledge commits by now, and one of them has all earlier ones. */
 export function settled(set: ReplicaSet, index: number): ReplicaSet {
   return { ...set, members: set.wanted, version: index };
