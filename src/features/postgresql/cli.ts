@@ -8,6 +8,14 @@ export const featureCommands: FeatureCommands = {
   },
   before: 'resource manage',
   subject: 'resources',
+  hostWarnings: async (client, config) =>
+    config.databases
+      ? (await import('./cli/host-concerns.ts')).databaseWarnings(client, config)
+      : [],
+  findings: async (client, status, nodes) =>
+    status.databases
+      ? (await import('./cli/host-concerns.ts')).databaseFindings(client, status, nodes)
+      : [],
   waitBeforeResult: async (client, change) =>
     change.status.databases !== undefined &&
     (await import('./cli/wait-for-databases.ts')).waitForDatabases(client, change),

@@ -1,3 +1,5 @@
+import type { ApiResponse } from '../../api/requests.ts';
+import type { NodeQuestion } from '../../daemon/peer-questions.ts';
 import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { ArchiveCall } from './model/archive/protocol.ts';
@@ -24,6 +26,11 @@ class PostgresqlPort implements Port<StepCall> {
     perform: () => Promise<OperationResult>,
   ): Promise<OperationResult> | undefined {
     return this.#databases.carryOut(operation, perform);
+  }
+
+  answer(request: NodeQuestion): Promise<ApiResponse> | undefined {
+    if (request.kind !== 'ask-host' || request.question.kind !== 'database-check') return undefined;
+    return this.#databases.check(request.question.cluster);
   }
 
   remnants(): Promise<readonly Remnant[]> {

@@ -1,4 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
+import type { ApiResponse } from '../../../api/requests.ts';
 import type { PortAround, Remnant } from '../../../daemon/port.ts';
 import { agentName } from '../../../model/agents/agent-spec.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
@@ -61,6 +62,14 @@ export class Databases {
         await this.#giveBack(resource).catch(() => {});
       return answer;
     });
+  }
+
+  /** A host on which the server cannot even be chosen has that as a problem of its copy. */
+  async check(cluster: string | undefined): Promise<ApiResponse> {
+    const { checkHost } = await import('../host/server/check-host.ts');
+    const check = await checkHost(cluster).catch(() => undefined);
+    const answer = { kind: 'database-check', check } as const;
+    return { kind: 'host', node: this.#around.self, answer, clock: undefined };
   }
 
   async remnants(): Promise<readonly Remnant[]> {

@@ -1,0 +1,80 @@
+import type { StatusReport } from '../../../api/requests.ts';
+import { withoutAnswer } from '../../../cli/apply/lacks-with.ts';
+import type { Finding } from '../../../cli/doctor/finding.ts';
+import type { ControlClient } from '../../../client/control-client.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
+import type { DatabaseConfig } from '../model/database.ts';
+import { type Checked, concernsOf } from '../model/host-check.ts';
+import { hostsOf, isJoined } from '../model/replicas/candidates.ts';
+import { riskTexts } from '../model/risks.ts';
+
+/** For `apply`. A setting that the resource has is judged by its configuration. */
+export async function databaseWarnings(
+  client: ControlClient,
+  config: ClusterConfig,
+): Promise<readonly string[]> {
+  const status = await client.status().catch(withoutAnswer);
+  if (status === undefined) return [];
+  const lines = (config.databases ?? []).map(async (database) => {
+    const { name, settings } = database;
+    const all = await checksOf(client, status, config, database);
+    const risks = all.flatMap(({ node, check }) =>
+      (check.server?.risks ?? [])
+        .map((it) => ({
+          ...it,
+          names: it.names.filter((word) => it.kind !== 'setting' || !(word in settings)),
+        }))
+        .flatMap((it) => riskTexts(it, name, node)),
+    );
+    const concerns = concernsOf(name, settings, all).filter(
+      ({ severity }) => severity === 'warning',
+    );
+    return [...concerns.map(({ node, text, fix }) => `${node} ${text}; ${fix}`), ...risks];
+  });
+  return (await Promise.all(lines)).flat();
+}
+
+/** For `doctor`, which has the risks from `status`. */
+export async function databaseFindings(
+  client: ControlClient,
+  status: StatusReport,
+  nodes: readonly string[],
+): Promise<readonly Finding[]> {
+  const { config } = await client.config();
+  const findings = (config.databases ?? []).map(async (database) =>
+    concernsOf(database.name, database.settings, await checksOf(client, status, config, database))
+      .filter(({ node }) => nodes.includes(node))
+      .map(
+        (it): Finding => ({
+          ...it,
+          topic: 'cluster',
+          text: `${it.node} ${it.text}`,
+          node: undefined,
+        }),
+      ),
+  );
+  return (await Promise.all(findings)).flat();
+}
+
+async function checksOf(
+  client: ControlClient,
+  { facts }: StatusReport,
+  config: ClusterConfig,
+  { cluster }: DatabaseConfig,
+): Promise<readonly Checked[]> {
+  if ((facts.level ?? 1) < REPLACEMENT_LEVEL) return [];
+  const around = { config, status: facts };
+  const asked = hostsOf(around)
+    .filter((node) => isJoined(node, around))
+    .map(async (node): Promise<readonly Checked[]> => {
+      const { answer } =
+        (await client
+          .ask('database-check', { node, ...(cluster && { cluster }) })
+          .catch(withoutAnswer)) ?? {};
+      return answer?.kind === 'database-check' && answer.check
+        ? [{ node, check: answer.check }]
+        : [];
+    });
+  return (await Promise.all(asked)).flat();
+}
