@@ -1,12 +1,14 @@
 import type { Prng } from '../../../src/base/prng.ts';
 import { isSameData } from '../../../src/base/same-data.ts';
 import {
+  type Clearance,
   copyProtocol,
   type Goal,
   type Look,
   type Step,
   type StepCall,
 } from '../../../src/features/postgresql/model/replicas/protocol.ts';
+import type { ReplicaSet } from '../../../src/features/postgresql/model/replicas/replica-set.ts';
 import { type NodeId, primitiveOf } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import type { Surroundings } from '../host.ts';
@@ -14,6 +16,7 @@ import type { RunningThing } from '../kernel.ts';
 import { Violation } from '../observer.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { PortHost, SimulatedPort } from '../simulated-feature.ts';
+import { judgeReplacement } from './replacements.ts';
 import { Replication, TICK_MS } from './replication.ts';
 import { agreeUpTo, type Data, type Lead, newData, type Process, replicaOf } from './server.ts';
 
@@ -21,6 +24,8 @@ export const SERVER = 'pg-server';
 /** No server accepts a setting with this value. */
 export const BAD_VALUE = 'bad';
 const RECORD_BYTES = 256 << 10;
+/** As on a real host: a clearance is valid, a replica is stalled, and a commit hangs. */
+const [VALID_MS, STALL_MS, HANG_MS] = [5000, 5000, 3500];
 
 const replications = new WeakMap<Surroundings, Replication>();
 
@@ -41,12 +46,25 @@ export class CopyHost implements SimulatedPort<StepCall> {
   hangsIn: Operation['action'] | undefined;
   reloadMs: number = TICK_MS;
   workMs = 500;
+  /** Faults: a second copy does not fit, pg_rewind refuses the data, and the replay has much left to do. */
+  hasRoom = true;
+  resistsRewind = false;
+  isReplaying = false;
+  /** What the last check has found. */
+  hadRoom = true;
+  /** When it last was the primary, or a proven replica that the primary reached. */
+  currentAtMs = -Infinity;
   readonly repairs: ('rewind' | 'copy')[] = [];
   readonly #host: PortHost;
   readonly #around: Surroundings;
   readonly #prng: Prng;
-  #work: { readonly kind: Look['work']; readonly agent: PortHost['agent'] } | undefined;
+  #work:
+    | { readonly kind: Look['work']; readonly agent: PortHost['agent']; readonly hadData: boolean }
+    | undefined;
+  #clearance: (Clearance & { readonly atMs: number }) | undefined;
+  #unrewindableTo: number | undefined;
   #rejectedGoal: number | undefined;
+  #beganIn: number | undefined;
   #openSteps = 0;
 
   constructor(host: PortHost, around: Surroundings) {
@@ -64,6 +82,22 @@ export class CopyHost implements SimulatedPort<StepCall> {
     const { world, queue } = this.#around;
     const isReady = queue.now >= (this.process?.readyAtMs ?? Infinity);
     return isReady && this.unit !== undefined && world.isActive(this.index, this.unit.instance);
+  }
+
+  /** As this node has applied it. */
+  get set(): ReplicaSet | undefined {
+    return this.#host.agent?.state.facts().replicaSets?.[0];
+  }
+
+  get isReplacing(): boolean {
+    const { kind, hadData, agent } = this.#work ?? {};
+    return kind === 'copying' && hadData === true && agent === this.#host.agent;
+  }
+
+  /** Whether that node has been a working member, as this node sees it, ever since its copy began. */
+  seesWorking(other: CopyHost): boolean {
+    const member = this.#host.agent?.state.member(other.id);
+    return member?.presence === 'joined' && !member.behind && member.incarnation === other.#beganIn;
   }
 
   perform({ resource, step }: StepCall): void {
@@ -105,7 +139,11 @@ export class CopyHost implements SimulatedPort<StepCall> {
   followUnit(): void {
     const { things } = this.#around.world.kernel(this.index);
     const unit = things.values().find(({ instance }) => primitiveOf(instance) === SERVER);
-    if (this.#work?.agent !== this.#host.agent) this.#work = undefined;
+    if (this.#work !== undefined && this.#work.agent !== this.#host.agent) {
+      this.#work = undefined;
+      // The cluster finds the server of an interrupted copy stopped, and starts it.
+      if (this.process === undefined) this.#startSealed();
+    }
     if (unit === this.unit) return;
     this.#crash();
     this.unit = unit;
@@ -131,6 +169,11 @@ export class CopyHost implements SimulatedPort<StepCall> {
     this.#crash();
   }
 
+  /** The running server forgets its list of replicas, as after `ALTER SYSTEM`. */
+  loseList(): void {
+    if (this.process?.loaded !== undefined) this.process.hasLostList = true;
+  }
+
   promoteByHand(): void {
     const { data, unit } = this;
     if (data === undefined || unit === undefined) return;
@@ -147,13 +190,14 @@ export class CopyHost implements SimulatedPort<StepCall> {
       rejectedGoal: this.#rejectedGoal,
     };
     if (data === undefined) return { ...common, data: 'none', server: 'stopped' };
-    const { identity, label, isProven, strayedAt, mode, flushed, source } = data;
+    if (common.work === 'copying') return { ...common, data: 'unknown', server: 'stopped' };
+    const { identity, label, isProven, strayedAt, mode, flushed, source, lapsedIn } = data;
+    const { now } = this.#around.queue;
     const answers = this.isRunning && flushed >= data.consistentAt;
     const server = answers ? mode : process ? 'starting' : 'stopped';
+    const isCut = server === 'replica' && source === undefined && flushed === data.records.length;
     const isSealed =
-      server === 'stopped'
-        ? mode === 'primary' && data.isShutDown
-        : server === 'replica' && source === undefined && flushed === data.records.length;
+      server === 'stopped' ? mode === 'primary' && data.isShutDown : isCut && !this.isReplaying;
     const { loaded, followers = [] } = process ?? {};
     const own = Number(this.goal?.settings.max_connections ?? 100);
     const limits = { max_connections: Math.max(own, this.goal?.limits?.max_connections ?? 0) };
@@ -166,10 +210,19 @@ export class CopyHost implements SimulatedPort<StepCall> {
       source: source && { node: source.node, key: source.key },
       isStreaming: process?.link !== undefined,
       isLost: process?.isLost,
+      end: isCut && !isSealed ? flushed : undefined,
+      resistsRewind: this.#unrewindableTo === this.set?.lineage.at(-1)?.term,
+      clearance: this.#clearance && {
+        ...this.#clearance,
+        isStale: now - this.#clearance.atMs > VALID_MS,
+      },
       facts: answers ? { port: 5432, limits, traits: {}, pendingRestart: [] } : undefined,
       ...(server === 'primary' && {
+        lapsedIn,
+        commitsHang: now - (process?.waitingSinceMs ?? now) > HANG_MS,
         inForce: loaded && { version: loaded.lead.version, position: loaded.position },
-        followers: [...followers].map(([node, { position }]) => ({
+        followers: [...followers].map(([node, { position, movedAtMs }]) => ({
+          isStalled: now - movedAtMs > STALL_MS,
           node,
           position,
           lag: flushed - position < 10 ? 0 : (flushed - position) * RECORD_BYTES,
@@ -183,12 +236,25 @@ export class CopyHost implements SimulatedPort<StepCall> {
     if (step.kind === 'copy' || step.kind === 'rewind') return this.#repair(step);
     if (data === undefined) return;
     switch (step.kind) {
+      case 'check': {
+        const { repair, source } = step;
+        const lack =
+          repair === 'copy' && !this.hasRoom ? 'that needs 2 GiB, and 1 GiB is free' : undefined;
+        this.hadRoom = this.hasRoom;
+        this.#clearance = this.replication.reach(this, source) && {
+          repair,
+          source,
+          lack,
+          atMs: this.#around.queue.now,
+        };
+        return;
+      }
       case 'seal':
         data.offer = step.offer;
         return this.#setSource(data, undefined);
       case 'follow':
         if (data.mode === 'primary' || data.strayedAt !== undefined) return;
-        data.offer = undefined;
+        [data.offer, data.lapsedIn] = [undefined, undefined];
         if (data.label?.set === step.label.set) data.label = step.label;
         return this.#setSource(data, { ...step.source, label: step.label });
       case 'found':
@@ -223,7 +289,14 @@ export class CopyHost implements SimulatedPort<StepCall> {
     });
     if (!isSameData([data.lead?.version, data.lead?.waitsFor], [lead.version, lead.waitsFor]))
       data.lead = lead;
+    if (process.hasLostList && lead.waitsFor !== undefined) data.lapsedIn = lead.version;
+    else if (lead.members.length === 1 && lead.version > (data.lapsedIn ?? Infinity))
+      data.lapsedIn = undefined;
+    if (process.hasLostList && process.loaded)
+      process.loaded = { lead: process.loaded.lead, position: data.records.length };
+    process.hasLostList = false;
     if (process.loaded !== undefined) return;
+    data.lapsedIn = undefined;
     this.#promote(data);
     process.loaded = { lead, position: data.records.length };
     this.replication.ledger.promoted(this.id, data, lead.label);
@@ -236,13 +309,19 @@ export class CopyHost implements SimulatedPort<StepCall> {
     data.records.push({ isConfirmed: false });
   }
 
-  /** A repair that is interrupted leaves no data. */
+  /** A repair that is interrupted leaves no data, unless it holds the old one. */
   #repair(step: Extract<Step, { readonly kind: 'copy' | 'rewind' }>): void {
     const { data: old, replication, id } = this;
     const theirs = replication.reach(this, step.source)?.data;
+    this.#clearance = undefined;
     if (theirs === undefined) return;
-    if (old && (step.kind === 'rewind' || !step.keeps))
-      replication.ledger.discards(id, old, theirs);
+    if (step.kind === 'rewind' && this.resistsRewind) {
+      this.#unrewindableTo = step.source.key;
+      return;
+    }
+    if (step.kind === 'copy') judgeReplacement(this, step, theirs, this.#around.queue.now);
+    const isAsked = this.set?.replaced?.includes(id);
+    if (old && (step.kind === 'rewind' || !isAsked)) replication.ledger.discards(id, old, theirs);
     if (old && step.kind === 'rewind' && !agreeUpTo(old, theirs, step.fork))
       throw new Violation('safety', 'false-label', `${id} has diverged before ${step.fork}`);
     const data: Data = {
@@ -255,12 +334,13 @@ export class CopyHost implements SimulatedPort<StepCall> {
     this.#tell(`begins a ${step.kind}`);
     this.repairs.push(step.kind);
     this.#crash();
-    this.data = undefined;
+    this.#beganIn = this.#host.agent?.state.member(id)?.incarnation;
     this.#begin(step.kind === 'copy' ? 'copying' : 'rewinding', () => {
-      if (replication.reach(this, step.source) === undefined) return;
-      this.data = data;
+      if (replication.reach(this, step.source) === undefined) return this.#startSealed();
+      [this.data, this.#unrewindableTo] = [data, undefined];
       this.#start();
     });
+    if (step.kind === 'rewind' || step.old !== 'hold' || isAsked) this.data = undefined;
   }
 
   #configure(goal: Goal): void {
@@ -282,7 +362,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
   }
 
   #begin(kind: Look['work'], finish: () => void): void {
-    const work = { kind, agent: this.#host.agent };
+    const work = { kind, agent: this.#host.agent, hadData: this.data?.label !== undefined };
     this.#work = work;
     this.#after(this.workMs, () => {
       this.followUnit();
@@ -305,7 +385,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
 
   #start(): void {
     const { data } = this;
-    if (data === undefined || this.unit === undefined) return;
+    if (data === undefined || this.unit === undefined || this.#work?.kind === 'copying') return;
     data.isShutDown = false;
     this.process = {
       readyAtMs: this.#around.queue.now + between(this.#prng, 0, 200),

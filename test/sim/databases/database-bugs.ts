@@ -1,6 +1,7 @@
 import {
   copyProtocol,
   type Label,
+  type Look,
 } from '../../../src/features/postgresql/model/replicas/protocol.ts';
 import { Candidacy } from '../../../src/features/postgresql/node/candidacy.ts';
 import { Grouping } from '../../../src/features/postgresql/node/grouping.ts';
@@ -58,4 +59,36 @@ export const noProof: Bug = {
       return effects;
     };
   },
+};
+
+/** Changes each look before the keeper gets it. */
+function withLooks(change: (look: Look) => Partial<Look>): Pick<Bug, 'node'> {
+  return {
+    node: () => (input, step) => {
+      const answer = copyProtocol.answerIn(input);
+      return step(
+        answer
+          ? copyProtocol.answer({ ...answer, look: { ...answer.look, ...change(answer.look) } })
+          : input,
+      );
+    },
+  };
+}
+
+export const lostByGuess: Bug = {
+  name: 'lost-by-guess',
+  rule: 'D9',
+  what: 'a replica that is not connected counts as lost',
+  seedsMax: 1,
+  ...withLooks(({ source, isStreaming, isProven }) => ({
+    isLost: source !== undefined && isProven && !isStreaming,
+  })),
+};
+
+export const unloggedLapse: Bug = {
+  name: 'lapse-not-logged',
+  rule: 'D10',
+  what: 'the list of replicas is restored, and the log keeps counting on them',
+  seedsMax: 1,
+  ...withLooks(() => ({ lapsedIn: undefined })),
 };

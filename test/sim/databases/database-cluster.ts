@@ -190,6 +190,8 @@ export class DatabaseCluster {
     const isChosen = before.forced !== undefined || primary?.order === 0;
     if (isChosen && lastTerm(lineage) !== lastTerm(before.lineage))
       this.replication.ledger.forgivenBefore = lastTerm(lineage);
+    if (before.members.length > 1 && this.set.members.length === 1 && !isChosen)
+      this.replication.ledger.closeWindow();
     if (setText(before) !== setText(this.set)) simulation.tell(setText(this.set));
     const nodes = state
       .members()

@@ -59,6 +59,20 @@ export function databaseKinds(cluster: DatabaseCluster): readonly FaultKind[] {
     ),
     lasting('slow repair', (copy) => setting(copy, { workMs: 8000 }, { workMs: 500 })),
     lasting('no writes', () => setting(replication, { isWriting: false }, { isWriting: true })),
+    lasting('no room', (copy) => setting(copy, { hasRoom: false }, { hasRoom: true })),
+    lasting('no rewind', (copy) => setting(copy, { resistsRewind: true }, {})),
+    lasting('slow replay', (copy) => setting(copy, { isReplaying: true }, { isReplaying: false })),
+    brief('list lost', (copy) => (cluster.primary ?? copy).loseList()),
+    lasting('all replicas lost', () => {
+      const { primary, copies } = cluster;
+      const undos = copies.map((it) =>
+        setting(it, { speed: it === primary ? 1 : 0 }, { speed: 1 }),
+      );
+      return () => {
+        if (primary?.data) primary.data.oldest = primary.data.flushed;
+        for (const undo of undos) undo();
+      };
+    }),
     brief('server killed', (copy) => copy.killServer()),
     brief('old records removed', ({ data }) => {
       if (data !== undefined) data.oldest = Math.max(data.oldest, data.flushed - 20);
@@ -96,8 +110,12 @@ export function databaseKinds(cluster: DatabaseCluster): readonly FaultKind[] {
     brief('preference', ({ id }) => cluster.configure({ preferred: id })),
     brief('move', ({ id }) => cluster.send('move', { resource: 'pg', to: id })),
     brief('resource restart', () => cluster.send('restart', { resource: 'pg' })),
-    brief('reinit', ({ id }) =>
-      cluster.send('choose-data', { resource: 'pg', node: id, choice: 'replace' }),
+    brief('reinit', ({ id }, prng) =>
+      cluster.send('choose-data', {
+        resource: 'pg',
+        node: id,
+        choice: prng.pick(['replace', 'replace', 'discard']),
+      }),
     ),
     brief('force', ({ id }) =>
       cluster.send('choose-data', { resource: 'pg', node: id, choice: 'force' }),

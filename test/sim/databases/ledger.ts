@@ -17,12 +17,14 @@ export class Ledger {
   #newest:
     | { readonly term: number; readonly node: NodeId; readonly records: readonly LogRecord[] }
     | undefined;
+  #inWindow: { readonly node: NodeId; readonly data: Data; readonly position: number } | undefined;
   readonly #named = new Map<string, LogRecord | undefined>();
   readonly #checked = new WeakMap<Data, { readonly term: number; readonly upTo: number }>();
 
   promoted(node: NodeId, { records }: Data, { lineage }: Label): void {
     const term = lastTerm(lineage);
     if (term < (this.#newest?.term ?? 0)) return;
+    this.#inWindow = undefined;
     this.#newest = { term, node, records: [...records] };
     this.#checkComplete(node, records);
   }
@@ -47,6 +49,18 @@ export class Ledger {
     }
     this.#checkComplete(node, records);
     this.#last = { term, position, record };
+  }
+
+  /** D10: a commit of a server that has lost its list is at risk until `closeWindow`. */
+  confirmInWindow(node: NodeId, data: Data, position: number): void {
+    this.#inWindow = { node, data, position };
+  }
+
+  closeWindow(): void {
+    const { node, data, position = 0 } = this.#inWindow ?? {};
+    this.#inWindow = undefined;
+    if (node && data && position > (this.#last?.position ?? 0))
+      this.confirm(node, data, position, true);
   }
 
   /** Even after a forced term, only a person may give up confirmed commits. */

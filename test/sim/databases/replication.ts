@@ -65,11 +65,21 @@ export class Replication {
       );
     process.isLost = !fits || end < theirs.oldest;
     if (process.isLost) return this.disconnect(copy);
+    if (process.link?.to !== to && copy.isReplaying) return;
     if (process.link?.to !== to) process.link = { to, mark: theirs.flushed, atMs };
     process.link.atMs = atMs;
     if (!data.isProven && data.flushed >= process.link.mark)
       Object.assign(data, { isProven: true, label: data.source.label });
-    if (data.isProven) to.followers.set(id, { position: data.flushed, atMs });
+    const known = to.followers.get(id);
+    const isStill = known?.position === data.flushed && data.flushed < theirs.flushed;
+    if (data.isProven) {
+      to.followers.set(id, {
+        position: data.flushed,
+        atMs,
+        movedAtMs: isStill ? known.movedAtMs : atMs,
+      });
+      copy.currentAtMs = atMs;
+    }
     data.records.push(...theirs.records.slice(end, Math.min(theirs.flushed, end + count)));
     data.isEmpty &&= theirs.isEmpty;
   }
@@ -107,11 +117,16 @@ export class Replication {
     )
       process.loaded = { lead: data.lead, position: data.records.length };
     if (process.loaded === undefined) return;
-    const { waitsFor } = process.loaded.lead;
+    const { now } = this.#around.queue;
+    copy.currentAtMs = now;
+    const waitsFor = process.hasLostList ? undefined : process.loaded.lead.waitsFor;
     const acknowledged = waitsFor?.map((node) => process.followers.get(node)?.position ?? 0);
     const upTo = Math.max(0, ...(acknowledged ?? [data.flushed]));
     for (const position of process.waiting.filter((it) => it <= upTo))
-      this.ledger.confirm(copy.id, data, position, waitsFor === undefined);
+      if (process.hasLostList) this.ledger.confirmInWindow(copy.id, data, position);
+      else this.ledger.confirm(copy.id, data, position, waitsFor === undefined);
+    const [oldest] = process.waiting;
+    process.waitingSinceMs = (oldest ?? 0) > upTo ? (process.waitingSinceMs ?? now) : undefined;
     process.waiting = process.waiting.filter((it) => it > upTo);
     if (!this.isWriting || process.waiting.length >= 8 || this.#prng.chance(0.5)) return;
     process.waiting.push(data.records.push({ isConfirmed: false }));

@@ -33,6 +33,7 @@ export interface Data {
   offer?: Offer | undefined;
   /** As in its configuration file. */
   lead?: Lead | undefined;
+  lapsedIn?: number | undefined;
 }
 
 /** What a running server has in its memory. */
@@ -42,7 +43,14 @@ export interface Process {
   loaded?: { readonly lead: Lead; readonly position: number };
   /** The positions of the commits whose clients wait. */
   waiting: number[];
-  readonly followers: Map<NodeId, { readonly position: number; readonly atMs: number }>;
+  waitingSinceMs?: number | undefined;
+  /** It confirms commits without a replica, whatever it has loaded. */
+  hasLostList?: boolean;
+  /** `movedAtMs`: when the replica last took a record, or had them all. */
+  readonly followers: Map<
+    NodeId,
+    { readonly position: number; readonly atMs: number; readonly movedAtMs: number }
+  >;
   /** Of a replica. `mark` is the position that its source had at the beginning. */
   link?: { readonly to: Process; readonly mark: number; atMs: number } | undefined;
   isLost?: boolean;

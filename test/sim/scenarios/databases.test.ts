@@ -1,78 +1,16 @@
 /** The rules of docs/dev/model/replicas.md on whole nodes. The ledger checks each commit, promotion and label in all of them. */
 
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { prospectOf } from '../../../src/features/postgresql/model/replicas/candidates.ts';
 import { copyTable } from '../../../src/features/postgresql/problems/copy-views.ts';
 import { installBug } from '../bugs/bug.ts';
 import { BAD_VALUE } from '../databases/copy-host.ts';
-import { earlySettling, noComparison, noProof } from '../databases/database-bugs.ts';
-import { DatabaseCluster } from '../databases/database-cluster.ts';
+import { earlySettling, noComparison, noProof, unloggedLapse } from '../databases/database-bugs.ts';
+import { Database, failOver, started } from '../databases/database-story.ts';
 import { newData, replicaOf } from '../databases/server.ts';
 import { Faults } from '../faults.ts';
 import { realMachines } from '../real-machines.ts';
 import { runSeed } from '../run-seed.ts';
 import { newestState } from '../updates/update-checker.ts';
-
-class Database extends DatabaseCluster {
-  get ledger() {
-    return this.replication.ledger;
-  }
-
-  get prospect() {
-    const state = newestState(this.simulation);
-    return prospectOf(this.set, { config: state.config, status: state.facts() });
-  }
-
-  until(condition, withinMs = 30_000, everyMs = 5) {
-    const isMet = this.simulation.waitFor(withinMs, condition, everyMs);
-    const { failure } = this.simulation;
-    if (failure || !isMet)
-      expect.fail(
-        [failure?.rule ?? `not ${condition}`, failure?.text, ...this.story.lines.slice(-30)].join(
-          '\n',
-        ),
-      );
-  }
-
-  run(ms) {
-    const end = this.simulation.now + ms;
-    this.until(() => this.simulation.now >= end, ms + 100);
-  }
-
-  /** Switches all hosts on. Returns the copies, the primary first. */
-  whole() {
-    this.simulation.powerOnAll();
-    this.until(() => this.lack() === undefined, 60_000, 250);
-    this.commits();
-    return [this.primary, ...this.copies.filter((it) => it !== this.primary)];
-  }
-
-  commits(withinMs?) {
-    const { commits } = this.ledger;
-    this.until(() => this.ledger.commits > commits + 10, withinMs);
-  }
-
-  off(...copies) {
-    for (const copy of copies) this.hostOf(copy).powerOff();
-  }
-
-  on(...copies) {
-    for (const copy of copies) this.hostOf(copy).powerOn();
-  }
-
-  choose(choice, { id }) {
-    this.send('choose-data', { resource: 'pg', node: id, choice });
-  }
-
-  untilBlocked({ id }) {
-    this.until(() => this.set.copies[id]?.state === 'blocked');
-  }
-}
-
-function started(file = {}, shape = {}) {
-  const db = new Database({ file, ...shape });
-  return [db, ...db.whole()];
-}
 
 describe('the first primary', () => {
   it('is the node with data, even if that comes late', () => {
@@ -121,22 +59,6 @@ describe('the first primary', () => {
   });
 });
 
-/** The primary fails while the copy that the scheduler prefers lacks commits. */
-function failOver(db, primary, preferred) {
-  db.off(primary);
-  db.until(
-    () => {
-      db.configure({ preferred: preferred.id });
-      return newestState(db.simulation).config.rules.length > 3;
-    },
-    10_000,
-    500,
-  );
-  db.run(10_000);
-  for (const copy of db.copies) Object.assign(copy, { speed: 1, reloadMs: 40 });
-  db.whole();
-}
-
 describe.each([
   [
     'one replica is behind',
@@ -173,6 +95,19 @@ describe.each([
       db.until(() => db.set.wanted.length === 2);
       b.speed = 0;
       db.commits();
+      failOver(db, a, b);
+    },
+  ],
+  [
+    'it has lost its list of replicas for a moment',
+    unloggedLapse,
+    {},
+    (db, a, b, c) => {
+      b.speed = c.speed = 0;
+      db.run(500);
+      a.loseList();
+      db.run(2500);
+      db.ledger.closeWindow();
       failOver(db, a, b);
     },
   ],
