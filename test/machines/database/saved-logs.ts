@@ -8,7 +8,7 @@ const directory = join(import.meta.dirname, '../../../.cache/database');
 
 const state = `holdfast status; holdfast status --json | tr -d ' \\n'; echo; ps -o pid,stat,lstart,args -u postgres | grep -v ': shop '
   df -m ${dataDirectory}; cd ${dataDirectory}; ls -l . ..; ls pg_wal pg_wal/archive_status
-  grep -Ev '^\\s*(#|$)' postgresql.auto.conf ${configDirectory}/*.conf ${configDirectory}/conf.d/*`;
+  grep -Ev '^\\s*(#|$)' postgresql.auto.conf pgsql_tmp/*.conf ${configDirectory}/*.conf ${configDirectory}/conf.d/*`;
 const views = `\\x\\t off
   table pg_stat_replication; table pg_replication_slots; table pg_stat_wal_receiver; table pg_stat_archiver`;
 const logs = `holdfast events --lines 300
