@@ -32,6 +32,16 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'A full copy of PostgreSQL is made beside the old data. Without room for both, and without two other current copies, it waits',
+        remedy: 'make room, or run the command that `status` gives',
+      },
+      {
+        change:
+          'holdfast adds a line to `postgresql.auto.conf`, and undoes changes of the roles `holdfast_agent` and `holdfast_replica` within a second',
+        remedy: 'leave that file and those roles out of your configuration management',
+      },
+      {
+        change:
           'A resource with an invalid unit name, or with a [unit that holdfast itself needs](../guides/systemctl.md#units-that-cannot-be-resources), is refused. An existing one is no longer started or stopped, unless it is a clone of a valid unit',
         remedy: 'delete the resource. If it is `blocked`, run `holdfast resource cleanup`',
       },
