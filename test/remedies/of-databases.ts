@@ -60,6 +60,21 @@ export const ofDatabases: readonly RemedyCase[] = [
       'if one copy is enough for now: holdfast resource set pg with.without-replica=continue',
   },
   {
+    status: 'copy-blocked',
+    cause: async (scene) => {
+      await withDatabase(scene);
+      const replicas = ['alpha', 'bravo'].map((node) => copyAt(scene, node));
+      for (const it of replicas) Object.assign(it, { isCut: true, hasRoom: false });
+      scene.wait(20_000);
+      const { data } = copyAt(scene, 'charlie');
+      if (data) data.oldest = data.flushed;
+      for (const it of replicas) it.isCut = false;
+    },
+    proposes:
+      'make room there; or, to delete that data first: holdfast resource reinit pg alpha --discard',
+    answer: 'pg',
+  },
+  {
     status: 'restart-pending',
     cause: async (scene) => {
       await withDatabase(scene);
@@ -76,6 +91,7 @@ export const ofDatabases: readonly RemedyCase[] = [
   ...(
     [
       ['primary-down', { server: 'starting' }],
+      ['commits-hang', { commitsHang: true }],
       ['copy-trouble', { trouble: 'the disk is full' }],
     ] as const
   ).map(

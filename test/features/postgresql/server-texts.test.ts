@@ -1,5 +1,7 @@
+import { spawnSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { guardedRestore } from '../../../src/features/postgresql/host/server/archive-fetch.ts';
 import {
   accessLines,
   baseText,
@@ -7,6 +9,8 @@ import {
   roleText,
   settingsIn,
   sourceIn,
+  standbyNames,
+  waitsOnlyFor,
   withOwnLines,
 } from '../../../src/features/postgresql/host/server/config-texts.ts';
 import {
@@ -14,7 +18,10 @@ import {
   positionIn,
   segmentName,
 } from '../../../src/features/postgresql/host/server/disk-state.ts';
-import { failureIn } from '../../../src/features/postgresql/host/server/start-failure.ts';
+import {
+  blamesData,
+  failureIn,
+} from '../../../src/features/postgresql/host/server/start-failure.ts';
 
 const gib = 2 ** 30;
 
@@ -90,4 +97,45 @@ it('finds the cause of a failed start among the refusals of clients', () => {
   expect(failureIn(`${log}pg_ctl: could not start server\n`)).toMatch(
     /^recovery aborted.*: max_wal_senders = 5/,
   );
+});
+
+it('takes only a list of members for a guarantee', () => {
+  const own = (waitsFor) => standbyNames({ kind: 'primary', waitsFor });
+  for (const value of [own(['a', 'b']), own(['b']), own([])])
+    expect(waitsOnlyFor(value, ['a', 'b'])).toBe(true);
+  for (const value of [own(undefined), own(['a', 'c']), '*', 'a', 'ANY 1 ("a", *)', 'ANY 1 ("*")'])
+    expect(waitsOnlyFor(value, ['a', 'b'])).toBe(false);
+});
+
+it('gives data up after a failed start only if PostgreSQL blames it', () => {
+  expect(blamesData('could not locate required checkpoint record')).toBe(true);
+  expect(blamesData("requested timeline 3 is not a child of this server's history")).toBe(true);
+  for (const other of [
+    undefined,
+    'could not create any TCP/IP sockets',
+    'could not access file "pg_cron": No such file or directory',
+    'could not open control file "global/pg_control": Permission denied',
+  ])
+    expect(blamesData(other)).toBe(false);
+});
+
+it("lets a replica restore only archived files of its primary's history", () => {
+  const mb16 = 16 << 20;
+  const timelines = [
+    { id: 1, start: 0 },
+    { id: 3, start: 5 * mb16 + 100 },
+  ];
+  const archive = { segmentBytes: mb16, timelines, owed: [[9, 1e15]] };
+  const command = guardedRestore('true', archive, 3 * mb16 + 7, '0000000000000008');
+  const name = (timeline, segment) => `0000000${timeline}000000000000000${segment}`;
+  const asked = [1, 2, 3].flatMap((it) => [2, 3, 4, 5, 7, 8].map((at) => name(it, at)));
+  const allowed = [
+    ...asked,
+    '00000003.history',
+    '00000002.history',
+    `${name(1, 3)}.partial`,
+  ].filter((it) => spawnSync('sh', ['-c', command.replace('%f', it)]).status === 0);
+  expect(allowed).toEqual([name(1, 3), name(1, 4), name(3, 5), name(3, 7)]);
+  const withHole = { ...archive, owed: [[6, 7], ...archive.owed] };
+  expect(guardedRestore('true', withHole, 3 * mb16, '0000000000000008')).toBeUndefined();
 });
