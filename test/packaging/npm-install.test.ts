@@ -51,5 +51,6 @@ describe('the package that `npm pack` makes, installed by npm', () => {
     const query = [project.command, 'wait', '--timeout=60s'];
     await expect.poll(async () => (await host.exec(query)).exitCode).toBe(0);
     expect(await host.execOrThrow([project.command, 'status'])).toContain('1 of 1 nodes');
+    expect(await host.execOrThrow(['/var/lib/holdfast/commands/crm_node', '-n'])).toBe('alpha\n');
   });
 });
