@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
 import type { Host } from '../../lab/host.ts';
 import { childrenOf } from '../../lab/processes.ts';
 import { nowMs } from './answers.ts';
@@ -82,6 +82,9 @@ function hasData(root: string | undefined): boolean {
   if (root === undefined) return false;
   const data = `${root}${dataDirectory}`;
   if (isComplete(data)) return true;
+  // `resource reinit` moves the data aside.
+  const kept = globSync([`${data}.before-*`, `${data}.before/*`]);
+  if (kept.some(isComplete)) return true;
   const inside = attempt(() => readdirSync(`${data}/${staging}`)) ?? [];
   return ['.', ...inside].some((name) => isComplete(`${data}/${staging}/${name}`));
 }

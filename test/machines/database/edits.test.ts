@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { emptyConfD, reload, writeTemplate } from './administrator.ts';
 import { nowMs } from './answers.ts';
-import { cutPort, mendPort, sql } from './servers.ts';
+import { cutPort, dataDirectory, mendPort, shell, sql, waitFor } from './servers.ts';
 import { type Scene, sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster();
@@ -45,6 +45,26 @@ trial(
     expect(db.writer.since(begunMs).filter(({ standbys }) => standbys === '').length).toBe(0);
   },
 );
+
+trial('ALTER SYSTEM keeps the list of replicas, and a lapse of it is an event', async (scene) => {
+  const { db, primary } = scene;
+  const autoFile = (): Promise<string> =>
+    shell(primary, `cat ${dataDirectory}/postgresql.auto.conf`);
+  const begunMs = nowMs();
+  await sql(primary, "alter system set work_mem = '9MB'; select pg_reload_conf()");
+  await waitFor('the line of holdfast is back', async () =>
+    (await autoFile()).includes('pgsql_tmp'),
+  );
+  expect(await autoFile()).toMatch(/^work_mem = '9MB'$/m);
+  expect(await autoFile()).not.toContain('synchronous_standby_names');
+  await sql(primary, 'alter system reset all; select pg_reload_conf()');
+  await db.writer.next(50);
+  expect(db.writer.since(begunMs).filter(({ standbys }) => standbys === '').length).toBe(0);
+  await sql(primary, "alter system set synchronous_standby_names = ''; select pg_reload_conf()");
+  await waitFor('the lapse is an event', async () =>
+    (await db.type('events')).includes('was not waiting for its replicas'),
+  );
+});
 
 trial(
   'a changed password of holdfast_replica does not break a switchover to an earlier primary',

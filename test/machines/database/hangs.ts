@@ -46,3 +46,14 @@ export const hangFaults: Faults = {
     await switchWal(round.primary, 2);
   },
 };
+
+/** Freezes the replay in a cgroup of its own, from which no signal but SIGKILL frees it. Returns what thaws it. */
+export async function freezeReplay(host: Host): Promise<() => Promise<unknown>> {
+  const pid = await sql(host, "select pid from pg_stat_activity where backend_type = 'startup'");
+  const group = await shell(
+    host,
+    `group=/sys/fs/cgroup$(cut -d: -f3 /proc/${pid}/cgroup)/replay; mkdir -p "$group"
+    echo ${pid} >"$group/cgroup.procs"; echo 1 >"$group/cgroup.freeze"; echo "$group"`,
+  );
+  return () => host.exec(['sh', '-c', `echo 0 >'${group}/cgroup.freeze'`]);
+}

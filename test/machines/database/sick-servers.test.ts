@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import { fillConnections } from './administrator.ts';
-import { hang } from './hangs.ts';
+import { freezeReplay, hang } from './hangs.ts';
 import { outrun, powerOffDiverged } from './machine-faults.ts';
-import { copyMark, throttle, writeWal } from './servers.ts';
+import { copyMark, startTime, throttle, waitFor, writeWal } from './servers.ts';
 import { sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster({
@@ -53,14 +53,24 @@ trial(
 trial(
   'a failover does not wait for a replica whose replay hangs',
   async ({ db, primary, replica, other, judge }) => {
-    await hang(replica, 'startup');
+    const thaw = await freezeReplay(replica);
     await writeWal(primary, 37);
     const gapMs = await db.writer.gapMs(() => primary.powerOff());
     judge.note(`${gapMs} ms without a commit`);
     expect((await db.serving()).name).toBe(other.name);
     expect(gapMs).toBeLessThan(30_000);
+    await thaw();
   },
 );
+
+trial('a replay that hangs is reported, and its server is restarted', async ({ db, replica }) => {
+  const [mark, before] = [await copyMark(replica), await startTime(replica)];
+  await freezeReplay(replica);
+  await db.untilProblem(/its replay of WAL hangs/);
+  await waitFor('the replica has started again', async () => (await startTime(replica)) !== before);
+  await db.whole();
+  expect(await copyMark(replica)).toBe(mark);
+});
 
 trial('a previous primary returns while clients fill max_connections', async (scene) => {
   const { db, primary } = scene;

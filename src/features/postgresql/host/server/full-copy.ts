@@ -1,3 +1,4 @@
+import { lackOfRoom } from '../../model/room.ts';
 import { rescueUnarchived } from '../archive/rescue.ts';
 import {
   besideScript,
@@ -10,6 +11,7 @@ import {
 import { hasUserFiles } from './disk-state.ts';
 import { placeBeside } from './places.ts';
 import { type Progress, type Repair, runRepair, timeText } from './repairs.ts';
+import { measureDisks } from './room.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
 
 type Copy = Extract<Repair, { readonly kind: 'copy' }>;
@@ -28,7 +30,11 @@ export async function copy(server: Server, step: Copy, progress: Progress): Prom
   const { tablespaces } = await server.askSource(source);
   const version = String(installation.version);
   const words = [await server.placeOf(source), server.slotOf(source.key), version, ...tablespaces];
-  if (hasData && old === 'hold') {
+  // Even the rest of an interrupted rewind stays if there is room: it may be all that is left if the source fails.
+  const isHeld = hasData
+    ? old === 'hold'
+    : identity !== undefined && !isGivenUp && (await fitsBeside(server));
+  if (isHeld) {
     await removeLeftovers(server, tablespaces);
     try {
       await runRepair(server, besideScript, words, progress);
@@ -56,6 +62,11 @@ export async function removeLeftovers(
 ): Promise<void> {
   const words = [String(installation.version), ...tablespaces];
   await installation.sh(tidyScript, words, { timeoutMs: ENDLESS_MS });
+}
+
+async function fitsBeside({ installation }: Server): Promise<boolean> {
+  const isWhole = (await installation.sh('[ -d "$PGDATA/pg_wal/" ] || echo no')) === '';
+  return isWhole && lackOfRoom(await measureDisks(installation), 0) === undefined;
 }
 
 async function keep(server: Server, progress: Progress): Promise<void> {
