@@ -48,6 +48,15 @@ trial('a slot that the server has given up is made again', async (scene) => {
   await applySettings(scene, copySettings);
 });
 
+trial('restore_command shows that the archive has a file which it refuses', async (scene) => {
+  const refusing = `umask 077 && ${copySettings.archive_command}`;
+  const restore = { archive_command: refusing, restore_command: `cp ${wal}/%f %p` };
+  await applySettings(scene, { ...copySettings, ...restore });
+  const [name] = await backlog(scene, 2);
+  await shell(scene.primary, `cp -p ${dataDirectory}/pg_wal/${name} ${wal}`);
+  await loseThePrimary(scene);
+});
+
 trial('with archive_mode=always, a failover leaves no hole', async (scene) => {
   const put = `cp %p ${wal}/.$(hostname)$$ && mv ${wal}/.$(hostname)$$ ${wal}/%f`;
   await applySettings(scene, { archive_mode: 'always', archive_command: put });
