@@ -71,7 +71,7 @@ export const ofDatabases: readonly RemedyCase[] = [
       for (const it of replicas) it.isCut = false;
     },
     proposes:
-      'make room there; or, to delete that data first: holdfast resource reinit pg alpha --discard',
+      'free some room there; or, to delete that data first: holdfast resource reinit pg alpha --discard',
     answer: 'pg',
   },
   {

@@ -90,11 +90,13 @@ export const testedElsewhere: readonly {
 /** Problems that propose no command: they end by themselves, or with an edit of a file. */
 export const withoutRemedy: readonly string[] = [
   ...['archive-behind', 'archive-failing', 'archive-hole', 'archive-refused'],
+  'database-risk',
   'guard-held',
   'lease-awaited',
   'not-evicted',
   'replica-behind',
   'replica-differs',
+  'slot-unsynchronized',
   'update-running',
 ];
 

@@ -81,7 +81,7 @@ export async function replaceCopy(
       throw new UserError(
         'unsafe',
         message,
-        `make room and run this again; or, to delete that data: holdfast resource reinit ${name} ${node} --discard`,
+        `free some room and run this again; or, to delete that data: holdfast resource reinit ${name} ${node} --discard`,
       );
     }
     // A copy that has failed, or whose node is on standby, gets the data and stays stopped.

@@ -93,15 +93,15 @@ function placeConcerns(
     placeFault &&
       warning(
         `could not return after a failover of ${name}, because it cannot save WAL: ${placeFault}`,
-        'make that directory writable for the owner of the server',
+        'let the owner of the server write to that directory',
       ),
     layoutFault &&
       warning(
         `could not get a new copy of ${name}: ${layoutFault}`,
-        'do that while the node is on standby',
+        'put the node on standby for that',
       ),
     lack && {
-      ...warning(`${effect}: ${lack}`, 'make room on that disk'),
+      ...warning(`${effect}: ${lack}`, 'free some room on that disk'),
       ...(fitsAlone && copies > 2 && { severity: 'note' as const }),
     },
   ].flatMap((it) => it || []);

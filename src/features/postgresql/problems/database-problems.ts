@@ -79,7 +79,7 @@ export function copyProblem(
   if (trouble === undefined) return undefined;
   if (lacksRoom) {
     const text = `${name} on ${node} needs a full copy, and keeps its present data until that is complete: ${trouble}`;
-    const next = `make room there; or, to delete that data first: ${reinitOf(name, node)} --discard`;
+    const next = `free some room there; or, to delete that data first: ${reinitOf(name, node)} --discard`;
     return problem('warning', 'copy-blocked', name, text, next);
   }
   const isPending = isOutdated && (state === 'streaming' || state === 'primary');

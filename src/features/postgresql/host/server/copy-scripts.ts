@@ -32,7 +32,7 @@ for space; do
   shift; own=
   for it in pg_tblspc/*; do [ ! "$it" -ef "$space" ] || own=yes; done
   [ -n "$own" ] || ! ls -d "$space"/PG_"$version"_* >/dev/null 2>&1 || { echo "error: $space has data of another server" >&2; exit 1; }
-  escaped=$(printf %s "$space" | sed 's/=/\\=/g'); set -- "$@" -T "$escaped=$escaped/$new"
+  escaped=$(printf %s "$space" | sed 's/=/\\\\=/g'); set -- "$@" -T "$escaped=$escaped/$new"
 done
 [ ! -L pg_wal ] || set -- "$@" --waldir="$(readlink -f pg_wal)/$new"
 ${backup} -D "$PGDATA/$new" -d "$source" -S "$slot" "$@"`;
