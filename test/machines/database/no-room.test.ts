@@ -4,7 +4,7 @@ import { outrun, smallDisk } from './machine-faults.ts';
 import { bootLab, copyMark, shell } from './servers.ts';
 
 const fill = `free=$(df -k --output=avail /var/lib/postgresql | tail -n 1)
-fallocate -l $((free - 60000))K /var/lib/postgresql/ballast`;
+fallocate -l $((free - 75000))K /var/lib/postgresql/ballast`;
 
 test('without room, two replicas keep their data until one is discarded', {
   timeout: 900_000,
