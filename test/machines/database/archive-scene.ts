@@ -58,7 +58,7 @@ export function archivingCluster(): (name: string, work: (scene: Scene) => Promi
 export async function takeBackup(primary: Host): Promise<void> {
   await shell(
     primary,
-    `find ${shared}/base -mindepth 1 -delete; ${asOwner} pg_basebackup -D ${shared}/base --label=nightly -c fast`,
+    `find ${shared}/base -mindepth 1 -delete; ${asOwner} pg_basebackup -D ${shared}/base -c fast`,
   );
 }
 

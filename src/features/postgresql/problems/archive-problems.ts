@@ -135,7 +135,7 @@ function holeProblem({ database, archive }: Archived, hole: Hole): StatusProblem
 }
 
 function newBackup(node: string | undefined): string {
-  return `a new base backup of ${node}; with pg_basebackup, give it a --label`;
+  return `a new base backup of ${node}`;
 }
 
 function filesText(archive: Archive, files: Ranges): string {

@@ -13,8 +13,8 @@ declare module '../server/note-file.ts' {
   }
 }
 
-/** The copy that makes a replica is a base backup too, but no restore can begin with it. It has one of these labels. */
-const OWN_LABELS = 'holdfast|pg_basebackup base backup';
+/** The copy that makes a replica is a base backup too, but no restore can begin with it. It has this label. */
+const OWN_LABEL = 'holdfast';
 
 /** `$1`: the history file of a primary, or nothing. `$2`: the control file is needed. The last line shows that the list is whole. */
 const script = `if cd "$PGDATA.unarchived" 2>/dev/null; then find . -path './[0-9]*' -type f -printf 'saved %P\\n'; fi
@@ -22,7 +22,7 @@ if cd "$PGDATA/pg_wal" 2>/dev/null; then
   find . -ignore_readdir_race -maxdepth 1 -name '[0-9A-F]*' -printf 'file %f\\n'
   find archive_status -ignore_readdir_race -name '*.ready' -printf 'ready %f %Ts\\n' -o -name '*.done' -printf 'done %f\\n'
   [ ! -f "$1" ] || sed 's/^/history /' "$1"
-  [ -z "$1" ] || grep -sLxE 'LABEL: (${OWN_LABELS})' ./*.backup | xargs -r grep -sh '^START WAL' | sed 's/^/backup /'
+  [ -z "$1" ] || grep -sLxE 'LABEL: ${OWN_LABEL}' ./*.backup | xargs -r grep -sh '^START WAL' | sed 's/^/backup /'
   [ -z "$2" ] || pg_controldata | sed 's/^/control /'
 fi
 echo end`;

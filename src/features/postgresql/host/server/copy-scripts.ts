@@ -4,7 +4,7 @@
  */
 
 const names = 'new=pgsql_tmp.holdfast old=pgsql_tmp.holdfast-old';
-const backup = 'exec pg_basebackup -w -c fast -X stream --no-manifest --progress';
+const backup = 'exec pg_basebackup -l holdfast -w -c fast -X stream --no-manifest --progress';
 
 /** Until the copy is complete, links in the configuration directory remember where it writes WAL and tablespaces, for the next attempt. */
 const remember = `link=$ETC/holdfast.pg_wal; [ ! -L pg_wal ] || ln -sfn "$(readlink -m pg_wal)" "$link"`;
