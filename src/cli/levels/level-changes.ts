@@ -33,7 +33,7 @@ export const levelChanges: readonly LevelChanges[] = [
       {
         change:
           'A full copy of PostgreSQL is made beside the old data. Without room for both, and without two other current copies, it waits',
-        remedy: 'make room, or run the command that `status` gives',
+        remedy: 'free some room, or run the command that `status` gives',
       },
       {
         change:

@@ -3,7 +3,7 @@ import { dropConsumerSlot, startConsumer, stopTools } from './administrator.ts';
 import { archiveSettings } from './archive.ts';
 import { hang } from './hangs.ts';
 import { powerOffDiverged } from './machine-faults.ts';
-import { switchWal } from './servers.ts';
+import { shell, sql, switchWal, waitFor } from './servers.ts';
 import { type Scene, sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster({ ...archiveSettings, wal_level: 'logical' });
@@ -47,6 +47,32 @@ trial('a power-off and a rewind leave no hole in an archive that is absent', asy
   await scene.db.serving();
   await expectRestore(scene);
 });
+
+trial(
+  'a primary that fails before a replica has followed it archives no timeline',
+  async (scene) => {
+    const { db, primary, replica, other } = scene;
+    const others = [primary, other];
+    const histories = () => shell(other, 'ls /run/lab/shared/archive | grep -c history || true');
+    const before = await histories();
+    // The next primary accepts no connection from its replicas.
+    await shell(
+      replica,
+      `nft 'add table inet port_cut; add chain inet port_cut input { type filter hook input priority 0; }
+    add rule inet port_cut input ip saddr { ${others.flatMap((it) => [it.address(0), it.address(1)]).join()} } tcp dport 5432 drop'`,
+    );
+    await db.type(`resource move db ${replica.name}`);
+    await waitFor(
+      'it is promoted',
+      async () => (await sql(replica, 'select pg_is_in_recovery()')) === 'f',
+    );
+    await switchWal(replica, 2);
+    await replica.powerOff();
+    expect(await histories()).toBe(before);
+    await db.serving();
+    await expectRestore(scene);
+  },
+);
 
 trial('a hung archiver is repaired', async (scene) => {
   await hang(scene.primary, 'archiver');

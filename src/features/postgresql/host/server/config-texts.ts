@@ -17,6 +17,8 @@ export type Role =
       readonly waitsFor: readonly NodeId[] | undefined;
       /** Logical consumers get only what the replicas of all these slots have, so that none is ahead of the next primary. */
       readonly standbySlots?: readonly string[] | undefined;
+      /** W8: its successor might use the number of its timeline again. */
+      readonly holdsArchive?: true | undefined;
     }
   /** `isSlow`: the source has refused for a while, and each attempt is a line in the log. */
   | {
@@ -83,6 +85,8 @@ export function roleText(role: Role): string {
     recovery_min_apply_delay: 0,
     wal_retrieve_retry_interval: replica?.isSlow ? '1s' : '50ms',
     ...(role.kind === 'sealed' && sealedValues),
+    ...(role.kind === 'primary' &&
+      role.holdsArchive && { archive_command: '', archive_library: '' }),
     ...(slots && { synchronized_standby_slots: slots.join() }),
     ...(replica?.syncsSlots && { sync_replication_slots: 'on', hot_standby_feedback: 'on' }),
     'holdfast.role': roleMark(role),

@@ -1,4 +1,5 @@
 import { isSameData } from '../../../../base/same-data.ts';
+import type { NodeId } from '../../../../model/ids.ts';
 import type { Label, Look, Step } from '../../model/replicas/protocol.ts';
 import { type Role, roleMark, standbyNames, waitsOnlyFor } from './config-texts.ts';
 import type { Examiner } from './examiner.ts';
@@ -23,6 +24,7 @@ export class Leading {
   inForce: Look['inForce'];
   /** The term for which the server is ready for clients. */
   servedTerm: number | undefined;
+  #lastingTerm: number | undefined;
   /** A checkpoint after the list of replicas of this version was read. */
   #guard: { readonly version: number; isDone: boolean } | undefined;
 
@@ -120,18 +122,31 @@ export class Leading {
     };
   }
 
-  #roleFor({ slots }: Live, { waitsFor, offer }: Lead): Role {
-    const server = this.#server;
-    const hasConsumers = server.around.set()?.copies[server.around.self]?.server?.slots?.length;
+  #roleFor(live: Live, step: Lead): Role {
+    const { around } = this.#server;
+    const { waitsFor, offer } = step;
+    const hasConsumers = around.set()?.copies[around.self]?.server?.slots?.length;
     // PostgreSQL rejects the name of a slot that does not exist yet.
     const standbySlots = waitsFor
-      ?.map((node) => server.slotOf(offer.key, node))
-      .filter((name) => slots.includes(name));
+      ?.map((node) => this.#server.slotOf(offer.key, node))
+      .filter((name) => live.slots.includes(name));
     return {
-      kind: 'primary',
-      waitsFor,
+      ...{ kind: 'primary', waitsFor },
       ...(hasConsumers && standbySlots?.length && { standbySlots }),
+      ...(around.set()?.archive && !this.#isLasting(live, step) && { holdsArchive: true }),
     };
+  }
+
+  /** W8: whether every later primary will descend from this one, unless a person forces it. */
+  #isLasting({ followers }: Live, { label, members, offer }: Lead): boolean {
+    const { self, set } = this.#server.around;
+    const start = label.lineage.at(-1)?.start ?? 0;
+    const hasRecord = (node: NodeId): boolean =>
+      set()?.copies[node]?.term === offer.key ||
+      followers.some((it) => it.node === node && it.position > start);
+    if (members.length === 1 || members.some((node) => node !== self && hasRecord(node)))
+      this.#lastingTerm = offer.key;
+    return this.#lastingTerm === offer.key;
   }
 
   /** D10. The note outlasts the repair of the list, until the log counts on the primary alone. */
