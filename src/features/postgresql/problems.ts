@@ -60,7 +60,7 @@ export const featureStatus: FeatureStatus<PostgresqlProblemCode> = {
     'primary-down': 'A copy of a database is promoted, but its server accepts no writes.',
     'commits-hang': 'Commits of a database have been waiting for a replica for several seconds.',
     'database-risk':
-      'A setting, a missing locale or a client can make a database lose commits or refuse clients.',
+      'A setting, a wrong line, a missing locale or a client can make a database lose commits or refuse clients.',
     'slot-unsynchronized': 'A replica lacks a logical slot that is meant to survive a failover.',
     'no-replica': 'The primary of a database has no synchronous replica, so it cannot fail over.',
     'copy-blocked':

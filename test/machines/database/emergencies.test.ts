@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { Host } from '../../lab/host.ts';
 import type { Database } from './database.ts';
 import { powerOffDiverged } from './machine-faults.ts';
-import { copyMark, dataDirectory, shell, sql, waitFor } from './servers.ts';
+import { configDirectory, copyMark, dataDirectory, shell, sql, waitFor } from './servers.ts';
 import { sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster();
@@ -57,6 +57,19 @@ for (const name of ['fsync', 'full_page_writes']) {
     await untilWarning(db, name);
     await db.apply();
     await untilNoWord(db, name);
+  });
+}
+
+for (const [file, line] of [
+  ['postgresql.conf', 'work_mme = 8MB'],
+  ['pg_hba.conf', 'host all all 10.0.0.0/8 scram-sha256'],
+]) {
+  trial(`status warns of a typo in ${file}`, async ({ db, replica }) => {
+    const path = `${configDirectory}/${file}`;
+    await shell(replica, `echo '${line}' >>${path}; systemctl reload postgresql`);
+    expect(await untilWarning(db, 'would not start again')).toContain(file);
+    await shell(replica, `sed -i '\\|${line}|d' ${path}; systemctl reload postgresql`);
+    await untilNoWord(db, 'would not start again');
   });
 }
 

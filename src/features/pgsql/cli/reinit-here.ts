@@ -35,7 +35,7 @@ export async function reinitHere(
   });
   if (databases.length === 0) {
     const what = name === undefined ? 'no resource is' : `${name} is not`;
-    const message = `${what} a replicated PostgreSQL (ocf:heartbeat:pgsql with rep_mode)`;
+    const message = `${what} a replicated PostgreSQL (the agent postgresql, or ocf:heartbeat:pgsql with rep_mode)`;
     throw new UserError('bad-request', message, 'holdfast resource list');
   }
   const locked = databases.filter(({ copy }) => existsSync(copy.lockFile));

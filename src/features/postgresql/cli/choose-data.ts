@@ -62,6 +62,10 @@ export async function replaceCopy(
 ): Promise<void> {
   const [{ name }, { node }] = [database, copyNamed(database, named)];
   checkTended(database, status);
+  if (database.primary === node) {
+    const hint = `name a replica: holdfast resource reinit ${name} NODE`;
+    throw new UserError('unsafe', `${node} is the primary of ${name}`, hint);
+  }
   if (status.nodes[node]?.maintenance) {
     const message = `${node} is in maintenance, so the cluster does not touch its data`;
     throw new UserError('unsafe', message, 'holdfast status');

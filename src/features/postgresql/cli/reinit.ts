@@ -80,7 +80,8 @@ export default class ResourceReinit extends ClusterCommand {
   ): Promise<Reinitialized> {
     if (databases.length === 0) this.log(`unchanged: no database on ${node} is blocked`);
     for (const database of databases) {
-      if (discard)
+      // The request is refused for a primary, so there is nothing to confirm.
+      if (discard && database.primary !== node)
         await confirm(
           `the data of ${database.name} on ${node} will be deleted`,
           database.name,

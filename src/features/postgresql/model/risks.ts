@@ -4,8 +4,8 @@ import { listText } from '../../../model/reason-text.ts';
 
 /** Nodes report these kinds all the time. A release may not know the kinds of a later one. */
 export interface Risk {
-  readonly kind: 'setting' | 'unwaited' | 'locale' | 'namesake';
-  /** The settings that are off, the databases and roles that do not wait, the missing locales, or the names of connections. */
+  readonly kind: 'typo' | 'setting' | 'unwaited' | 'locale' | 'namesake';
+  /** The wrong lines, the settings that are off, the databases and roles that do not wait, the missing locales, or the names of connections. */
   readonly names: readonly string[];
 }
 
@@ -28,6 +28,10 @@ export function riskTexts(
 ): readonly string[] {
   const list = listText(names);
   switch (kind) {
+    case 'typo':
+      return [
+        `PostgreSQL on ${node} rejects ${list}. That server would not start again, and may be unable to take part in a failover of ${database}. Correct that, and reload it`,
+      ];
     case 'setting':
       return names.map(
         (name) =>

@@ -72,6 +72,8 @@ export interface Facts extends ServerFacts {
   readonly unwaited: readonly string[];
   /** Those of the C library that its databases use. */
   readonly locales: readonly string[];
+  /** The lines of its files that it rejects. */
+  readonly typos: readonly string[];
   readonly logicalSlots: readonly LogicalSlot[];
 }
 
@@ -113,6 +115,9 @@ select json_build_object(
   'unwaited', array(select concat_ws(' in ', 'the role ' || rolname, 'the database ' || datname)
     from pg_db_role_setting left join pg_database d on d.oid = setdatabase left join pg_roles r on r.oid = setrole, unnest(setconfig) line
     where line ~* '^synchronous_commit=(?!(on|true|yes|1|remote_apply)$)' order by 1 limit 20),
+  'typos', array(select concat(sourcefile, ':', sourceline, ' (', error, ')') from files
+      where error is not null and not ${isOurFile} and not exists(select from pg_settings it where lower(it.name) = lower(files.name) and context = 'postmaster')
+    union all select concat('line ', line_number, ' of pg_hba.conf (', error, ')') from pg_hba_file_rules where error is not null limit 3),
   'locales', array(select distinct name from pg_database, unnest(array[datcollate, datctype]::text[]) name where datallowconn order by 1),
   'logicalSlots', array(select json_build_object('name', slot_name, 'isActive', active, 'isFailover', fields @> '{"failover": true}', 'isSynced', fields @> '{"synced": true}',
       'isUsable', not temporary and wal_status is distinct from 'lost' and fields ->> 'invalidation_reason' is null)

@@ -28,6 +28,7 @@ export class RiskFinder {
     for (const name of facts.locales)
       if (!isKnown.has(name)) isKnown.set(name, await this.#has(name));
     const all: readonly Risk[] = [
+      { kind: 'typo', names: facts.typos },
       { kind: 'setting', names: facts.unsafe },
       { kind: 'locale', names: facts.locales.filter((name) => !isKnown.get(name)) },
       { kind: 'unwaited', names: timeline === null ? [] : facts.unwaited },
