@@ -136,6 +136,8 @@ it("lets a replica restore only archived files of its primary's history", () => 
     `${name(1, 3)}.partial`,
   ].filter((it) => spawnSync('sh', ['-c', command.replace('%f', it)]).status === 0);
   expect(allowed).toEqual([name(1, 3), name(1, 4), name(3, 5), name(3, 7)]);
+  const misspelled = guardedRestore("cpp-x '%f'", archive, 3 * mb16, '0000000000000008');
+  expect(spawnSync('sh', ['-c', misspelled.replaceAll('%f', name(1, 3))]).status).toBe(1);
   const withHole = { ...archive, owed: [[6, 7], ...archive.owed] };
   expect(guardedRestore('true', withHole, 3 * mb16, '0000000000000008')).toBeUndefined();
 });

@@ -359,15 +359,6 @@ trial('a replica that was stopped and wiped gets a new copy', async ({ replica }
   await shell(replica, next);
 });
 
-trial('a reinit that cannot keep the data changes nothing', async ({ replica }) => {
-  const since = await startTime(replica);
-  await shell(replica, `chmod u-w ${dataDirectory}/..`);
-  await expect(db.type(`resource reinit db ${replica.name}`)).rejects.toThrow('is unchanged');
-  await shell(replica, `chmod u+w ${dataDirectory}/..`);
-  await db.writer.next(200);
-  expect(await startTime(replica)).toBe(since);
-});
-
 trial('cluster start --wait directly after a stop returns with a primary', async () => {
   await db.type('cluster stop --yes --wait=3min');
   await db.type('cluster start --wait=3min');

@@ -28,6 +28,7 @@ test('without room, two replicas keep their data until one is discarded', {
     await expect(db.type(`resource reinit db ${roles.replica.name}`)).rejects.toThrow(
       /cannot be kept/,
     );
+    expect(await Promise.all(replicas.map(copyMark))).toEqual(marks);
     // The second one then has two other current copies.
     await db.type(`resource reinit db ${roles.replica.name} --discard --yes`);
     await db.whole();

@@ -27,7 +27,7 @@ export interface ServerCheck {
   readonly otherSenders: number;
   readonly otherSlots: number;
   readonly locales: readonly string[];
-  /** The logical slots that a promotion loses. */
+  /** The slots that a promotion loses. */
   readonly plainSlots: readonly string[];
   readonly risks: readonly Risk[];
 }
@@ -153,8 +153,8 @@ function dataConcerns(name: string, { hasUnloggedTables, server }: HostCheck): r
     ],
     [
       plainSlots.length > 0,
-      `has logical slots in ${name} that a promotion loses: ${plainSlots.join(', ')}`,
-      version < 17 ? 'upgrade to PostgreSQL 17 or later' : 'create them with the option failover',
+      `has slots in ${name} that a promotion loses: ${plainSlots.join(', ')}`,
+      `create them again after each promotion; a logical slot can survive it with the option failover${version < 17 ? ', from PostgreSQL 17 on' : ''}`,
     ],
   ];
   return notes.flatMap(([holds, text, fix]) => (holds ? { severity: 'note', text, fix } : []));

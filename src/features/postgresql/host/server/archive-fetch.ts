@@ -6,6 +6,7 @@
 import type { Archive } from '../../model/archive/archive.ts';
 import { common } from '../../model/archive/ranges.ts';
 import { nameOf, numberOf, segmentAt } from '../../model/archive/wal-names.ts';
+import { quoted } from '../archive/commands.ts';
 
 /** `oldest`: the first file that the source still has, without its timeline. Undefined: the archive cannot close the gap. */
 export function guardedRestore(
@@ -22,5 +23,6 @@ export function guardedRestore(
     .slice(1)
     .map((to, at) => [edges[at] ?? first, to - 1].map((it) => nameOf(archive, it)))
     .map(([from, to]) => `f >= "x${from}" && f <= "x${to}"`);
-  return `LC_ALL=C awk -v f=x%f 'BEGIN { exit !(length(f) == 25 && (${tests.join(' || ')})) }' || exit 1; ${command}`;
+  // PostgreSQL would shut down after the exit code 127 of a misspelled program.
+  return `LC_ALL=C awk -v f=x%f 'BEGIN { exit !(length(f) == 25 && (${tests.join(' || ')})) }' && sh -c ${quoted(command)} || exit 1`;
 }

@@ -12,7 +12,9 @@ import { REPLICA_ROLE, Session, sqlList } from './session.ts';
 const usageQuery = `select json_build_object(
   'settings', (select json_object_agg(name, setting::int) from pg_settings where name = any(${sqlList(checkedSettings)})),
   'otherSenders', (select count(*) from pg_stat_replication where usename <> '${REPLICA_ROLE}'),
-  'otherSlots', (select count(*) from pg_replication_slots where slot_name !~ '^holdfast_'))`;
+  'otherSlots', (select count(*) from pg_replication_slots where slot_name !~ '^holdfast_'),
+  'plainSlots', array(select slot_name from pg_replication_slots it
+    where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1))`;
 
 /** An unlogged table has a file with the rows that it gets after a recovery. */
 const unloggedScript = `find -L "$PGDATA/base" "$PGDATA/pg_tblspc" -name '*_init' -print -quit 2>/dev/null || true`;
@@ -49,13 +51,12 @@ export async function checkHost(cluster: string | undefined): Promise<HostCheck 
 async function checkServer({ version }: Installation, session: Session): Promise<ServerCheck> {
   const [live, facts] = [await session.ask<Live>(liveQuery), await session.ask<Facts>(factsQuery)];
   return {
-    ...(await session.ask<Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots'>>(
-      usageQuery,
-    )),
+    ...(await session.ask<
+      Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots'>
+    >(usageQuery)),
     version,
     isPrimary: live.timeline !== null,
     locales: facts.locales,
-    plainSlots: facts.logicalSlots.flatMap(({ name, isFailover }) => (isFailover ? [] : name)),
     risks: await new RiskFinder(session).find(live, facts),
   };
 }
