@@ -74,7 +74,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/notify/host/notifiers.ts': 8,
   'src/features/pgsql/host/postgresql-lag.ts': 1,
   'src/features/postgresql/host/server/note-file.ts': 6,
-  'src/features/postgresql/host/server/restarts.ts': 4,
+  'src/features/postgresql/host/server/restarts.ts': 5,
   'src/features/files/host/bases.ts': 4,
   'src/features/files/host/journal-place.ts': 1,
   'src/features/health/host/kernel-counts.ts': 1,

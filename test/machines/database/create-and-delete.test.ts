@@ -63,3 +63,18 @@ trial('resource delete leaves replicas that start with their raised limits', asy
     });
   }
 });
+
+trial(
+  'a server with a logical slot starts after resource delete, and becomes a database again',
+  async (db) => {
+    const parameters = { settings: { wal_level: 'logical' } };
+    await db.apply(parameters);
+    const { primary } = await db.open();
+    await sql(primary, "select pg_create_logical_replication_slot('feed', 'test_decoding')");
+    await db.type('resource delete db --yes --wait=3min');
+    await shell(primary, 'systemctl start postgresql');
+    expect(await sql(primary, 'select slot_name from pg_replication_slots')).toBe('feed');
+    await db.apply(parameters);
+    await db.whole();
+  },
+);

@@ -2,7 +2,16 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { emptyConfD, reload, writeTemplate } from './administrator.ts';
 import { nowMs } from './answers.ts';
-import { cutPort, dataDirectory, mendPort, shell, sql, waitFor } from './servers.ts';
+import {
+  configDirectory,
+  copyMark,
+  cutPort,
+  dataDirectory,
+  mendPort,
+  shell,
+  sql,
+  waitFor,
+} from './servers.ts';
 import { type Scene, sharedCluster } from './shared-cluster.ts';
 
 const trial = sharedCluster();
@@ -64,6 +73,28 @@ trial('ALTER SYSTEM keeps the list of replicas, and a lapse of it is an event', 
   await waitFor('the lapse is an event', async () =>
     (await db.type('events')).includes('was not waiting for its replicas'),
   );
+});
+
+trial(
+  'a typo on the replicas does not block a failover',
+  async ({ db, primary, replica, other }) => {
+    const lines = 'work_mme = 8MB\\nthis is no setting';
+    for (const host of [replica, other])
+      await shell(
+        host,
+        `printf '${lines}\\n' >>${configDirectory}/postgresql.conf; systemctl reload postgresql`,
+      );
+    await primary.powerOff();
+    const text = await shell(await db.serving(), `cat ${configDirectory}/postgresql.conf`);
+    expect(text).toContain('disabled by holdfast: work_mme');
+  },
+);
+
+trial('a replica restarts as a replica without its standby.signal', async ({ db, replica }) => {
+  const mark = await copyMark(replica);
+  await shell(replica, `rm ${dataDirectory}/standby.signal; systemctl restart postgresql`);
+  await db.whole();
+  expect(await copyMark(replica)).toBe(mark);
 });
 
 trial(

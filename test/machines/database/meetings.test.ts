@@ -141,7 +141,7 @@ trial(
   'a second server is reported until the stopped resource gets the name of its own',
   async ({ replica }) => {
     await shell(replica, `pg_createcluster --locale C.UTF-8 ${version} blog -- --no-sync`);
-    await db.untilProblem(/blog is stopped and paused with it/);
+    await db.untilProblem(/blog would be stopped and paused with it/);
     const { last } = JSON.parse(await db.type('events --lines 1 --json'));
     const change = `resource set db with.cluster=${version}/main --yes --wait=3min`;
     await expect(db.type(change)).rejects.toThrow('first: holdfast resource stop db --wait');

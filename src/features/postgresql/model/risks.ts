@@ -30,7 +30,7 @@ export function riskTexts(
   switch (kind) {
     case 'typo':
       return [
-        `PostgreSQL on ${node} rejects ${list}. That server would not start again, and may be unable to take part in a failover of ${database}. Correct that, and reload it`,
+        `PostgreSQL on ${node} rejects ${list}. That server of ${database} would not start again. Correct that, and reload it`,
       ];
     case 'setting':
       return names.map(

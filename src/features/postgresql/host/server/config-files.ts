@@ -17,6 +17,7 @@ import { AGENT_ROLE, REPLICA_ROLE } from './session.ts';
 
 export const baseFile = 'conf.d/zz-holdfast-base.conf';
 export const roleFile = 'conf.d/zz-holdfast-role.conf';
+const slotSettings: readonly string[] = ['wal_level', 'max_replication_slots'];
 export const PASSWORD_FILE = 'holdfast.pgpass';
 /**
  * In the data directory, where no template reaches it, and included by postgresql.auto.conf, which is read last. Backup tools leave
@@ -131,14 +132,36 @@ done`;
     await this.#installation.sh(script, [`^\\s*(${ownSettings.join('|')})\\b`, ...files]);
   }
 
+  /** Throws if that line is a comment already, because then it is not the one that PostgreSQL means. */
+  async commentOut(file: string, line: number): Promise<void> {
+    const script = `sed -n "$2p" "$1" | grep -Eq '^\\s*[^#[:space:]]' || { echo "PostgreSQL rejects $1" >&2; exit 1; }
+sed -i --follow-symlinks "$2s/^/# rejected by PostgreSQL, and disabled by holdfast: /" "$1"`;
+    await this.#installation.sh(script, [file, String(line)]);
+  }
+
   /** `limits`: a replica would not start with less, so those stay, with the line that includes them. */
-  async remove(limits: Goal['limits']): Promise<void> {
+  async remove(limits: Goal['limits'], settings: Goal['settings']): Promise<void> {
+    const keepsSlots = await this.#keepSlots(settings);
     const { limits: raised = {} } = (await this.writeBase({ id: 0, settings: {}, limits })).written;
     for (const name of ['pg_ident.conf', 'pg_hba.conf']) await this.#edit(name, []);
     await this.#installation.sh(unpinScript, [pinLine]);
     await this.#installation.sh('cd "$ETC"; rm -f "$@"', [baseFile, roleFile, PASSWORD_FILE]);
     if (Object.keys(raised).length > 0) await this.#put(baseFile, fileText(raised), '022');
-    else await this.#edit('postgresql.conf', []);
+    else if (!keepsSlots) await this.#edit('postgresql.conf', []);
+  }
+
+  /** A server does not start without the settings that its slots need, so those become a file of the administrator. */
+  async #keepSlots(settings: Goal['settings']): Promise<boolean> {
+    const needed = Object.entries(settings).filter(([name]) => slotSettings.includes(name));
+    const script = `ls "$PGDATA/pg_replslot" 2>/dev/null | grep -v '^holdfast_' || true`;
+    if (needed.length === 0 || (await this.#installation.sh(script)) === '') return false;
+    const head = '# The replication slots of this server need these settings.';
+    await this.#put(
+      'conf.d/kept-by-holdfast.conf',
+      fileText(Object.fromEntries(needed), head),
+      '022',
+    );
+    return true;
   }
 
   async #edit(name: string, first: readonly string[], last?: readonly string[]): Promise<boolean> {

@@ -130,13 +130,14 @@ export function baseText(goal: Goal, own: Values, diskBytes: number): string {
   });
 }
 
-export function fileText(values: Values): string {
+export function fileText(
+  values: Values,
+  head: string = '# Written by holdfast. Change `settings` of the resource instead.',
+): string {
   const lines = Object.entries(values).map(
     ([name, value]) => `${name} = '${String(value).replaceAll(/['\\]/g, '$&$&')}'`,
   );
-  return ['# Written by holdfast. Change `settings` of the resource instead.', ...lines, ''].join(
-    '\n',
-  );
+  return [head, ...lines, ''].join('\n');
 }
 
 /** The rules of holdfast go first in pg_hba.conf. Those for clients go last, so that the administrator's rules win. */

@@ -204,7 +204,7 @@ export class CopyHost {
     if (atMs - this.#others.atMs > LIST_MS)
       this.#others = { names: await otherServers(installation).catch(() => []), atMs };
     if (this.#others.names.length === 0) return undefined;
-    return `${listText(this.#others.names)} is stopped and paused with it, until the resource has \`cluster: ${installation.name}\``;
+    return `${listText(this.#others.names)} would be stopped and paused with it, until the resource has \`cluster: ${installation.name}\``;
   }
 
   async #createFor({ node }: Source): Promise<CopySteps | undefined> {

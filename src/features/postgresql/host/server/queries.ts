@@ -125,6 +125,15 @@ select json_build_object(
   'overridden', array(select name || ' in ' || last.sourcefile from last join files using (name)
     where files.${isOurFile} and not last.${isOurFile} and files.setting <> last.setting and name <> all(${sqlList(ownSettings)})))`;
 
+export interface WrongLine {
+  readonly file: string;
+  readonly line: number;
+}
+
+/** The lines that keep a reload from applying anything. A wrong value affects only its own setting. */
+export const wrongLinesQuery: string = `select to_json(array(select distinct jsonb_build_object('file', sourcefile, 'line', sourceline)
+  from pg_file_settings where error ~ '^(syntax error|unrecognized configuration parameter|could not open)' and not ${isOurFile}))`;
+
 /** The counter of object ids says nothing, because the statistics of autovacuum use it too. */
 export const userObjectsQuery: string = `select to_json(exists(select from pg_largeobject_metadata) or ${[
   'database',

@@ -16,7 +16,10 @@ export async function giveBack(note: Note): Promise<void> {
   if (installation === undefined) return;
   await setRestarts(installation, false);
   const { identity, pid, limits } = await readDisk(installation);
-  await new ConfigFiles(installation).remove(note.leads ? {} : limits);
+  await new ConfigFiles(installation).remove(
+    note.leads ? {} : limits,
+    note.applied?.settings ?? {},
+  );
   if (identity === undefined || identity !== note.identity) return;
   const words = [note.leads ? 'yes' : '', installation.socketDirectory, String(installation.port)];
   await installation.sh(pid === undefined ? stoppedScript : runningScript, words);

@@ -1,28 +1,34 @@
 /* systemd restarts a crashed server in place: that needs no election, no agent, and no move of the address. */
 
-import { mkdir, rm, rmdir, writeFile } from 'node:fs/promises';
-import { UserPaths } from '../../../../runtime/user-paths/user-paths.ts';
+import { mkdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
+import { pinFile, roleFile } from './config-files.ts';
 import { type Installation, output } from './installation.ts';
 
+/** A replica whose standby.signal was removed would start as a second primary on the same timeline, and write to the archive. */
+const standbyScript = `if [ -f "$1/${pinFile}" ] && grep -Eqs "^holdfast.role = .(replica|sealed) " "$2/${roleFile}"; then : >>"$1/standby.signal"; fi`;
+
 /** The count of starts is reset whenever a new server has answered, so only failures in a row reach the limit. */
-const text = `# Written by holdfast.
+function textFor({ owner, dataDirectory, configDirectory }: Installation): string {
+  const words = ['-c', standbyScript, 'sh', dataDirectory, configDirectory].map(
+    (word) => `"${word.replaceAll(/["\\]/g, '\\$&').replaceAll(/[$%]/g, '$&$&')}"`,
+  );
+  return `# Written by holdfast.
 [Unit]
 StartLimitIntervalSec=1h
 StartLimitBurst=4
 [Service]
+ExecStartPre=-setpriv --reuid=${owner.uid} --regid=${owner.gid} --init-groups sh ${words.join(' ')}
 Restart=on-failure
 RestartSec=0
 `;
-
-function dropInOf({ unit }: Installation): readonly [directory: string, file: string] {
-  const directory = `/run/systemd/system/${unit}.d`;
-  return [directory, `${directory}/60-holdfast-restart.conf`];
 }
 
 export async function setRestarts(installation: Installation, isOn: boolean): Promise<void> {
-  const [directory, file] = dropInOf(installation);
-  if (((await new UserPaths().stat(file)) !== undefined) === isOn) return;
-  if (isOn) await mkdir(directory, { recursive: true }).then(() => writeFile(file, text));
+  const directory = `/run/systemd/system/${installation.unit}.d`;
+  const file = `${directory}/60-holdfast-restart.conf`;
+  const text = isOn ? textFor(installation) : undefined;
+  if ((await readFile(file, 'utf8').catch(() => undefined)) === text) return;
+  if (text) await mkdir(directory, { recursive: true }).then(() => writeFile(file, text));
   else await rm(file).then(() => rmdir(directory).catch(() => {}));
   await output(['systemctl', 'daemon-reload']);
 }

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { isSameData } from '../../../../base/same-data.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
+import { journal } from '../../../../runtime/journal.ts';
 import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
 import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
 import { type Role, roleMark, standbyNames } from './config-texts.ts';
@@ -17,6 +18,8 @@ import {
   liveQuery,
   type SourceState,
   sourceQuery,
+  type WrongLine,
+  wrongLinesQuery,
 } from './queries.ts';
 import { type PsqlLimits, psql, REPLICA_ROLE, Session } from './session.ts';
 import { whileReleasing } from './shutdown.ts';
@@ -25,6 +28,8 @@ import { comesTrue, Turns } from './waiting.ts';
 
 /** The longest time that a timer can have. */
 export const ENDLESS_MS: number = 2 ** 31 - 1;
+/** A reload that takes the first time may have failed. */
+const DOUBT_MS = 200;
 const RELOAD_MS = 5000;
 /** Both ends notice a dead path within seconds, and the replica then tries the next address of its source. */
 const patience =
@@ -95,12 +100,28 @@ export class Server {
     return readDisk(this.installation);
   }
 
-  /** Returns when the server has read its files again. One that is starting only gets the signal. */
-  async reload(live: Live | undefined): Promise<void> {
+  /**
+   * Returns when the server has read its files again. One that is starting only gets the signal. PostgreSQL applies nothing while
+   * one line is wrong, so if `insists`, such lines are commented out.
+   */
+  async reload(live: Live | undefined, insists = false): Promise<void> {
     if (live === undefined) return await this.signal('HUP');
     const time = 'select to_json(pg_conf_load_time())';
     const before = await this.session.ask(`${time} from pg_reload_conf()`);
-    if (await comesTrue(async () => (await this.session.ask(time)) !== before, RELOAD_MS)) return;
+    const isLoaded = async (): Promise<boolean> => (await this.session.ask(time)) !== before;
+    if (await comesTrue(isLoaded, DOUBT_MS)) return;
+    const wrong = await this.session.ask<readonly WrongLine[]>(wrongLinesQuery);
+    const mayMend = insists && !this.around.isLeftAlone();
+    for (const { file, line } of mayMend ? wrong : []) {
+      journal(
+        'warning',
+        `agent: ${this.around.resource}: commenting out ${file}:${line}, which PostgreSQL rejects`,
+      );
+      await this.files.commentOut(file, line);
+    }
+    // The server finds unknown names only once the syntax is right.
+    if (mayMend && wrong.length > 0) return await this.reload(live, true);
+    if (wrong.length === 0 && (await comesTrue(isLoaded, RELOAD_MS))) return;
     throw new Error(
       `PostgreSQL rejects its configuration: ${(await this.files.fault()) ?? 'see its log'}`,
     );
@@ -135,7 +156,7 @@ export class Server {
       if (present && (!isFirst || !present.role)) await this.writeBase();
       if (present?.rivals.length && !this.around.isLeftAlone() && (present.role || !isFirst))
         await this.files.silence(present.rivals);
-      await this.reload(live);
+      await this.reload(live, true);
       present = live && (await this.live());
       if (live === undefined || holds(present)) return;
     }
