@@ -52,7 +52,7 @@ export async function freezeReplay(host: Host): Promise<() => Promise<unknown>> 
   const pid = await sql(host, "select pid from pg_stat_activity where backend_type = 'startup'");
   const group = await shell(
     host,
-    `group=/sys/fs/cgroup$(cut -d: -f3 /proc/${pid}/cgroup)/replay; mkdir -p "$group"
+    `group=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/${pid}/cgroup)/replay; mkdir -p "$group"
     echo ${pid} >"$group/cgroup.procs"; echo 1 >"$group/cgroup.freeze"; echo "$group"`,
   );
   return () => host.exec(['sh', '-c', `echo 0 >'${group}/cgroup.freeze'`]);

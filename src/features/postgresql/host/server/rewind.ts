@@ -22,9 +22,9 @@ const rewindScript =
 
 /** pg_rewind prints this when it has compared the two, before it changes a file. */
 const planned = 'need to copy';
-/** The errors of pg_rewind that another attempt would meet again. */
-const lasting =
-  /full_page_writes|wal_log_hints|could not (find previous|read) WAL record|common ancestor|different systems/;
+/** Any other error of pg_rewind is about the files or the settings, so another attempt would meet it again. */
+const passing =
+  /connect|could not (fetch|send|run|execute|prepare|receive|set up)|unexpected result|permission denied for|shut down cleanly|No space left/i;
 
 /** pg_rewind reads the timeline of the source, and the end of our WAL, from control files. A checkpoint makes them current. */
 export async function prepareRewind(
@@ -79,7 +79,8 @@ async function tryRewind(
     said += piece;
     if (said.includes(planned)) end();
   }).catch((error: Error) => {
-    throw lasting.test(error.message) ? new Unrewindable(error.message) : error;
+    const isLasting = error.message.startsWith('pg_rewind: error:') && !passing.test(error.message);
+    throw isLasting ? new Unrewindable(error.message) : error;
   });
   // pg_rewind compares the numbers of timelines, and two primaries can have used the same one.
   const found = positionIn(/diverged at .*/.exec(said)?.[0]) ?? Infinity;
