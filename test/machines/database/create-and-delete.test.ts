@@ -78,3 +78,17 @@ trial(
     await db.whole();
   },
 );
+
+trial('replicas do not inherit the recovery target of a restored server', async (db) => {
+  const beta = db.lab.host('beta');
+  await sql(
+    beta,
+    `create table restored (); alter system set recovery_target_time = '2020-01-01';
+    alter system set recovery_target_action = promote`,
+  );
+  await db.apply();
+  const { replica } = await db.open();
+  await db.moveTo(replica);
+  await db.whole();
+  expect(await db.each((host) => sql(host, 'show recovery_target_time'))).toEqual(['', '', '']);
+});

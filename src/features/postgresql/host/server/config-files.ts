@@ -123,13 +123,17 @@ export class ConfigFiles {
     await this.#installation.sh('exec rm -f "$ETC/$1"', [PASSWORD_FILE]);
   }
 
-  /** Comments out the lines that would override the role, in postgresql.auto.conf and in these files. */
+  /**
+   * Comments out the lines that would override the role, in postgresql.auto.conf and in these files. A restore leaves its recovery
+   * target behind, at which a replica would promote itself, so that goes too.
+   */
   async silence(files: readonly string[] = []): Promise<void> {
-    const script = `lines=$1; shift
-for file in "$PGDATA/postgresql.auto.conf" "$@"; do
-  ! grep -Eiqs "$lines" "$file" || sed -Ei --follow-symlinks "s/$lines/# set by holdfast: &/I" "$file"
-done`;
-    await this.#installation.sh(script, [`^\\s*(${ownSettings.join('|')})\\b`, ...files]);
+    const script = `own=$1 target=$2; shift 2
+off() { ! grep -Eiqs "$1" "$2" || sed -Ei --follow-symlinks "s/$1/# set by holdfast: &/I" "$2"; }
+for file in "$PGDATA/postgresql.auto.conf" "$@"; do off "$own" "$file"; done
+for file in "$PGDATA/postgresql.auto.conf" "$ETC/postgresql.conf" "$ETC"/conf.d/*.conf; do off "$target" "$file"; done`;
+    const patterns = [ownSettings.join('|'), 'recovery_target(_(name|time|xid|lsn|action))?'];
+    await this.#installation.sh(script, [...patterns.map((it) => `^\\s*(${it})\\b`), ...files]);
   }
 
   /** Throws if that line is a comment already, because then it is not the one that PostgreSQL means. */
