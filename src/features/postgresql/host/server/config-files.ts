@@ -36,7 +36,7 @@ if [ -f "$PGDATA/PG_VERSION" ]; then
   cd "$PGDATA"; umask 077
   if ! grep -qsxF "$2" $auto; then
     { echo "$2" && { { echo "$2"; cat ${pinFile} 2>/dev/null; } | grep -svxFf - $auto || [ ! -s $auto ] || [ -r $auto ]; }; } >$auto.holdfast &&
-      { [ ! -e $auto ] || chmod --reference=$auto $auto.holdfast; } && sync $auto.holdfast && mv $auto.holdfast $auto || rm -f $auto.holdfast
+      { [ ! -e $auto ] || chmod "$(stat -c %a $auto)" $auto.holdfast; } && sync $auto.holdfast && mv $auto.holdfast $auto || rm -f $auto.holdfast
   fi
   mkdir -p pgsql_tmp && printf %s "$1" >${pinFile}.new && sync ${pinFile}.new && mv ${pinFile}.new ${pinFile} || rm -f ${pinFile}
 fi
@@ -47,7 +47,7 @@ const compareScript = `cmp -s - "$ETC/${roleFile}" && cd "$PGDATA" && grep -qsxF
 
 const unpinScript = `cd "$PGDATA" 2>/dev/null && [ -f postgresql.auto.conf ] || exit 0
 { echo "$1"; cat ${pinFile} 2>/dev/null; } | grep -vxFf - postgresql.auto.conf >postgresql.auto.conf.holdfast || [ $? = 1 ]
-chmod --reference=postgresql.auto.conf postgresql.auto.conf.holdfast; sync postgresql.auto.conf.holdfast
+chmod "$(stat -c %a postgresql.auto.conf)" postgresql.auto.conf.holdfast; sync postgresql.auto.conf.holdfast
 mv postgresql.auto.conf.holdfast postgresql.auto.conf; rm -f ${pinFile}; rmdir pgsql_tmp 2>/dev/null || true`;
 
 /** Replaces the file `$1` by the input, durably, and prints a word unless it had that text. A new file gets the umask `$2`. */

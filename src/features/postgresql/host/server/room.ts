@@ -5,11 +5,12 @@ const MEASURE_MS = 3_600_000;
 
 /** Prints the device, the KiB of data and the free KiB of each place. `$1`: all data is to be kept beside the data directory. */
 const measureScript = `free() { df -kP "$1" | awk 'END { print $4 }'; }
+used() { cd "$1"; ls | grep -Ev '^(pg_wal$|pgsql_tmp)' | xargs -r du -sk 2>/dev/null | awk '{ sum += $1 } END { printf "%.0f", sum }'; }
 cd "$PGDATA" 2>/dev/null || exit 0
 if [ -n "$1" ]; then echo "0 $(du -skL . 2>/dev/null | cut -f1) $(free "\${PGDATA%/*}/") \${PGDATA%/*}/"; exit; fi
 for place in . pg_tblspc/*; do
   place=$(readlink -e "$place") || continue
-  echo "$(stat -c %d "$place") $(du -sk --exclude=pg_wal --exclude='pgsql_tmp*' "$place" 2>/dev/null | cut -f1) $(free "$place") $place"
+  echo "$(stat -c %d "$place") $(used "$place") $(free "$place") $place"
 done`;
 
 /** The disk of the data directory is the first. `isKept`: the present data is to be moved aside for good. */

@@ -111,8 +111,8 @@ export class Server {
     const isLoaded = async (): Promise<boolean> => (await this.session.ask(time)) !== before;
     if (await comesTrue(isLoaded, DOUBT_MS)) return;
     const wrong = await this.session.ask<readonly WrongLine[]>(wrongLinesQuery);
-    const mayMend = insists && !this.around.isLeftAlone();
-    for (const { file, line } of mayMend ? wrong : []) {
+    const mayEdit = insists && !this.around.isLeftAlone();
+    for (const { file, line } of mayEdit ? wrong : []) {
       journal(
         'warning',
         `agent: ${this.around.resource}: commenting out ${file}:${line}, which PostgreSQL rejects`,
@@ -120,7 +120,7 @@ export class Server {
       await this.files.commentOut(file, line);
     }
     // The server finds unknown names only once the syntax is right.
-    if (mayMend && wrong.length > 0) return await this.reload(live, true);
+    if (mayEdit && wrong.length > 0) return await this.reload(live, true);
     if (wrong.length === 0 && (await comesTrue(isLoaded, RELOAD_MS))) return;
     throw new Error(
       `PostgreSQL rejects its configuration: ${(await this.files.fault()) ?? 'see its log'}`,
