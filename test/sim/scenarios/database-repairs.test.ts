@@ -141,7 +141,9 @@ it('keeps the cause of unfitness in the state, and words it only in the status',
   b.speed = 0.1;
   const unfitIn = (facts) => facts.instances.find((it) => it.node === b.id && it.unfit)?.unfit;
   db.until(() => unfitIn(statusAt(db, a).facts), 30_000, 250);
-  expect(unfitIn(statusAt(db, a).facts).reason).toMatch(/^it (is .* behind|has stopped taking WAL)/);
+  expect(unfitIn(statusAt(db, a).facts).reason).toMatch(
+    /^it (is .* behind|has stopped taking WAL)/,
+  );
   const stored = unfitIn(newestState(db.simulation).facts());
   expect(stored).not.toHaveProperty('reason');
   expect(stored.cause.kind).toBe('lagging');
