@@ -86,7 +86,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
 
   /** As this node has applied it. */
   get set(): ReplicaSet | undefined {
-    return this.#host.agent?.state.facts().replicaSets?.[0];
+    return this.#host.agent?.state?.facts().replicaSets?.[0];
   }
 
   get isReplacing(): boolean {
@@ -96,7 +96,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
 
   /** Whether that node has been a working member, as this node sees it, ever since its copy began. */
   seesWorking(other: CopyHost): boolean {
-    const member = this.#host.agent?.state.member(other.id);
+    const member = this.#host.agent?.state?.member(other.id);
     return member?.presence === 'joined' && !member.behind && member.incarnation === other.#beganIn;
   }
 
@@ -334,7 +334,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
     this.#tell(`begins a ${step.kind}`);
     this.repairs.push(step.kind);
     this.#crash();
-    this.#beganIn = this.#host.agent?.state.member(id)?.incarnation;
+    this.#beganIn = this.#host.agent?.state?.member(id)?.incarnation;
     this.#begin(step.kind === 'copy' ? 'copying' : 'rewinding', () => {
       if (replication.reach(this, step.source) === undefined) return this.#startSealed();
       [this.data, this.#unrewindableTo] = [data, undefined];
