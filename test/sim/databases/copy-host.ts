@@ -53,7 +53,7 @@ export class CopyHost implements SimulatedPort<StepCall> {
   /** What the last check has found. */
   hadRoom = true;
   /** When it last was the primary, or a proven replica that the primary reached. */
-  currentAtMs = -Infinity;
+  currentAtMs: number = -Infinity;
   readonly repairs: ('rewind' | 'copy')[] = [];
   readonly #host: PortHost;
   readonly #around: Surroundings;
