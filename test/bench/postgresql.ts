@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Roles, withDatabase } from '../machines/database/database.ts';
-import { bootLab, killPostmaster, version } from '../machines/database/servers.ts';
+import { bootLab, killPostmaster, shell, version, waitFor } from '../machines/database/servers.ts';
 import { measurement } from './measurement.ts';
 import { type BenchOptions, chosen } from './options.ts';
 import type { Manager } from './postgresql/manager.ts';
@@ -58,6 +58,12 @@ export async function postgresql(options: BenchOptions): Promise<void> {
           await db.whole();
           // Each run measures a first failure.
           await db.type('resource cleanup db');
+          // pg_ctlcluster needs 2 s to end a start, and 5 s more if the server dies in that time.
+          await db.each((host) =>
+            waitFor('the start of the unit has ended', () =>
+              shell(host, `systemctl is-active postgresql@${version}-main`),
+            ),
+          );
           return db.whole();
         },
         switchOver: ({ replica }) => db.type(`resource move db ${replica.name} --wait`),

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { emptyConfD, reload, writeTemplate } from './administrator.ts';
 import { nowMs } from './answers.ts';
@@ -19,7 +18,13 @@ const trial = sharedCluster();
 /** Each commit that the primary confirms during the cut is lost. */
 async function cutAndPowerOff({ db, primary, replica, other }: Scene): Promise<void> {
   await Promise.all([replica, other].map(cutPort));
-  await pause(1000);
+  const cutAtMs = nowMs();
+  await waitFor(
+    'a commit waits for a replica, or has not waited',
+    async () =>
+      db.writer.since(cutAtMs).length > 0 ||
+      (await sql(primary, "select 1 from pg_stat_activity where wait_event = 'SyncRep'")) !== '',
+  );
   await primary.powerOff();
   await Promise.all([replica, other].map(mendPort));
   await db.serving();
@@ -89,6 +94,20 @@ trial(
     expect(text).toContain('disabled by holdfast: work_mme');
   },
 );
+
+trial('a typo on the primary does not keep commits waiting for lost replicas', async (scene) => {
+  const { db, primary, replica, other } = scene;
+  await shell(
+    primary,
+    `echo 'work_mme = 8MB' >>${configDirectory}/postgresql.conf; systemctl reload postgresql`,
+  );
+  await Promise.all([replica, other].map(cutPort));
+  expect((await db.writer.next(20)).node).toBe(primary.name);
+  await Promise.all([replica, other].map(mendPort));
+  expect(await shell(primary, `cat ${configDirectory}/postgresql.conf`)).toContain(
+    'disabled by holdfast: work_mme',
+  );
+});
 
 trial('a replica restarts as a replica without its standby.signal', async ({ db, replica }) => {
   const mark = await copyMark(replica);

@@ -47,13 +47,16 @@ export const hangFaults: Faults = {
   },
 };
 
-/** Freezes the replay in a cgroup of its own, from which no signal but SIGKILL frees it. Returns what thaws it. */
-export async function freezeReplay(host: Host): Promise<() => Promise<unknown>> {
-  const pid = await sql(host, "select pid from pg_stat_activity where backend_type = 'startup'");
+/** Freezes the processes of that type in a cgroup of their own, from which no signal but SIGKILL frees them. Returns what thaws them. */
+export async function freeze(host: Host, part: Part): Promise<() => Promise<unknown>> {
+  const pids = await sql(
+    host,
+    `select string_agg(pid::text, ' ') from pg_stat_activity where backend_type = '${part}'`,
+  );
   const group = await shell(
     host,
-    `group=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/${pid}/cgroup)/replay; mkdir -p "$group"
-    echo ${pid} >"$group/cgroup.procs"; echo 1 >"$group/cgroup.freeze"; echo "$group"`,
+    `set -- ${pids}; group=/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/$1/cgroup)/${part}; mkdir -p "$group"
+    for pid; do echo $pid >"$group/cgroup.procs"; done; echo 1 >"$group/cgroup.freeze"; echo "$group"`,
   );
   return () => host.exec(['sh', '-c', `echo 0 >'${group}/cgroup.freeze'`]);
 }

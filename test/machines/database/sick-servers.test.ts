@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { fillConnections } from './administrator.ts';
-import { freezeReplay, hang } from './hangs.ts';
+import { freeze, hang } from './hangs.ts';
 import { outrun, powerOffDiverged } from './machine-faults.ts';
 import { copyMark, startTime, throttle, waitFor, writeWal } from './servers.ts';
 import { sharedCluster } from './shared-cluster.ts';
@@ -23,6 +23,19 @@ trial(
     expect(await db.each(copyMark)).toEqual(marks);
   },
 );
+
+trial('senders that ignore every request are killed, and no data is lost', async (scene) => {
+  const { db, primary, judge } = scene;
+  const marks = await db.each(copyMark);
+  let thaw = async () => {};
+  const gapMs = await db.writer.gapMs(async () => {
+    thaw = await freeze(primary, 'walsender');
+    await db.whole();
+  });
+  judge.note(`${gapMs} ms without a commit`);
+  await thaw();
+  expect(await db.each(copyMark)).toEqual(marks);
+});
 
 trial(
   'hung receivers are repaired, and no replica loses its data',
@@ -53,7 +66,7 @@ trial(
 trial(
   'a failover does not wait for a replica whose replay hangs',
   async ({ db, primary, replica, other, judge }) => {
-    const thaw = await freezeReplay(replica);
+    const thaw = await freeze(replica, 'startup');
     await writeWal(primary, 37);
     const gapMs = await db.writer.gapMs(() => primary.powerOff());
     judge.note(`${gapMs} ms without a commit`);
@@ -65,7 +78,7 @@ trial(
 
 trial('a replay that hangs is reported, and its server is restarted', async ({ db, replica }) => {
   const [mark, before] = [await copyMark(replica), await startTime(replica)];
-  await freezeReplay(replica);
+  await freeze(replica, 'startup');
   await db.untilProblem(/its replay of WAL hangs/);
   await waitFor('the replica has started again', async () => (await startTime(replica)) !== before);
   await db.whole();

@@ -116,6 +116,8 @@ export class Hangs {
 
   #signal(pid: number, signal: 'SIGCONT' | 'SIGKILL', why: string): void {
     const { around, installation } = this.#server;
+    // A process that waits for a slow disk would not die any sooner, and its server would restart afterwards.
+    if (signal === 'SIGKILL' && processStat(pid)?.state === 'D') return;
     journal('notice', `agent: ${around.resource}: ${why}: sending ${signal} to process ${pid}`);
     signalOwn(installation, pid, signal);
   }
