@@ -110,6 +110,20 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
   const { server, holder, checkedBy, health } = first;
   const more = failing.length === 1 ? '' : ` (and ${failing.length - 1} more of its ports)`;
   const fault = `${faultText(first, first.cause)}${more}`;
+  const isClosed = first.cause === 'refused' || first.cause === 'dropped';
+  if (health === undefined && !isClosed) {
+    const logs = `holdfast logs --resource=${server}`;
+    const text = `${fault}. The server may hang or be overloaded`;
+    return [
+      problem(
+        'warning',
+        'port-fails',
+        server,
+        first.cause === 'not-listening' ? fault : text,
+        logs,
+      ),
+    ];
+  }
   if (health === undefined) {
     const off = first.mustBeOpen
       ? '. If only clients may reach the farm, give it `watch-ports: false` in the configuration'
@@ -121,7 +135,6 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
     checkedBy === undefined
       ? `${server} has no health check, so nothing is restarted or moved`
       : `Nothing is restarted or moved while the health check of ${checkedBy} passes`;
-  const isClosed = first.cause === 'refused' || first.cause === 'dropped';
   const once = isClosed
     ? { text: 'if that is intended', command: `holdfast resource set ${server} health=off` }
     : { text: 'to repair it once', command: `holdfast resource restart ${server}` };
