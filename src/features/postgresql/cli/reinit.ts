@@ -3,7 +3,7 @@ import { boolean } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
-import { confirm } from '../../../cli/confirm.ts';
+import { confirm, isAtTerminal } from '../../../cli/confirm.ts';
 import { yesFlag } from '../../../cli/flags.ts';
 import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
@@ -53,7 +53,11 @@ export default class ResourceReinit extends ClusterCommand {
     const blocked = status.databases?.filter(({ copies }) =>
       copies.some((it) => it.node === node && it.state === 'blocked'),
     );
-    if (database !== undefined) return this.#throughCluster(status, [database], node, flags);
+    if (database !== undefined) {
+      if (args.node === undefined && !flags.discard)
+        await confirmOwnCopy(database, node, flags.yes);
+      return this.#throughCluster(status, [database], node, flags);
+    }
     if (flags.discard)
       throw new UserError(
         'bad-request',
@@ -96,4 +100,13 @@ export default class ResourceReinit extends ClusterCommand {
     }
     return { copies: databases.map(({ name }) => ({ resource: name, node })) };
   }
+}
+
+/** A person may have forgotten to name the node. Scripts rely on the default, so they are not asked. */
+async function confirmOwnCopy(database: DatabaseReport, node: string, yes: boolean): Promise<void> {
+  const { name, primary, copies } = database;
+  const copy = copies.find((it) => it.node === node);
+  if (copy === undefined || copy.state === 'blocked' || primary === node || !isAtTerminal()) return;
+  const what = `the copy of ${name} on this node, ${node}, will be replaced; its state is ${copy.state}. For another copy: holdfast resource reinit ${name} NODE`;
+  await confirm(what, name, yes);
 }
