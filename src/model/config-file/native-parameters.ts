@@ -2,7 +2,7 @@ import { didYouMean } from '../../base/nearest-word.ts';
 import type { AgentSpec } from '../agents/agent-spec.ts';
 import type { ClusterConfig, ResourceConfig } from '../config.ts';
 import { kindOf } from '../kinds/kinds.ts';
-import { type KindParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
+import { type KindParameter, meantParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
 import { allPrimitives, primitivesOf } from '../resources/resources.ts';
 import { checkParameterDemands, parameterChecks } from './checks/parameter-checks.ts';
 import type { Place } from './findings.ts';
@@ -28,7 +28,9 @@ export function checkNativeParameters(agent: AgentSpec, parameters: Texts, place
     const isKnown = declared.some(({ name }) => name === key);
     if (isKnown || prefixes.some((prefix) => key.startsWith(prefix))) continue;
     const all = [...known, ...prefixes.map((prefix) => `${prefix}NAME`)];
-    const usual = didYouMean(key, known) ?? `it has: ${all.join(', ')}`;
+    const dotted = key.includes('.') ? meantParameter(key, declared) : undefined;
+    const usual =
+      didYouMean(key, dotted === undefined ? known : [dotted]) ?? `it has: ${all.join(', ')}`;
     const hint =
       key === 'health' ? 'write `health` beside `with`; `resource create` has --health' : usual;
     place.in('with', key).addKey(`${kind.name} has no parameter '${shown(key)}'`, hint);

@@ -1,3 +1,4 @@
+import { nearestWord } from '../../base/nearest-word.ts';
 import type { AgentActionAdvice, AgentMetadata, AgentParameter } from '../agents/agent-metadata.ts';
 import { CHECK_KEYS_LEVEL } from '../levels.ts';
 
@@ -68,6 +69,19 @@ export const userParameter: KindParameter = {
 /** `env.` for `env.NAME`; undefined: the parameter has one name. */
 export function prefixOf({ name }: KindParameter): string | undefined {
   return /^(.+\.)NAME$/.exec(name)?.[1];
+}
+
+/** The parameter that a key is, or most likely means. `setting.jit` means `settings.jit`. */
+export function meantParameter(
+  key: string,
+  declared: readonly KindParameter[],
+): string | undefined {
+  const name = key.slice(key.indexOf('.') + 1);
+  const prefixes = declared.flatMap((it) => prefixOf(it) ?? []);
+  const prefix =
+    name === key ? undefined : nearestWord(key.slice(0, key.indexOf('.') + 1), prefixes);
+  const plain = declared.filter((it) => prefixOf(it) === undefined).map((it) => it.name);
+  return prefix === undefined ? nearestWord(key, plain) : prefix + name;
 }
 
 /** The metadata of an agent that does not describe itself. */

@@ -2,8 +2,9 @@ import { nearestWord } from '../../../base/nearest-word.ts';
 import type { Setting } from '../../../model/config-file/edits/edit-parts.ts';
 import { resourceId } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
-import { prefixOf } from '../../../model/kinds/parameters.ts';
+import { type KindParameter, meantParameter, prefixOf } from '../../../model/kinds/parameters.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import { type ChangeReport, changeOptions } from '../../changes/change-command.ts';
 import {
   parseSettings,
@@ -35,14 +36,12 @@ export default class ResourceSet extends ResourceCommand {
   async run(): Promise<ChangeReport> {
     const { args, flags, argv } = await this.parse(ResourceSet);
     const { resource } = args;
-    const settings = await parseSettings(
-      await this.#inFull(resource, argv.map(String).slice(1)),
-      example,
-    );
+    const words = await this.#inFull(resource, argv.map(String).slice(1));
+    const settings = await parseSettings(words, example);
     if (settings.length === 0) {
       throw new UserError('bad-request', `no setting of ${resource} is given`, example);
     }
-    await checkKeys(settings);
+    await checkKeys(settings, () => this.#corrected(resource, words));
     const { placeOf } = await import('../../../model/config-file/edits/edit-config.ts');
     const check = warningOfChange(this.client, (lines) => this.doubt(lines));
     const result = await setSettings(
@@ -63,17 +62,42 @@ export default class ResourceSet extends ResourceCommand {
   async #inFull(resource: string, words: readonly string[]): Promise<readonly string[]> {
     const prefix = 'settings.';
     if (!words.some((word) => word.startsWith(prefix))) return words;
-    const found = resourceById(await this.client.status(), resourceId(resource));
-    const declared = (found ? primitivesOf(found) : []).flatMap(
-      ({ agent }) => kindOf(agent).parameters ?? [],
-    );
+    const declared = await this.#declared(resource);
     if (!declared.some((it) => prefixOf(it) === prefix)) return words;
     return words.map((word) => (word.startsWith(prefix) ? `with.${word}` : word));
+  }
+
+  /** The command with `with.` before each parameter. Undefined: a key is not known to be one. */
+  async #corrected(resource: string, words: readonly string[]): Promise<string | undefined> {
+    const { resourceKeys } = await import('../../../model/config-file/resource-schema.ts');
+    const declared = await this.#declared(resource);
+    const corrected = words.map((word) => {
+      const [key = ''] = word.split('=');
+      if (resourceKeys.includes(key.split('.')[0] ?? '')) return word;
+      const meant = meantParameter(key, declared);
+      const isInDoubt = meant !== key && nearestWord(key, resourceKeys) !== undefined;
+      return meant === undefined || isInDoubt
+        ? undefined
+        : `with.${meant}${word.slice(key.length)}`;
+    });
+    if (!corrected.every((word) => word !== undefined)) return undefined;
+    const line = corrected.map((word) => (/^[\w.,:/=@%+-]+$/.test(word) ? word : quoted(word)));
+    return `holdfast resource set ${resource} ${line.join(' ')}`;
+  }
+
+  async #declared(resource: string): Promise<readonly KindParameter[]> {
+    const found = resourceById(await this.client.status(), resourceId(resource));
+    return (found ? primitivesOf(found) : []).flatMap(
+      ({ agent }) => kindOf(agent).parameters ?? [],
+    );
   }
 }
 
 /** In other tools the parameters of the agent have no word before them. */
-async function checkKeys(settings: readonly Setting[]): Promise<void> {
+async function checkKeys(
+  settings: readonly Setting[],
+  corrected: () => Promise<string | undefined>,
+): Promise<void> {
   const { resourceKeys } = await import('../../../model/config-file/resource-schema.ts');
   const foreign = settings.find(({ path: [head = ''] }) => !resourceKeys.includes(head));
   if (foreign === undefined) return;
@@ -89,5 +113,13 @@ async function checkKeys(settings: readonly Setting[]): Promise<void> {
   const near = nearestWord(key, resourceKeys);
   const parameter = `with.${key}=… sets a parameter of its agent`;
   const hint = near === undefined ? parameter : `did you mean '${near}'? ${parameter}`;
-  throw new UserError('invalid-config', `'${key}' is not a setting of a resource`, hint);
+  const message = `'${key}' is not a setting of a resource`;
+  // The mistake is reported even if no agent answers.
+  const command = await corrected().catch(() => undefined);
+  if (command === undefined) throw new UserError('invalid-config', message, hint);
+  throw new UserError(
+    'invalid-config',
+    `${message}; the parameters of its agent begin with \`with.\``,
+    command,
+  );
 }
