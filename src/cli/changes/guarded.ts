@@ -7,6 +7,7 @@ import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { Stop } from '../../forecast/ask-guard.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { featureModels } from '../../model/feature-model.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { DISRUPTION_LEVEL } from '../../model/levels.ts';
 import { reasonText } from '../../model/reason-text.ts';
@@ -42,14 +43,17 @@ export function withoutNode(name: string, how: 'standby' | 'off'): Stop {
   return { kind: 'shift', change: { standby: [node] }, off: how === 'off' ? node : undefined };
 }
 
-/** A configuration stops a resource, which is no harm for that and its members. */
+/** A configuration stops a resource, which is no harm for that, its members, and the parts that a feature has made for it. */
 export function withoutResource(name: string): (config: ClusterConfig) => Stop {
   return (config) => {
     const stopped = resourceById(config, resourceId(name));
+    const parts = allPrimitives(config).filter(({ id }) =>
+      featureModels.some((feature) => feature.ownerOf?.(config, id)?.name === name),
+    );
     return {
       kind: 'shift',
       change: { config },
-      meant: stopped && primitivesOf(stopped).map(({ id }) => id),
+      meant: stopped && [...primitivesOf(stopped), ...parts].map(({ id }) => id),
     };
   };
 }

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
+import { runAtTerminal } from '../../cli/support/run-command.ts';
 import { Scene } from '../../remedies/scene.ts';
 import { BAD_VALUE } from '../../sim/databases/copy-host.ts';
 import { alsoReports, copyAt, create, prepare, withDatabase } from './database-scene.ts';
@@ -59,6 +60,57 @@ test('with two nodes that have data it asks which to use, and overwrites neither
   expect(database()?.copies[2]).toMatchObject({ state: 'streaming', isSynchronous: true });
 });
 
+test('reinit without a node asks a person before it replaces a copy, but not a script', async () => {
+  await withDatabase(scene);
+  const reinit = (answer: string, ...more: string[]) =>
+    runAtTerminal(scene.served.socket(), answer, 'resource', 'reinit', 'pg', ...more);
+  const repairs = () => copyAt(scene, 'alpha').repairs.length;
+  const before = repairs();
+  const declined = await reinit('no');
+  expect(declined.asked).toContain('the copy of pg on this node, alpha, will be replaced');
+  expect(declined.error).toContain('nothing was changed');
+  expect(repairs()).toBe(before);
+  expect(await reinit('pg')).toMatchObject({ exitCode: 0 });
+  expect(await reinit('no', '--yes')).toMatchObject({ exitCode: 0 });
+  expect(await reinit('no', 'alpha')).toMatchObject({ exitCode: 0 });
+  await output('resource reinit pg');
+  expect(repairs()).toBe(before + 4);
+});
+
+test('a parameter without its prefix gets a command that works', async () => {
+  await withDatabase(scene);
+  for (const [wrong, right] of [
+    ['without-replica=wait', 'with.without-replica=wait'],
+    ['setting.work_mem=8MB restarts=5', 'with.settings.work_mem=8MB restarts=5'],
+    ['with.setting.jit=off', undefined],
+    ['client=none readers=', 'with.clients=none with.readers='],
+  ]) {
+    const error = await refusal(`resource set pg ${wrong}`);
+    expect(error).toContain(right ? `holdfast resource set pg ${right}` : "'settings.jit'");
+    if (right) await output(`resource set pg ${right}`);
+  }
+  expect(await refusal('resource set pg cluster=15/main')).toContain(
+    'holdfast resource set pg with.cluster=15/main',
+  );
+});
+
+test('a port that fails points to the firewall only if connections do not arrive', async () => {
+  await withDatabase(scene);
+  const place = { address: '10.0.0.150', port: 5432, wasOpen: true };
+  for (const cause of ['not-accepting', 'not-listening', 'silent', 'dropped', 'refused']) {
+    const port = { ...place, server: 'pg-server', holder: 'charlie', observers: ['alpha'], cause };
+    const { next, text } = problemsOf({ ...scene.served.status, exposedPorts: [port] }).find(
+      ({ code }) => code === 'port-fails',
+    );
+    const isClosed = cause === 'dropped' || cause === 'refused';
+    expect(next).toBe(
+      isClosed ? 'on charlie: nft list ruleset' : 'holdfast logs --resource=pg-server',
+    );
+    // The monitor of a database repairs a server that hangs.
+    expect(text.includes('Nothing is moved')).toBe(isClosed);
+  }
+});
+
 test('a move is a switchover', async () => {
   await withDatabase(scene);
   expect(await output('resource move pg --dry-run')).toMatch(/promote.* on alpha/);
@@ -103,7 +155,9 @@ test('it is changed, stopped and deleted only as a whole', async () => {
   await output('resource unmanage pg');
   expect(problems()).toEqual(['warning resource-unmanaged']);
   await output('resource manage pg');
-  await output('resource stop pg --wait');
+  const stop = await runAtTerminal(scene.served.socket(), '', 'resource', 'stop', 'pg', '--wait');
+  expect(stop.exitCode).toBe(0);
+  expect(stop.asked).not.toContain('warning');
   expect(problems()).toEqual(['note resource-stopped']);
   await output('resource start pg --wait');
   expect(problems()).toEqual([]);
