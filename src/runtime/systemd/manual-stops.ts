@@ -15,7 +15,7 @@ const START_MS = 5000;
 /**
  * The units that a person has stopped on their owner (docs/dev/adr/0158). Such a unit keeps its permit, and is no failure.
  *
- * Invariant: a hold ends when the server has survived a start, crashes after one, or loses its permit. It outlasts a restart of the agent.
+ * Invariant: a hold ends when the server has survived a start, crashes after one, reaches its start limit, or loses its permit. It outlasts a restart of the agent.
  */
 export class ManualStops {
   readonly #table: Pick<UnitTable, 'related'>;
@@ -32,7 +32,7 @@ export class ManualStops {
     this.#holdable = new Set(names);
   }
 
-  /** A start that fails does not end a hold: the person is still at work. */
+  /** A start that fails does not end a hold, because the person is still at work, unless systemd refuses further starts. */
   isHeld(family: Family): boolean {
     const { name, main } = family;
     const hold = this.#ties.holds.of(name);
@@ -43,11 +43,16 @@ export class ManualStops {
           typeOf(unit.id) === 'service' &&
           (unit.type !== 'oneshot' || unit.remains)
         : unit === main;
-    const started = unitsOf(family).filter((it) => isServer(it) && it.activeSinceMs > hold.sinceMs);
+    const servers = unitsOf(family).filter(isServer);
+    const started = servers.filter((it) => it.activeSinceMs > hold.sinceMs);
+    const isGivenUp =
+      (isWorking(main) || !hold.isWrapped) &&
+      servers.some((it) => hasReachedLimit(it, hold.sinceMs));
     const isUp = isWorking(main) && started.some(isWorking);
     const isBack = isWorking(main) || main.activeSinceMs > hold.sinceMs;
     if (
       !(this.#isOwned(name) || this.#ties.isReleased(name)) ||
+      isGivenUp ||
       (isBack && started.some((it) => hasSurvivedStart(it) || wasKilled(it)))
     ) {
       this.#ties.holds.end(name);
@@ -134,6 +139,19 @@ export class ManualStops {
 function hasSurvivedStart(unit: Unit): boolean {
   const untilMs = isWorking(unit) ? Number(process.hrtime.bigint()) / 1e6 : unit.activeUntilMs;
   return untilMs - unit.activeSinceMs >= START_MS;
+}
+
+/**
+ * Whether systemd has given up on a unit since that time. If its own restarts reach the limit, the result stays that of the last run
+ * (service.c), so only the lack of another restart shows it.
+ */
+function hasReachedLimit(unit: Unit, sinceMs: number): boolean {
+  const { activeState, subState, job, result, restartsFailed = false, wasStopped } = unit;
+  if (activeState !== 'failed' || subState.includes('auto-restart') || job !== undefined)
+    return false;
+  return result === 'start-limit-hit'
+    ? unit.changedAtUs / 1000 > sinceMs
+    : restartsFailed && !wasStopped && unit.triedAtMs > sinceMs;
 }
 
 /** A server that rejects its files exits by itself. systemd counts a death by SIGTERM as a success. */

@@ -25,6 +25,8 @@ export interface UnitState {
   readonly invocation: string;
   /** When it last became active, in ms of CLOCK_MONOTONIC. */
   readonly activeSinceMs: number;
+  /** When its last start has begun, whether or not it has succeeded. */
+  readonly triedAtMs: number;
   /** When it last ceased to be active. */
   readonly activeUntilMs: number;
   /** The job of systemd for it at that moment: `start`, `stop`, `restart`… */
@@ -56,6 +58,8 @@ export interface UnitSettings {
   readonly remains: boolean;
   /** It has `Restart=on-failure`. */
   readonly restarts?: boolean;
+  /** systemd restarts it after any failure: `Restart=on-failure` or `always`. */
+  readonly restartsFailed?: boolean;
   /** Below the root of cgroups; empty while nothing runs. */
   readonly controlGroup: string;
   /** Empty for units that never have a process, such as timers. */
@@ -90,6 +94,7 @@ export function stateIn(all: Properties, job: string | undefined, wasStopped = f
     fileState: text('UnitFileState'),
     invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),
     activeSinceMs: Number(all.ActiveEnterTimestampMonotonic ?? 0) / 1000,
+    triedAtMs: Number(all.InactiveExitTimestampMonotonic ?? 0) / 1000,
     activeUntilMs: Number(all.ActiveExitTimestampMonotonic ?? 0) / 1000,
     job,
     wasStopped,
@@ -114,6 +119,7 @@ export function settingsIn(all: Properties): UnitSettings {
     type: text('Type'),
     remains: all.RemainAfterExit === true,
     ...(all.Restart === 'on-failure' && { restarts: true }),
+    ...(['on-failure', 'always'].includes(text('Restart')) && { restartsFailed: true }),
     controlGroup: text('ControlGroup'),
     slice: text('Slice'),
     mainPid: Number(all.MainPID ?? 0),

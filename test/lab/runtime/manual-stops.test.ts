@@ -5,11 +5,23 @@ import { until } from './support.ts';
 const { machine, events, call, perform, show, writeUnit, startWorker, stopWorker } = bootedUnits();
 const sh = (line: string) => machine.run('sh', '-c', line);
 const server = 'ExecStart=/bin/sleep 1000';
+const fragile = `ExecStart=/bin/sh -c 'sleep 0.1; [ ! -e /run/typo ] && exec sleep 1000'`;
 const needing = (key: string, other: string) =>
   `${server}\n[Unit]\n${key}=${other}.service\nAfter=${other}.service`;
 const kill = (unit: string, signal = 'KILL') =>
   `systemctl kill --kill-who=main -s ${signal} ${unit}`;
-const resources = ['plain', 'simple', 'deaf', 'db', 'app', 'bound', 'far', 'needy'];
+const resources = [
+  'plain',
+  'simple',
+  'deaf',
+  'db',
+  'app',
+  'bound',
+  'far',
+  'needy',
+  'keen',
+  'limited',
+];
 
 beforeAll(() => {
   const units = {
@@ -19,8 +31,11 @@ beforeAll(() => {
     'db@': `ExecStart=/bin/sh -c 'sleep 0.1; [ ! -e /run/typo ] && exec sleep 1000'\n[Unit]\nPartOf=db.service\nBefore=db.service`,
     app: needing('Requires', 'plain'),
     base: `${server}\nRestart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0`,
-    simple: `ExecStart=/bin/sh -c 'sleep 0.1; [ ! -e /run/typo ] && exec sleep 1000'`,
+    simple: fragile,
     worker: `${needing('Requires', 'plain')}\n[Install]\nWantedBy=multi-user.target`,
+    keen: 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n[Unit]\nWants=keen@main.service',
+    'keen@': `${fragile}\n[Unit]\nPartOf=keen.service\nBefore=keen.service`,
+    limited: fragile,
     disk: server,
     bound: needing('BindsTo', 'disk'),
     middle: needing('BindsTo', 'disk'),
@@ -116,6 +131,49 @@ test.each([
   expect(events.filter(({ detail }) => detail !== 'by hand')).toEqual([]);
   sh(`sleep 5; ${kill(inner)}`);
   await until(() => events.at(-1).detail !== 'by hand');
+});
+
+test.each([
+  ['limited', 'limited'],
+  ['keen', 'keen@main'],
+])('a hold of %s ends as a failure when %s reaches its start limit', async (unit, inner) => {
+  const lines =
+    '[Unit]\\nStartLimitIntervalSec=1h\\nStartLimitBurst=4\\n[Service]\\nRestart=on-failure\\n';
+  const directory = `/run/systemd/system/${inner}.service.d`;
+  sh(
+    `mkdir -p ${directory}; printf '${lines}' >${directory}/60-limit.conf; systemctl daemon-reload`,
+  );
+  await start(unit);
+  sh(`systemctl stop ${unit}`);
+  await until(() => events.length > 0);
+  sh(`touch /run/typo; systemctl start ${unit}`);
+  await until(() => events.some(({ detail }) => detail !== 'by hand'));
+  expect(await isHeld(unit)).toBe(false);
+  await start(unit);
+  expect(show(inner, 'ActiveState')).toBe('active');
+});
+
+test('the stop of a wrapper that is no resource fails its servers if it was active, and else holds them', async () => {
+  const servers = ['pair@one', 'pair@two'];
+  writeUnit('pair', 'Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true');
+  writeUnit('pair@', `${server}\n[Unit]\nPartOf=pair.service\nBefore=pair.service`);
+  sh('systemctl daemon-reload');
+  await call('prepare', servers, 5);
+  await call('allowHolds', ['pair@one.service', 'pair@two.service']);
+  const seen = [];
+  for (const verb of ['start', 'stop']) {
+    sh(`systemctl ${verb} pair`);
+    for (const unit of servers) expect(await perform('start', unit)).toMatchObject({ exitCode: 0 });
+    // Two stops within a second count as one.
+    sh('sleep 1.5; systemctl stop pair');
+    await until(() => servers.every((unit) => show(unit, 'ActiveState') === 'inactive'));
+    seen.push([await isHeld('pair@one'), await isHeld('pair@two')]);
+  }
+  expect(seen).toEqual([
+    [false, false],
+    [true, true],
+  ]);
+  await call('all', 'stop', servers);
 });
 
 test('a start by the cluster brings back an enabled unit that a stop by hand has taken down', async () => {
