@@ -75,7 +75,7 @@ export default class ResourceSet extends ResourceCommand {
       const [key = ''] = word.split('=');
       if (resourceKeys.includes(key.split('.')[0] ?? '')) return word;
       const meant = meantParameter(key, declared);
-      const isInDoubt = meant !== key && nearestWord(key, resourceKeys) !== undefined;
+      const isInDoubt = nearestWord(key, resourceKeys) !== undefined;
       return meant === undefined || isInDoubt
         ? undefined
         : `with.${meant}${word.slice(key.length)}`;
