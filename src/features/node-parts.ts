@@ -5,6 +5,7 @@ export { featureNode as alerts } from './alerts/node.ts';
 export { featureNode as bgp } from './bgp/node.ts';
 export { featureNode as coordination } from './coordination/node.ts';
 export { featureNode as costs } from './costs/node.ts';
+export { featureNode as data } from './data/node.ts';
 export { featureNode as drbd } from './drbd/node.ts';
 export { featureNode as exposed } from './exposed/node.ts';
 export { featureNode as farms } from './farms/node.ts';

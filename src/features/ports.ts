@@ -6,6 +6,7 @@ export { featurePort as announce } from './announce/port.ts';
 export { featurePort as bgp } from './bgp/port.ts';
 export { featurePort as coordination } from './coordination/port.ts';
 export { featurePort as costs } from './costs/port.ts';
+export { featurePort as data } from './data/port.ts';
 export { featurePort as emergency } from './emergency/port.ts';
 export { featurePort as exposed } from './exposed/port.ts';
 export { featurePort as farms } from './farms/port.ts';

@@ -11,7 +11,7 @@ import {
   type ResourceId,
 } from '../model/ids.ts';
 import { mayRunAlone } from '../model/lease/runs-alone.ts';
-import { dataNotices } from '../model/local-data/data-notices.ts';
+import { type DataNotice, dataNotices } from '../model/local-data/data-notices.ts';
 import type { Plan } from '../model/plan.ts';
 import { fileLacks } from '../model/readiness/file-readiness.ts';
 import { lacksAbout, lacksOf, type NodeLack } from '../model/readiness/lacks.ts';
@@ -51,8 +51,10 @@ export interface Forecast {
   readonly lacks?: readonly NodeLack[];
   /** Resources that end on a node where clients would get nothing, for want of a better one; absent: there is none. */
   readonly faults?: readonly (NodeFault & { readonly resource: ResourceId })[];
-  /** Resources that move without their data, as they did before an upgrade; absent: there is none. */
+  /** Resources that move without their data; absent: there is none. */
   readonly withoutData?: readonly ResourceId[] | undefined;
+  /** The directories and the remedies for those, and for resources that stop because their data is on one node. */
+  readonly dataNotices?: readonly DataNotice[] | undefined;
   /** Updates that would not get to their end; absent: there is none. */
   readonly waiting?: readonly WaitingUpdate[] | undefined;
   readonly end: ForecastEnd;
@@ -180,12 +182,19 @@ function faultsIn(
 function withoutDataIn(
   changes: readonly Change[],
   { config, state }: DryRun,
-): Pick<Forecast, 'withoutData'> {
-  const moved = changes.filter(({ change }) => change === 'move').map(({ resource }) => resource);
-  const withoutData = dataNotices(config, state.facts())
-    .flatMap(({ kind, writers }) => (kind === 'moves' ? writers : []))
-    .filter((id) => moved.includes(id));
-  return withoutData.length > 0 ? { withoutData } : {};
+): Pick<Forecast, 'withoutData' | 'dataNotices'> {
+  const has = (id: ResourceId, kind: Change['change']): boolean =>
+    changes.some(({ change, resource }) => change === kind && resource === id);
+  const notices = dataNotices(config, state.facts()).filter(({ kind, writers }) =>
+    writers.some((id) => has(id, kind === 'moves' ? 'move' : 'stop')),
+  );
+  const withoutData = notices.flatMap(({ kind, writers }) =>
+    writers.filter((id) => kind === 'moves' && has(id, 'move')),
+  );
+  return {
+    ...(withoutData.length > 0 && { withoutData }),
+    ...(notices.length > 0 && { dataNotices: notices }),
+  };
 }
 
 function lacksFor(steps: readonly ForecastStep[], state: ClusterState): Pick<Forecast, 'lacks'> {

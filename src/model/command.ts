@@ -6,7 +6,7 @@ import type { InstanceId, NodeId, ResourceId } from './ids.ts';
 import type { DisarmCommand } from './lease/disarmed.ts';
 import type { HazardsCommand } from './lease/hazards.ts';
 import type { ReleaseCommand } from './lease/released.ts';
-import type { DataStatus } from './local-data/data-status.ts';
+import type { DataFoundCommand, DataStatus } from './local-data/data-status.ts';
 import type { Eviction } from './nodes/eviction.ts';
 import type { BehindCause } from './nodes/progress.ts';
 import type { AgentAction } from './operation.ts';
@@ -249,6 +249,7 @@ type CoreCommand =
       readonly by: string;
     }
   | { readonly kind: 'restore-data'; readonly data: DataStatus; readonly by: string }
+  | DataFoundCommand
   | {
       readonly kind: 'configure';
       readonly config: ClusterConfig;

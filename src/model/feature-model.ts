@@ -2,6 +2,7 @@ import { inRankOrder, type Ranked } from '../base/ranked.ts';
 import * as registry from '../features/models.ts';
 import type { ClusterConfig, PrimitiveConfig, Settings } from './config.ts';
 import type { NodeId, ResourceId } from './ids.ts';
+import type { DataConfig, DataFacts } from './local-data/data-facts.ts';
 import type { Snapshot } from './plan.ts';
 import type { DeclaredNeed, HostUse } from './readiness/host-needs.ts';
 import type { Reason } from './reason.ts';
@@ -55,6 +56,11 @@ export interface FeatureModel extends Ranked {
   withMeasuredUses?(config: ClusterConfig, status: ClusterStatus): ClusterConfig;
   /** The words for a cause that it has recorded, as a fragment that follows "because". */
   unfitReason?(cause: UnfitCause): string | undefined;
+  /**
+   * The directories that follow this primitive to other nodes by now. Data in or below them neither ties it to a node nor causes a
+   * warning. The store asks this too, with its own state as `facts`, so a field must have the same name in both.
+   */
+  mirrored?(config: DataConfig, facts: DataFacts, resource: ResourceId): readonly string[];
   /** Whether the cluster can ask this resource how far it is behind its primary. */
   reportsLag?(primitive: PrimitiveConfig): boolean;
 }
@@ -87,6 +93,15 @@ export const featureModels: readonly FeatureModel[] = inRankOrder<FeatureModel>(
 /** The setting of a feature for which a rule stands; undefined: people wrote the rule. */
 export function settingOfRule(id: string, resource: string): string | undefined {
   return featureModels.flatMap((feature) => feature.settingOfRule?.(id, resource) ?? [])[0];
+}
+
+/** The directories that follow a primitive to other nodes. */
+export function mirroredDirectories(
+  config: DataConfig,
+  facts: DataFacts,
+  resource: ResourceId,
+): readonly string[] {
+  return featureModels.flatMap((feature) => feature.mirrored?.(config, facts, resource) ?? []);
 }
 
 /** The configuration with what nodes have measured in `uses`; the same object if there is nothing. */

@@ -4,6 +4,7 @@ import type { Command } from './command.ts';
 import {
   DISRUPTION_LEVEL,
   EQUALS_LEVEL,
+  HOST_DATA_LEVEL,
   PATIENCE_LEVEL,
   PAUSE_LEVEL,
   PREPARATION_LEVEL,
@@ -60,6 +61,7 @@ export const commandLevels: Readonly<Partial<Record<Command['kind'], number>>> =
   disruption: DISRUPTION_LEVEL,
   prepared: PREPARATION_LEVEL,
   judged: RELEASE_LEVEL,
+  'data-found': HOST_DATA_LEVEL,
   // It leaves no trace in the log, because the level after it is always lower.
   'lower-level': Number.POSITIVE_INFINITY,
 };

@@ -281,5 +281,7 @@ export const UNKNOWN_COST_LEVEL = 28;
 
 /** The log knows which WAL of a database is not archived yet. */
 export const ARCHIVE_LEVEL = 29;
+/** The rule for local data also holds for units, processes and agents, and nodes report the directories of their data. */
+export const HOST_DATA_LEVEL = 29;
 /** Copies of a database are replaced in turns, and the log has the facts of their fitness. */
 export const REPLACEMENT_LEVEL = 29;

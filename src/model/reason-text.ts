@@ -346,8 +346,9 @@ export function tieText({
   places,
 }: Pick<ReasonOf<'data-elsewhere'>, 'owner' | 'places'>): string {
   const nodes = listText(places.map(({ node }) => node));
-  const names = dataNamesText(places.flatMap((place) => place.names));
+  const all = places.flatMap((place) => place.names);
+  const names = all.length === 0 ? '' : ` (${dataNamesText(all)})`;
   return places.every(({ isGone }) => isGone)
-    ? `${owner} had its data on ${nodes} (${names}) before a restore or the removal of that node`
-    : `${owner} has its data only on ${nodes} (${names})`;
+    ? `${owner} had its data on ${nodes}${names} before a restore or the removal of that node`
+    : `${owner} has its data only on ${nodes}${names}`;
 }

@@ -15,7 +15,7 @@ export const dataRequests = {
       node === undefined
         ? `forget the data of ${resource}`
         : `use the data of ${resource} on ${node}`,
-    means: '`done`. Sets the node that has [its data](../guides/containers.md#data)',
+    means: '`done`. Sets the node that has [its data](../guides/data.md)',
   },
   'restore-data': {
     route: 'PUT /v1/data',

@@ -1,8 +1,11 @@
 import type { StatusReport } from '../../api/requests.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { LateProblem } from '../../model/config-file/problem-at.ts';
-import { dataNotices, noticeHint } from '../../model/local-data/data-notices.ts';
-import { newCluster } from '../../model/local-data/data-users.ts';
+import type { DataFacts } from '../../model/local-data/data-facts.ts';
+import { dataNotices, noticeHint, noticeLine } from '../../model/local-data/data-notices.ts';
+import { dataTies } from '../../model/local-data/data-ties.ts';
+import { dataUsers, newCluster } from '../../model/local-data/data-users.ts';
+import { tieText } from '../../model/reason-text.ts';
 
 /** The data in a configuration about which its author has not decided. `status`: of its cluster, if that runs. */
 export function dataRemarks(
@@ -16,13 +19,21 @@ export function dataRemarks(
   }));
 }
 
-/** The same, one line each. `only`: just those about this resource. */
+/** The resources that no longer stay with their data if the cluster returns to a feature level. */
+export function untiedWarnings(status: StatusReport, level: number): readonly string[] {
+  const former = dataUsers(status, { ...status.facts, level });
+  return dataTies(status, status.facts)
+    .filter(({ user }) => !former.get(user.id)?.tied.length)
+    .map((tie) => `${tieText(tie)}, and at feature level ${level} it moves without that data`);
+}
+
+/** The notices with their commands, one line each. `only`: just those about this resource. */
 export function dataWarnings(
   config: ClusterConfig,
-  { facts }: StatusReport,
+  { facts }: { readonly facts: DataFacts },
   only?: string,
 ): readonly string[] {
   return dataNotices(config, facts)
     .filter(({ writers }) => only === undefined || writers.some((id) => id === only))
-    .map((notice) => `${notice.text}; ${noticeHint(notice)}`);
+    .map(noticeLine);
 }

@@ -6,6 +6,7 @@ import { quorumState } from '../../api/quorum.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import type { StatusProblem } from '../../api/status-problem.ts';
 import type { Survival } from '../../model/quorum/survival.ts';
+import { withLocalData } from '../../model/quorum/without-failover.ts';
 import { plainPaint } from '../../screen/paint.ts';
 import { cut } from '../../screen/safe-text.ts';
 import { statusScreen } from '../../screen/status-screen.ts';
@@ -51,11 +52,12 @@ export default class Status extends ClusterCommand {
       const lines = isNode || this.jsonEnabled() ? [] : await this.#lastLines(status, args.name);
       if (lines.length > 0) this.log(['', 'last log lines:', ...lines].join('\n'));
     }
-    const present = presentSurvival(status);
+    const ofVotes = presentSurvival(status);
+    const present = ofVotes && withLocalData(ofVotes, status, status.facts);
     const isDown = problems.some(
       ({ code, severity }) => code === 'resource-not-running' && severity === 'critical',
     );
-    const survival = isDown && present?.pointsOfFailure.length === 0 ? undefined : present;
+    const survival = isDown && ofVotes?.pointsOfFailure.length === 0 ? undefined : present;
     const quorate = quorumState(status) === 'quorate';
     return { status, problems, quorate, ...(survival === undefined ? {} : { survival }) };
   }

@@ -62,9 +62,10 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'resource-unmanaged': 'a resource is monitored only.',
   standby: 'a node is on standby.',
   'resource-stopped': 'a resource was stopped on request.',
-  'data-on-one-node': 'a container writes to a volume of one node, so no other node takes it over.',
+  'data-on-one-node':
+    'a database or a container has its data on one node, so no other node takes it over.',
   'data-left-behind':
-    'a container from before the upgrade writes to a volume of one node, and begins without it on another one.',
+    'a service has its data on one node, and starts without that data on another one.',
   'unit-shared': 'two resources are the same systemd unit or init script, so it may run twice.',
   unprotected:
     'no fence device or watchdog protects against a host that freezes and wakes up: holdfast help protection.',

@@ -27,6 +27,16 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
+          'After `--finish`, `status` warns about every service that would [leave its data behind](../guides/data.md), so `holdfast check` may report a warning. The service still moves',
+        remedy: 'set `data` to `local`, `shared` or `disposable`',
+      },
+      {
+        change:
+          'A database that you add after `--finish` stays on the node of its data, and so does any resource with `data: local`, which only containers obeyed before',
+        remedy: 'set `data: shared` if every node has the data',
+      },
+      {
+        change:
           'After `--finish`, every copy of a PostgreSQL database with `archive_mode` keeps the WAL that is not archived yet, and may run `archive_command` after a promotion',
         remedy: 'make sure that the command works on every node',
       },

@@ -1,7 +1,7 @@
 import type { BooleanFlag } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../api/requests.ts';
 import { instanceId, resourceId } from '../../model/ids.ts';
-import { type DataNotice, dataNotices } from '../../model/local-data/data-notices.ts';
+import { type DataNotice, dataNotices, noticeLine } from '../../model/local-data/data-notices.ts';
 import {
   type DataRefusal,
   whyNotEmptied,
@@ -51,12 +51,12 @@ export function checkDataOf(
   return leftBehind(status, ({ unit }) => unit === chainTo(status.resources, id).at(-1)?.id);
 }
 
-/** Warnings about resources from before the upgrade, which move without their data. */
+/** Warnings about resources that move without their data. */
 function leftBehind(
   status: StatusReport,
   isMoved: (notice: DataNotice) => boolean,
 ): readonly string[] {
   return dataNotices(status, status.facts)
     .filter((notice) => notice.kind === 'moves' && isMoved(notice))
-    .map(({ text }) => text);
+    .map(noticeLine);
 }

@@ -28,7 +28,7 @@ export function forecastLines(found: Forecast, paint: Paint): readonly string[] 
     ...unfulfilledLines(found, paint),
     ...notReadyLines(found, paint),
     ...faultLines(found, paint),
-    ...withoutDataLines(found, paint),
+    ...dataLines(found, paint),
     ...orderLines(found.steps),
     '',
     endText(found),
@@ -68,10 +68,12 @@ function unfulfilledLines({ unfulfilled }: Forecast, paint: Paint): readonly str
   return ['', 'blocked:', ...lines];
 }
 
-function withoutDataLines({ withoutData = [] }: Forecast, paint: Paint): readonly string[] {
-  if (withoutData.length === 0) return [];
-  const lines = withoutData.map((id) => paint('bad', `  ${id} moves, and its volumes stay behind`));
-  return ['', 'without data:', ...lines];
+function dataLines({ dataNotices = [] }: Forecast, paint: Paint): readonly string[] {
+  const lines = dataNotices.flatMap(({ text, remedies }) => [
+    paint('bad', safeText(`  ${text}`)),
+    ...remedies.map((it) => safeText(`    - ${it.text}: ${it.command}`)),
+  ]);
+  return lines.length === 0 ? [] : ['', 'data on one node:', ...lines];
 }
 
 function faultLines({ faults = [] }: Forecast, paint: Paint): readonly string[] {

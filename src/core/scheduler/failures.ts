@@ -1,4 +1,5 @@
 import { allowsNode, dataTies } from '../../model/local-data/data-ties.ts';
+import { firstTies } from '../../model/local-data/first-nodes.ts';
 import type { Reason } from '../../model/reason.ts';
 import {
   type FailureLimit,
@@ -15,7 +16,7 @@ export function limitsOf(situation: Situation): readonly FailureLimit[] {
   const { config, facts, wallMs } = situation;
   const failures = standingFailures(facts);
   if (failures.length === 0) return [];
-  const ties = dataTies(config, facts);
+  const ties = [...dataTies(config, facts), ...firstTies(config, facts)];
   const units = situation.units.map((unit) => ({
     primitives: unit.parts.map(({ primitive, settings }) => ({ id: primitive.id, meta: settings })),
     nodes: situation.nodes

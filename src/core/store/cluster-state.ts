@@ -14,6 +14,7 @@ import { type InstanceId, type NodeId, primitiveOf, type ResourceId } from '../.
 import { actingConfig, type Disarmed } from '../../model/lease/disarmed.ts';
 import { isLeftAlone } from '../../model/lease/outside.ts';
 import { RELEASE_LEVEL, TIMED_VOTERS_LEVEL } from '../../model/levels.ts';
+import type { DataFacts } from '../../model/local-data/data-facts.ts';
 import type { Objection } from '../../model/outcome.ts';
 import { applied, type Outcome, refused } from '../../model/outcome.ts';
 import type { Snapshot, Wish } from '../../model/plan.ts';
@@ -54,6 +55,7 @@ import { fitness } from './fitness.ts';
 import { halt } from './halt.ts';
 import { noteHazards } from './hazards.ts';
 import { health } from './health.ts';
+import { noteDataFound } from './host-data.ts';
 import { instanceKey, keyOf } from './instance-key.ts';
 import { finished, found, order, restored, result, unprobedCopies } from './instances.ts';
 import { assertInvariants } from './invariants.ts';
@@ -316,6 +318,11 @@ export class ClusterState {
 
   get hazards(): ClusterStatus['hazards'] {
     return this.#state.hazards;
+  }
+
+  /** For the rule about local data, without the cost of `facts`. */
+  get dataFacts(): DataFacts {
+    return this.#state;
   }
 
   get level(): number {
@@ -687,6 +694,8 @@ export class ClusterState {
         return placeData(state, command);
       case 'restore-data':
         return restoreData(state, command);
+      case 'data-found':
+        return noteDataFound(state, command);
       case 'configure':
         return configure(state, command);
       case 'wish':

@@ -15,6 +15,7 @@ import { record } from './event-log.ts';
 import { forgetChecks, noteDisks } from './fencing.ts';
 import { forgetChangedHazards } from './hazards.ts';
 import { forgetChangedChecks, trustNode } from './health.ts';
+import { followHostData } from './host-data.ts';
 import { forgetLeftovers, recallCopies } from './instances.ts';
 import { pruneData } from './local-data.ts';
 import { followMaintenance } from './maintenance/ends.ts';
@@ -94,6 +95,7 @@ export function configure(state: State, command: Of<'configure'>): Outcome {
   if (state.level < RELEASE_LEVEL) probeAfterMaintenance(state, before);
   else followMaintenance(state, before);
   pruneInterrupted(state);
+  followHostData(state, before);
   pruneData(state);
   forgetChecks(state, before);
   noteDisks(state, before);

@@ -1,32 +1,36 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Command } from '../../model/command.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import { dataChange } from '../../model/local-data/data-change.ts';
-import { noData } from '../../model/local-data/data-status.ts';
+import { dataChange, usersWith } from '../../model/local-data/data-change.ts';
+import { type DataCopy, noData } from '../../model/local-data/data-status.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { resourceById } from '../../model/resources/resources.ts';
 import { record } from './event-log.ts';
-import { factsOf } from './local-data.ts';
+import { dropCopies, factsOf } from './local-data.ts';
 import type { State } from './state.ts';
 
 type Of<K extends Command['kind']> = Extract<Command, { kind: K }>;
 
 /** A user says that the data of a resource is on a node now, or that it may begin without it. */
 export function placeData(state: State, { resource, node, by, atMs }: Of<'place-data'>): Outcome {
-  const { config, data = noData, level } = state;
+  const { config, data = noData } = state;
   if (config === undefined || resourceById(config, resource) === undefined) {
     return refused('not-found', `there is no resource ${resource}`);
   }
   if (node !== undefined && !state.members.has(node)) {
     return refused('not-found', `there is no node ${node}`);
   }
-  const facts = { ...factsOf(state), data, level };
+  const facts = { ...state, ...factsOf(state) };
   const { places, running } = dataChange(config, facts, resource, node);
   if (running !== undefined) {
     return refused('unsafe', `${running.unit} still runs on ${running.node}: stop it first`);
   }
-  if (canonicalJson(places) === canonicalJson(data.places)) return unchanged;
+  const ids = usersWith(config, facts, resource).map(({ id }) => id);
+  const isMeant = (copy: DataCopy): boolean => ids.includes(copy.resource);
+  const isSame = canonicalJson(places) === canonicalJson(data.places);
+  if (isSame && !data.copies?.some(isMeant)) return unchanged;
   state.data = { ...data, places };
+  dropCopies(state, isMeant);
   const what = node === undefined ? 'forget the data of' : 'use the data of';
   record(state, atMs, { kind: 'asked', by, what, resource, node });
   return applied;
@@ -42,6 +46,7 @@ export function restoreData(state: State, { data: saved }: Of<'restore-data'>): 
   const movable = saved.movable.filter((id) => !data.movable.includes(id) && !placed.has(id));
   if (places.length + found.length + movable.length === 0) return unchanged;
   state.data = {
+    ...data,
     places: [
       ...places.map((it) => (state.members.has(it.node) ? it : { ...it, isGone: true as const })),
       ...data.places,

@@ -31,6 +31,7 @@ import { definitionOn } from './definition-on.ts';
 import { record, recordEarlier } from './event-log.ts';
 import { uncheckedCopy } from './fitness.ts';
 import { noteReprieve } from './health.ts';
+import { noteDataCopy } from './host-data.ts';
 import { fromInstanceKey, instanceKey, keyOf } from './instance-key.ts';
 import { noteDataAnswer, noteStart } from './local-data.ts';
 import { takeChangedRole } from './maintenance/changed-roles.ts';
@@ -145,6 +146,7 @@ export function result(state: State, command: Of<'result'>): Outcome {
 export function settleAnswer(state: State, answered: Order, command: StampedAnswer): Outcome {
   state.orders.delete(answered.id);
   noteDataAnswer(state, answered, command);
+  noteDataCopy(state, answered, command);
   const neverRan = noteStartAnswer(state, answered, command);
   const before = state.instances.get(instanceKey(answered.instance, answered.node));
   const definition = state.runs.definitions.get(instanceKey(answered.instance, answered.node));

@@ -4,9 +4,19 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { DATA_LEVEL } from '../../model/levels.ts';
-import { type DataPlace, type DataStatus, noData } from '../../model/local-data/data-status.ts';
+import {
+  type DataCopy,
+  type DataPlace,
+  type DataStatus,
+  noData,
+} from '../../model/local-data/data-status.ts';
 import { activeNodes, allowsNode, dataTieOf, ownerOf } from '../../model/local-data/data-ties.ts';
-import { type DataUser, dataUsers } from '../../model/local-data/data-users.ts';
+import {
+  type DataUser,
+  dataUsers,
+  hasData,
+  placeNames,
+} from '../../model/local-data/data-users.ts';
 import { tieText } from '../../model/reason-text.ts';
 import type { Order } from '../../model/status.ts';
 import { instanceKey } from './instance-key.ts';
@@ -31,7 +41,7 @@ export function noteStart(state: State, order: NewOrder, id: number): Pick<Order
   const user = order.action === 'start' ? userOf(state, order.instance) : undefined;
   if (user === undefined) return {};
   notePlace(state, user, order, id);
-  if (user.isMovable || user.said === 'disposable') return {};
+  if (user.isOnHost || user.isMovable || user.said === 'disposable') return {};
   return { knownPaths: pathsOf(state, user) };
 }
 
@@ -42,6 +52,7 @@ export function noteDataAnswer(state: State, order: Order, answer: StampedAnswer
   if (paths !== undefined) noteFound(state, order.instance, paths);
   const user = userOf(state, order.instance);
   if (isUntouched) {
+    if (user?.isOnHost && !state.data?.places.some((place) => place.order === order.id)) return;
     changePlaces(state, (places) => places.filter((place) => place.order !== order.id));
     return;
   }
@@ -52,17 +63,18 @@ export function noteDataAnswer(state: State, order: Order, answer: StampedAnswer
   dropFormerPlaces(state, user, ownerOf(user, order.instance));
 }
 
-/** The resources that a cluster brings from an older release keep moving. Those that run are probed for their data. */
+/** The containers that a cluster brings from an older release keep moving. Those that run are probed for their data. */
 export function noteDataUpgrade(state: State, from: number): void {
   if (from >= DATA_LEVEL || state.level < DATA_LEVEL || state.config === undefined) return;
-  const movable = [...dataUsers(state.config, state).keys()];
+  const users = [...dataUsers(state.config, state).values()];
+  const movable = users.filter(({ isOnHost }) => !isOnHost).map(({ id }) => id);
   if (movable.length === 0) return;
   state.data = { ...noData, movable };
   // In the order of the members, so that every node has the same list.
   for (const { node, presence } of state.members.list) {
     for (const status of state.instances.on(node)) {
       const user = userOf(state, status.instance);
-      if (user === undefined || status.assignment === undefined) continue;
+      if (user === undefined || user.isOnHost || status.assignment === undefined) continue;
       notePlace(state, user, status, undefined);
       if (presence !== 'joined') continue;
       state.instances.set(instanceKey(status.instance, node), { ...status, lookAgain: true });
@@ -79,6 +91,7 @@ export function pruneData(state: State): void {
   const places = state.data.places.filter((place) => !dropped.has(place));
   const placed = new Set(places.map(({ owner }) => primitiveOf(owner)));
   state.data = {
+    ...state.data,
     places,
     found: state.data.found.filter(({ resource }) => users.has(resource) || placed.has(resource)),
     movable: state.data.movable.filter((id) => users.has(id) && users.get(id)?.said !== 'local'),
@@ -87,12 +100,20 @@ export function pruneData(state: State): void {
 
 /** A later node of this name is another machine. */
 export function noteNodeRemoved(state: State, node: NodeId): void {
+  dropCopies(state, (copy) => copy.node === node);
   changePlaces(state, (places) =>
     places.map((place) => (place.node === node ? { ...place, isGone: true } : place)),
   );
 }
 
-function userOf(state: State, instance: InstanceId): DataUser | undefined {
+export function dropCopies(state: State, isDropped: (copy: DataCopy) => boolean): void {
+  if (!state.data?.copies?.some(isDropped)) return;
+  const { copies: all, ...data } = state.data;
+  const copies = all.filter((copy) => !isDropped(copy));
+  state.data = copies.length === 0 ? data : { ...data, copies };
+}
+
+export function userOf(state: State, instance: InstanceId): DataUser | undefined {
   if (state.level < DATA_LEVEL || state.config === undefined) return undefined;
   return dataUsers(state.config, state).get(primitiveOf(instance));
 }
@@ -110,24 +131,33 @@ function noteFound(state: State, instance: InstanceId, paths: readonly string[])
 }
 
 /** `order`: the start that is about to write there; undefined: it has run. */
-function notePlace(
+export function notePlace(
   state: State,
   user: DataUser,
   { instance, node }: Pick<Order, 'instance' | 'node'>,
   order: number | undefined,
 ): void {
-  if (user.written.length === 0) return;
   const owner = ownerOf(user, instance);
+  // A service that moves freely needs no place, but one that it has from earlier must not become stale.
+  const isNoted = user.isOnHost
+    ? user.tied.length > 0 || state.data?.places.some((it) => it.owner === owner)
+    : hasData(user);
+  if (!isNoted) return;
+  if (order === undefined) dropCopies(state, ({ resource }) => resource === user.id);
   const data = state.data ?? noData;
   const former = data.places.find((it) => it.owner === owner && it.node === node && !it.isGone);
-  const names = [...new Set([...(former?.names ?? []), ...user.written])];
+  const names = [...new Set([...(former?.names ?? []), ...placeNames(user)])];
   const isNew = former === undefined && order !== undefined;
   const place: DataPlace = { owner, node, names, ...(isNew && { order }) };
+  // A new object would make every part of the agent look at all resources again.
+  if (user.isOnHost && user.copies === 1 && canonicalJson(former) === canonicalJson(place)) {
+    if (data.places.findLast((it) => it.owner === owner) === former) return;
+  }
   state.data = { ...data, places: [...data.places.filter((it) => it !== former), place] };
 }
 
 /** A resource that has moved has its newest data on the new node. */
-function dropFormerPlaces(state: State, { copies }: DataUser, owner: InstanceId): void {
+export function dropFormerPlaces(state: State, { copies }: DataUser, owner: InstanceId): void {
   const own = (state.data?.places ?? []).filter((place) => place.owner === owner);
   if (own.length <= copies) return;
   const active = copies === 1 ? [] : activeNodes(factsOf(state), owner);

@@ -19,6 +19,7 @@ import { chainTo } from '../../model/resources/resource-settings.ts';
 import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
+import { forgetHostData } from './host-data.ts';
 import { keepReadableEvents } from './readable-events.ts';
 import type { State } from './state.ts';
 
@@ -85,6 +86,7 @@ export function lowerLevel(
   if (ifVersion !== state.configVersion)
     return refused('conflict', 'the configuration has changed meanwhile');
   keepReadableEvents(state, level);
+  forgetHostData(state, level);
   state.level = level;
   state.costs = undefined;
   state.hazards &&= undefined;

@@ -2,7 +2,7 @@ import type { PrimitiveConfig } from '../config.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import { knownType } from './known-agents.ts';
 
-/** Names of units, init scripts, programs and images, without a version and `-server`. */
+/** Names of units, init scripts, programs and images, without a version and `-server`. The store keeps these with their data, so a change needs a feature level. */
 const databases: readonly string[] = [
   'postgres postgresql postmaster patroni postgis timescaledb',
   'mysql mysqld mysqld_safe mariadb mariadbd mariadbd-safe percona mssql',
@@ -20,20 +20,27 @@ const brokers: readonly string[] = [
 const machines = /^(?:VirtualDomain|Xen|qemu-kvm|qemu-system-\w+)$/;
 
 /** Recognizes a server that keeps data for its clients, by the name of its agent, unit, program or image. */
-export function knownServer({
-  agent,
-  parameters,
-}: PrimitiveConfig): 'database' | 'broker' | 'machine' | undefined {
-  const kind = kindOf(agent);
-  const word = kind.service?.(agent) ?? kind.word?.(agent) ?? '';
-  const programs = programsIn(kind.command?.(parameters) ?? '');
-  const names = [word, ...programs, parameters.image ?? '', parameters.binfile ?? ''].map(
-    plainName,
-  );
+export function knownServer(
+  primitive: PrimitiveConfig,
+): 'database' | 'broker' | 'machine' | undefined {
+  const [word, names] = [wordOf(primitive), serverNames(primitive)];
   if (knownType(word)?.isDatabase || names.some((name) => databases.includes(name)))
     return 'database';
   if (names.some((name) => brokers.includes(name))) return 'broker';
   return names.some((name) => machines.test(name)) ? 'machine' : undefined;
+}
+
+/** The names of its agent or unit, its programs and its image, without paths and versions. */
+export function serverNames(primitive: PrimitiveConfig): readonly string[] {
+  const { agent, parameters } = primitive;
+  const programs = programsIn(kindOf(agent).command?.(parameters) ?? '');
+  const names = [wordOf(primitive), ...programs, parameters.image ?? '', parameters.binfile ?? ''];
+  return names.map(plainName).filter((name) => name !== '');
+}
+
+function wordOf({ agent }: PrimitiveConfig): string {
+  const kind = kindOf(agent);
+  return kind.service?.(agent) ?? kind.word?.(agent) ?? '';
 }
 
 /** The first word of each command in a line for the shell. */

@@ -91,6 +91,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
    * runner has reported (`DataAnswer`).
    */
   data?(parameters: Texts, resource: string, found: readonly string[]): readonly DataUse[];
+  /** Its processes may write anywhere on their node, so the node looks for their data (`features/data`). */
+  readonly writesOnHost?: true;
   /** It only checks something else, and serves no client. */
   readonly onlyChecks?: true;
   /** The attribute of its node to which it reports `ok` or `failed`. */

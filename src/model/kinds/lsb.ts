@@ -19,5 +19,6 @@ export const lsb: ResourceKind<AgentSpecs['lsb']> = {
   installed: ({ script }) => ({ what: `lsb:${script}`, files: [`/etc/init.d/${script}`] }),
   writesSharedData: (_, { script }) => databaseServices.includes(script),
   service: ({ script }) => script,
+  writesOnHost: true,
   inPacemaker: ({ script }) => ({ class: 'lsb', type: script }),
 };

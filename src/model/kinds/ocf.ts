@@ -40,6 +40,7 @@ export const ocf: ResourceKind<Ocf> = {
     const directory = knownType(type)?.mountPoint?.(parameters);
     return directory ? directory.replace(/\/*$/, '/') : undefined;
   },
+  writesOnHost: true,
   inPacemaker: ({ provider, type }) => ({ class: 'ocf', provider, type }),
 };
 

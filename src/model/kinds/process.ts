@@ -43,4 +43,5 @@ export const process: ResourceKind<AgentSpecs['process']> = {
   checkParameter: { name: 'ready', where: 'on its node' },
   hasLightMonitor: () => true,
   command: ({ command }) => command,
+  writesOnHost: true,
 };

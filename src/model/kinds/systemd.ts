@@ -25,6 +25,7 @@ export const systemd: ResourceKind<AgentSpecs['systemd']> = {
     unit.endsWith('.mount')
       ? `/${unit.slice(0, -'.mount'.length).replaceAll('-', '/').replaceAll('\\x2d', '-')}/`
       : undefined,
+  writesOnHost: true,
   inPacemaker: ({ unit }) => ({ class: 'systemd', type: unit }),
 };
 

@@ -4,9 +4,10 @@ import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId 
 import { chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
 import type { ClusterStatus } from '../status.ts';
+import type { DataConfig, DataFacts } from './data-facts.ts';
 import type { DataPlace } from './data-status.ts';
 import { activeNodes, dataTies } from './data-ties.ts';
-import { type DataConfig, type DataFacts, type DataUser, dataUsers } from './data-users.ts';
+import { type DataUser, dataUsers, hasData, placeNames } from './data-users.ts';
 
 type Facts = DataFacts & Pick<ClusterStatus, 'instances' | 'orders' | 'members'>;
 
@@ -39,7 +40,7 @@ export function dataChange(
     }
     // The place of a removed or movable resource with the same volume would draw it back.
     const loose = place.names.filter((name) => user?.tied.includes(name) !== true);
-    return users.some(({ written }) => written.some((name) => loose.includes(name)));
+    return users.some((it) => placeNames(it).some((name) => loose.includes(name)));
   });
   const kept = before.filter((place) => !ended.includes(place));
   const ownersOf = (user: DataUser): readonly InstanceId[] =>
@@ -47,14 +48,14 @@ export function dataChange(
       ? ended.map(({ owner }) => owner).filter((owner) => primitiveOf(owner) === user.id)
       : [instanceId(user.id)];
   const added = users.flatMap((user) =>
-    to === undefined || user.written.length === 0
+    to === undefined || !hasData(user)
       ? []
       : [...new Set(ownersOf(user))]
           .filter((owner) => !kept.some((place) => place.owner === owner && isThere(place)))
-          .map((owner) => ({ owner, node: to, names: user.written })),
+          .map((owner) => ({ owner, node: to, names: placeNames(user) })),
   );
   const [running] = users
-    .filter((user) => !isCopy(user) && user.written.length > 0)
+    .filter((user) => !isCopy(user) && hasData(user))
     .flatMap(({ id, unit }) => activeNodes(facts, instanceId(id)).map((node) => ({ unit, node })))
     .filter(({ node }) => node !== to);
   return { places: [...kept, ...added], ended, running };
@@ -67,7 +68,9 @@ export function usersWith(
   resource: ResourceId,
 ): readonly DataUser[] {
   const users = dataUsers(config, facts);
-  const ties = dataTies(config, facts).filter(({ user }) => user.copies === 1 && !user.isUnique);
+  const ties = dataTies(config, facts).filter(
+    ({ user }) => user.copies === 1 && !user.isUnique && !user.isOnHost,
+  );
   const units = new Set(chainTo(config.resources, resource).slice(-1));
   for (const unit of units) {
     const own = ties.filter(({ user }) => user.unit === unit.id).flatMap(({ places }) => places);

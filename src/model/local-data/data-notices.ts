@@ -4,12 +4,12 @@ import type { ResourceId } from '../ids.ts';
 import { DATA_LEVEL } from '../levels.ts';
 import type { Remedy } from '../quorum/survival.ts';
 import { dataNamesText, listText } from '../reason-text.ts';
-import { dataTies } from './data-ties.ts';
-import { type DataConfig, type DataFacts, type DataUser, dataUsers } from './data-users.ts';
+import { commandsText, dataAdvice, settingsText, type UndecidedData } from './data-advice.ts';
+import type { DataConfig, DataFacts } from './data-facts.ts';
+import { type DataTie, dataTies } from './data-ties.ts';
+import { type DataUser, dataUsers } from './data-users.ts';
 
-export interface DataNotice {
-  /** `stays`: it has no failover. `moves`: it begins empty on another node. */
-  readonly kind: 'stays' | 'moves';
+export interface DataNotice extends UndecidedData {
   readonly unit: ResourceId;
   /** The resources that write. */
   readonly writers: readonly ResourceId[];
@@ -19,33 +19,32 @@ export interface DataNotice {
 
 /** One notice for each group, clone or single resource about whose data the user has not decided. */
 export function dataNotices(config: DataConfig, facts: DataFacts): readonly DataNotice[] {
-  const users = [...dataUsers(config, facts).values()].filter(isUndecided);
+  const all = [...dataUsers(config, facts).values()];
+  const users = all.filter(isUndecided);
   const ties = users.length === 0 ? [] : dataTies(config, facts);
-  const groups = Map.groupBy(users, ({ unit, isMovable, said }) => `${unit} ${isMovable} ${said}`);
+  const staying = new Set(all.filter(({ tied }) => tied.length > 0).map(({ unit }) => unit));
+  const groups = Map.groupBy(users, ({ unit, said }) => `${unit} ${said}`);
   return [...groups.values()].flatMap((own): readonly DataNotice[] => {
     const [first] = own;
     if (first === undefined) return [];
-    const { unit, isMovable, said } = first;
-    const writers = own.map(({ id }) => id);
-    const names = dataNamesText(own.flatMap((user) => (isMovable ? user.written : user.tied)));
-    const fact = `${listText(writers)} ${own.length === 1 ? 'writes' : 'write'} to ${names}`;
-    if (isMovable) {
-      const text = `${unit} starts without its data after a failover or a move, as before the upgrade: ${fact}`;
-      const remedies =
-        (facts.level ?? 1) < DATA_LEVEL
-          ? [finishing]
-          : choices(unit, 'to keep it on the node of its data');
-      return [{ kind: 'moves', unit, writers, text, remedies }];
+    const isTied = own.some(({ tied }) => tied.length > 0);
+    // A group that stays with the data of one member leaves nothing behind.
+    if (!isTied && staying.has(first.unit)) return [];
+    const data: UndecidedData = {
+      unit: first.unit,
+      kind: isTied ? 'stays' : 'moves',
+      names: [...new Set(own.flatMap(namesOf))],
+    };
+    const notice = { ...data, unit: first.unit, writers: own.map(({ id }) => id) };
+    const text = isTied ? stayingText(data, own, ties) : movingText(data, own);
+    if (first.said !== undefined) {
+      const anonymous = `${text}. An anonymous volume is never shared: mount a shared directory in its place`;
+      return [{ ...notice, text: anonymous, remedies: [disposing(first.id)] }];
     }
-    const places = ties.filter(({ user }) => own.includes(user)).flatMap((tie) => tie.places);
-    const nodes = [...new Set(places.map(({ node }) => node))];
-    const where = nodes.length === 0 ? 'the node of its first start' : listText(nodes);
-    const text = `${unit} has no failover: ${fact}, which only ${where} ${nodes.length > 1 ? 'have' : 'has'}`;
-    if (said === undefined) {
-      return [{ kind: 'stays', unit, writers, text, remedies: choices(unit, 'to accept that') }];
-    }
-    const anonymous = `${text}. An anonymous volume is never shared: mount a shared directory in its place`;
-    return [{ kind: 'stays', unit, writers, text: anonymous, remedies: [disposing(first.id)] }];
+    const remedies = dataAdvice(data).map(({ setting: _, ...remedy }) => remedy);
+    return [
+      { ...notice, text, remedies: (facts.level ?? 1) < DATA_LEVEL ? [finishing] : remedies },
+    ];
   });
 }
 
@@ -54,34 +53,48 @@ function isUndecided({ said, isMovable, written, tied, copies }: DataUser): bool
   return said !== 'local' && Number.isFinite(copies) && (isMovable ? written : tied).length > 0;
 }
 
+function namesOf({ isMovable, written, tied }: DataUser): readonly string[] {
+  return written.filter((name) => isMovable || tied.includes(name));
+}
+
+function movingText({ unit }: UndecidedData, own: readonly DataUser[]): string {
+  const before = own.some(({ isFromBefore }) => isFromBefore) ? ', as before the upgrade' : '';
+  return `${unit} starts without its data after a failover or a move${before}: ${writingText(own)}`;
+}
+
+function stayingText(
+  { unit }: UndecidedData,
+  own: readonly DataUser[],
+  ties: readonly DataTie[],
+): string {
+  const places = ties.filter(({ user }) => own.includes(user)).flatMap((tie) => tie.places);
+  const nodes = [...new Set(places.map(({ node }) => node))];
+  const where = nodes.length === 0 ? 'the node of its first start' : listText(nodes);
+  return `${unit} has no failover: ${writingText(own)}, which only ${where} ${nodes.length > 1 ? 'have' : 'has'}`;
+}
+
+function writingText(own: readonly DataUser[]): string {
+  const names = own.flatMap(namesOf);
+  const target = names.length === 0 ? 'a database' : dataNamesText(names);
+  return `${listText(own.map(({ id }) => id))} ${own.length === 1 ? 'writes' : 'write'} to ${target}`;
+}
+
 const finishing: Remedy = {
   text: 'to prevent that, first finish the upgrade',
   command: 'holdfast cluster upgrade --finish',
 };
-
-function choices(unit: ResourceId, staying: string): readonly Remedy[] {
-  return [
-    { text: staying, command: `holdfast resource set ${unit} data=local` },
-    {
-      text: 'if it is on shared or replicated storage',
-      command: `holdfast resource set ${unit} data=shared`,
-    },
-    disposing(unit),
-  ];
-}
 
 function disposing(resource: ResourceId): Remedy {
   const command = `holdfast resource set ${resource} data=disposable`;
   return { text: 'if it may start empty', command };
 }
 
-/** The notice in one line for the author of a file. */
-export function noticeHint({ kind, remedies }: DataNotice): string {
-  if (remedies.length === 1) return remedies.map((it) => `${it.text}: ${it.command}`).join();
-  return choicesText(kind === 'stays' ? 'to accept that' : 'to keep it on its node');
+/** The notice with its commands in one line. */
+export function noticeLine({ text, remedies }: DataNotice): string {
+  return `${text}; ${commandsText(remedies)}`;
 }
 
-/** `local`: the purpose of `data: local`. */
-export function choicesText(local: string): string {
-  return `write \`data: local\` ${local}, \`data: shared\` if it is on shared or replicated storage, or \`data: disposable\` if it may start empty`;
+/** The remedies in one line for the author of a file. */
+export function noticeHint(notice: DataNotice): string {
+  return notice.remedies.length === 1 ? commandsText(notice.remedies) : settingsText(notice);
 }

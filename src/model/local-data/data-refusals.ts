@@ -4,8 +4,10 @@ import type { ResourceId } from '../ids.ts';
 import { tieText } from '../reason-text.ts';
 import { chainTo } from '../resources/resource-settings.ts';
 import type { ClusterStatus } from '../status.ts';
+import { commandsText, dataAdvice } from './data-advice.ts';
+import type { DataConfig } from './data-facts.ts';
 import { activeNodes, allowsNode, type DataTie, dataTies, tiesTo } from './data-ties.ts';
-import type { DataConfig } from './data-users.ts';
+import { dataUsers } from './data-users.ts';
 
 export interface DataRefusal {
   readonly text: string;
@@ -23,7 +25,7 @@ export function whyNotEmptied(
   const running = nodes
     .flatMap((node) => tiesTo(ties, node))
     .filter((tie) => activeNodes(facts, tie.owner).some((node) => allowsNode(tie, node)));
-  return refusal(running, 'would stop', (name) => `${anyway}; ${freeingText(name)}`);
+  return refusal(running, 'would stop', (name) => `${anyway}; ${freeingText(config, facts, name)}`);
 }
 
 /** `to`: undefined for any other node. */
@@ -38,7 +40,9 @@ export function whyNotMoved(
   const ties = dataTies(config, facts).filter(
     (tie) => tie.user.unit === unit?.id && (to === undefined || !allowsNode(tie, to)),
   );
-  return refusal(ties, `cannot move to ${to ?? 'another node'}`, freeingText);
+  return refusal(ties, `cannot move to ${to ?? 'another node'}`, (name) =>
+    freeingText(config, facts, name),
+  );
 }
 
 export function whyNotRemoved(
@@ -66,10 +70,11 @@ function refusal(
 }
 
 /** The ways to let a resource leave the node of its data. */
-function freeingText(resource: string): string {
-  return (
-    `if its data is on shared or replicated storage: holdfast resource set ${resource} data=shared; ` +
-    `if it may begin empty: holdfast resource set ${resource} data=disposable; ` +
-    `to copy the data: holdfast resource data ${resource}`
+function freeingText(config: DataConfig, facts: ClusterStatus, unit: ResourceId): string {
+  const users = [...dataUsers(config, facts).values()].filter((user) => user.unit === unit);
+  const names = [...new Set(users.flatMap(({ written }) => written))];
+  const ways = dataAdvice({ unit, kind: 'stays', names }).filter(
+    ({ setting }) => setting !== 'data: local',
   );
+  return `${commandsText(ways)}; to copy the data: holdfast resource data ${unit}`;
 }

@@ -6,8 +6,13 @@ export interface DataStatus {
   /** Oldest start first. A place outlives its resource, which may be configured again. */
   readonly places: readonly DataPlace[];
   readonly found: readonly FoundData[];
-  /** Resources from before `DATA_LEVEL`. They move without their data, as they did then, until they have `data: local`. */
+  /**
+   * Containers from before `DATA_LEVEL`, and databases from before `HOST_DATA_LEVEL`. They move without their data, as they did
+   * then, until they have `data: local`.
+   */
   readonly movable: readonly ResourceId[];
+  /** Only for resources that will be tied to a node, and have none yet. Since feature level 29. */
+  readonly copies?: readonly DataCopy[] | undefined;
 }
 
 /** A resource may have written on a node. */
@@ -15,7 +20,7 @@ export interface DataPlace {
   /** The name of the resource, or the instance for a copy of a unique clone. */
   readonly owner: InstanceId;
   readonly node: NodeId;
-  /** Volumes and absolute paths. */
+  /** Volumes, absolute paths, and the `mark` of its owner. */
   readonly names: readonly string[];
   /** The start that has made this place, until its answer shows whether it has run anything. */
   readonly order?: number | undefined;
@@ -23,10 +28,31 @@ export interface DataPlace {
   readonly isGone?: true | undefined;
 }
 
-/** What only a node can see, such as the paths that the image of a container declares as volumes. */
+/** What only a node can see: the paths that the image of a container declares as volumes, or the directories of a service's data. */
 export interface FoundData {
   readonly resource: ResourceId;
   readonly paths: readonly string[];
+}
+
+/** The owner of an instance reports all directories in which the resource keeps data on a local disk. Since feature level 29. */
+export interface DataFoundCommand {
+  readonly kind: 'data-found';
+  readonly instance: InstanceId;
+  readonly node: NodeId;
+  readonly paths: readonly string[];
+}
+
+export interface DataSize {
+  /** Directories count too. */
+  readonly files: number;
+  readonly bytes: number;
+}
+
+/** What a probe has found on a node before the cluster has run the resource. */
+export interface DataCopy extends DataSize {
+  readonly resource: ResourceId;
+  readonly node: NodeId;
+  readonly wasRunning: boolean;
 }
 
 /** The part of the answer to a start or a probe that is about data. */
@@ -35,6 +61,8 @@ export interface DataAnswer {
   readonly paths?: readonly string[] | undefined;
   /** The start has failed before the resource could write anything. */
   readonly isUntouched?: true | undefined;
+  /** For the probe of a resource that has no node yet: the content of its data directory. */
+  readonly size?: DataSize | undefined;
 }
 
 /** A volume or a path of the node that a resource uses. */
@@ -44,6 +72,9 @@ export interface DataUse {
   /** The configuration does not name it, so no user has put it on shared storage. */
   readonly isAnonymous: boolean;
 }
+
+/** No volume or path begins with this character. */
+export const MARK = '@';
 
 export const noData: DataStatus = { places: [], found: [], movable: [] };
 

@@ -1,13 +1,14 @@
 import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import type { ClusterStatus } from '../status.ts';
-import type { DataPlace } from './data-status.ts';
-import { type DataConfig, type DataFacts, type DataUser, dataUsers } from './data-users.ts';
+import type { DataConfig, DataFacts } from './data-facts.ts';
+import { type DataPlace, MARK } from './data-status.ts';
+import { type DataUser, dataUsers } from './data-users.ts';
 
 /** A resource, or a copy of a unique clone, may run only where its data is. */
 export interface DataTie {
   readonly user: DataUser;
   readonly owner: InstanceId;
-  /** One place, except for a clone. Their names are only those that tie it. */
+  /** One place, except for a clone. Their names are only the volumes and paths that tie it, which may be none. */
   readonly places: readonly DataPlace[];
 }
 
@@ -20,6 +21,7 @@ export function dataTies(config: DataConfig, facts: DataFacts): readonly DataTie
   if (places.length === 0) return [];
   const users = dataUsers(config, facts);
   return [...users.values()].flatMap((user) => {
+    if (user.tied.length + user.read.length === 0) return [];
     const own = places.filter(({ owner }) => primitiveOf(owner) === user.id);
     const owners = user.isUnique ? own.map(({ owner }) => owner) : [instanceId(user.id)];
     return [...new Set(owners)].flatMap((owner) => tieOf(user, owner, users, places) ?? []);
@@ -57,7 +59,8 @@ export function allowsNode({ places }: DataTie, node: string): boolean {
 
 /**
  * A clone is tied once each of its copies has a node. A resource without data of its own goes to that of another one with
- * the same volume: they share it, or it has replaced the other one.
+ * the same volume: they share it, or it has replaced the other one. Services on the host share nothing, because two instances
+ * of a server have their files side by side in one directory.
  */
 function tieOf(
   user: DataUser,
@@ -65,11 +68,15 @@ function tieOf(
   users: ReadonlyMap<ResourceId, DataUser>,
   all: readonly DataPlace[],
 ): DataTie | undefined {
-  const own = all.filter((it) => it.owner === owner).flatMap((it) => narrowed(it, user.tied));
+  const isMarked = user.mark !== undefined && user.tied.includes(user.mark);
+  const own = all
+    .filter((it) => it.owner === owner)
+    .flatMap((it) => (isMarked ? { ...it, names: user.written } : narrowed(it, user.tied)));
   if (user.copies > 1) return own.length < user.copies ? undefined : { user, owner, places: own };
   const shared = (place: DataPlace): readonly DataPlace[] => {
     const writer = users.get(primitiveOf(place.owner));
     if (writer === user || writer?.isUnique === true || (writer?.copies ?? 1) > 1) return [];
+    if (user.isOnHost && writer !== undefined) return [];
     const read = user.read.filter((name) => writer?.tied.includes(name));
     return narrowed(place, [...user.tied, ...read]);
   };
@@ -79,7 +86,9 @@ function tieOf(
 
 function narrowed(place: DataPlace, wanted: readonly string[]): readonly DataPlace[] {
   const names = place.names.filter((name) => wanted.includes(name));
-  return names.length === 0 ? [] : [{ ...place, names }];
+  return names.length === 0
+    ? []
+    : [{ ...place, names: names.filter((it) => !it.startsWith(MARK)) }];
 }
 
 /** The working members on which the owner runs, or is being started. */

@@ -3,8 +3,10 @@
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
 import { stuckRules } from '../config-file/checks/stuck-rules.ts';
 import type { ResourceId } from '../ids.ts';
+import type { DataConfig, DataFacts } from '../local-data/data-facts.ts';
+import { dataNotices } from '../local-data/data-notices.ts';
 import { dataTies } from '../local-data/data-ties.ts';
-import { type DataFacts, dataUsers, newCluster } from '../local-data/data-users.ts';
+import { dataUsers, newCluster } from '../local-data/data-users.ts';
 import { listText } from '../reason-text.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
@@ -47,9 +49,7 @@ export function joinStranded(
 
 /** What the failure of a node means for the resources that stop with it. */
 export function strandedText(node: string | undefined, items: readonly Stranded[]): string {
-  const names = items.slice(0, NAMED_MAX).map(({ resource }) => resource);
-  const more = items.length - names.length;
-  const list = listText(more === 0 ? names : [...names, `${more} more`]);
+  const list = namesText(items.map(({ resource }) => resource));
   return node === undefined
     ? `no node can run ${list}`
     : `if ${node} fails, no other node can run ${list}`;
@@ -75,19 +75,39 @@ export function survivalByRules(
   return { ...survival, text: `a failover is not certain, because of rule ${stuck.rule}` };
 }
 
-/** A resource that has not started yet has no node, which is then missing among the points of failure. */
-function withLocalData(survival: Survival, config: ClusterConfig, facts: DataFacts): Survival {
+/**
+ * Takes back the promise that any node may fail if a service would stop with its node, or lose its data. A resource that has not
+ * started yet has no node, which is then missing among the points of failure.
+ */
+export function withLocalData(survival: Survival, config: DataConfig, facts: DataFacts): Survival {
+  if (survival.pointsOfFailure.length > 0) return survival;
   const users = [...dataUsers(config, facts).values()].filter(
     ({ tied, copies }) => tied.length > 0 && copies === 1,
   );
-  if (users.length === 0) return survival;
+  const staying = [...new Set(users.map(({ unit }) => unit))];
+  const moving = dataNotices(config, facts).flatMap((it) => (it.kind === 'moves' ? it.unit : []));
+  const part = (units: readonly string[], one: string, several: string): readonly string[] =>
+    units.length === 0 ? [] : [`${namesText(units)} ${units.length === 1 ? one : several}`];
+  const parts = [
+    ...part(
+      staying,
+      'stops with the node that has its data',
+      'stop with the nodes that have their data',
+    ),
+    ...part(moving, 'starts elsewhere without its data', 'start elsewhere without their data'),
+  ];
+  if (parts.length === 0) return survival;
   const ties = dataTies(config, facts).filter(({ user }) => users.includes(user));
-  const units = listText([...new Set(users.map(({ unit }) => unit))]);
   return {
     ...survival,
     pointsOfFailure: [...new Set(ties.flatMap(({ places }) => places.map(({ node }) => node)))],
-    text: `${survival.text}, except for ${units}, whose data is on one node`,
+    text: `if a node fails, the cluster continues, but ${parts.join(', and ')}`,
   };
+}
+
+function namesText(all: readonly string[]): string {
+  const names = all.slice(0, NAMED_MAX);
+  return listText(all.length > NAMED_MAX ? [...names, `${all.length - NAMED_MAX} more`] : names);
 }
 
 /** A node, with the attributes that it has in the running cluster. */

@@ -137,10 +137,10 @@ export const resourceSettings = {
   },
   data: {
     choice: ['local', 'shared', 'disposable'],
-    otherwise: '`local`, with a warning',
+    otherwise: 'a warning if it has data',
     since: 15,
     means:
-      'for a container that writes to volumes: `local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node) ([more](../guides/containers.md#data))',
+      '`local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node). Without it, databases and containers stay with their data, and other services move ([more](../guides/data.md))',
   },
   multiplyActive: {
     key: 'multiply-active',

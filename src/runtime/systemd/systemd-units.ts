@@ -237,6 +237,12 @@ export class SystemdUnits {
     return family === undefined ? [] : [...unitsOf(family), ...family.sockets].map(({ id }) => id);
   }
 
+  /** The units that make up an instance, as systemd has last described them. */
+  unitsOf(instance: InstanceId): readonly Unit[] {
+    const family = this.#familyOf(instance);
+    return family === undefined ? [] : unitsOf(family);
+  }
+
   processesOf(instance: InstanceId): readonly number[] {
     const known = this.#reaches.get(this.#parts.runs.nameOf(instance) ?? '');
     return known?.reach.controlGroups.flatMap(processesBelow) ?? [];

@@ -71,6 +71,10 @@ export interface UnitSettings {
   readonly execStopPost: readonly (readonly string[])[];
   readonly workingDirectory: string;
   readonly pidFile: string;
+  /** `StateDirectory=`, below /var/lib. */
+  readonly stateDirectories?: readonly string[];
+  /** `ReadWritePaths=` */
+  readonly writablePaths?: readonly string[];
   /** A socket that starts one instance of a template for each connection (`Accept=`). */
   readonly accepts: boolean;
 }
@@ -115,6 +119,9 @@ export function settingsIn(all: Properties): UnitSettings {
   const text = (name: string): string => String(all[name] ?? '');
   const commands = (name: string): readonly (readonly string[])[] =>
     listIn(all[name]).map((command) => listIn(listIn(command)[1]).map(String));
+  const state = listIn(all.StateDirectory).map(String);
+  // `-` marks a path that may be missing, and `+` one below `RootDirectory=`.
+  const writable = listIn(all.ReadWritePaths).map((path) => String(path).replace(/^[-+]+/, ''));
   return {
     type: text('Type'),
     remains: all.RemainAfterExit === true,
@@ -129,6 +136,8 @@ export function settingsIn(all: Properties): UnitSettings {
     // `!` marks a directory that may be missing.
     workingDirectory: text('WorkingDirectory').replace(/^!/, '') || '/',
     pidFile: text('PIDFile'),
+    ...(state.length > 0 && { stateDirectories: state.map((name) => `/var/lib/${name}`) }),
+    ...(writable.length > 0 && { writablePaths: writable }),
     accepts: all.Accept === true,
   };
 }

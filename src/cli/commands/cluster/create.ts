@@ -103,6 +103,10 @@ export default class ClusterCreate extends SshCommand {
     });
     // Warnings are shown with the plan.
     const faults = report.outcome === 'unfit' ? report.faults : [];
+    const { dataWarnings } = await import('../../apply/data-warnings.ts');
+    const { newCluster } = await import('../../../model/local-data/data-users.ts');
+    if (report.survival && report.changed && hosts.length > 1)
+      this.doubt(dataWarnings(config.parsed, { facts: newCluster }));
     await this.showEnd({ ...report, faults }, [
       ...endLines(report),
       ...(report.survival && report.changed ? survivalLines(report.survival, this.width) : []),

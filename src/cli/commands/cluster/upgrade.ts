@@ -8,6 +8,7 @@ import { KEPT_EVENTS_LEVEL } from '../../../model/levels.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
 import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { VERSION } from '../../../model/version.ts';
+import { untiedWarnings } from '../../apply/data-warnings.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { upgradeFindings } from '../../doctor/upgrade-findings.ts';
@@ -238,6 +239,7 @@ export default class ClusterUpgrade extends ClusterCommand {
     const what = `lower the feature level from ${from} to ${level}: the later features and fixes end${lossOfEvents(level)}`;
     const say = (text: string): void => this.logToStderr(text);
     if (level < from) await askLowering(this.client, { level, dryRun: true }, say);
+    this.doubt(untiedWarnings(status, level));
     if (dryRun) {
       this.log(level < from ? `would ${what}` : `unchanged: the feature level is ${level}`);
       return result;

@@ -3,6 +3,7 @@ import { string } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
 import {
+  instanceId,
   type NodeId,
   nodeId,
   primitiveOf,
@@ -10,8 +11,9 @@ import {
   resourceId,
 } from '../../../model/ids.ts';
 import { dataChange, usersWith } from '../../../model/local-data/data-change.ts';
-import { dataTies } from '../../../model/local-data/data-ties.ts';
-import type { DataUser } from '../../../model/local-data/data-users.ts';
+import { MARK } from '../../../model/local-data/data-status.ts';
+import { activeNodes, dataTies } from '../../../model/local-data/data-ties.ts';
+import { type DataUser, hasData } from '../../../model/local-data/data-users.ts';
 import type { Remedy } from '../../../model/quorum/survival.ts';
 import { dataNamesText, listText } from '../../../model/reason-text.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -36,7 +38,7 @@ interface DataView {
 }
 
 export default class ResourceData extends ChangeCommand {
-  static override summary = 'Show or change the node that has the data of a container.';
+  static override summary = 'Show or change the node that has the data of a resource.';
   static override description =
     'It copies and deletes nothing. A change holds for the whole group, and for containers that share a volume with it.';
   static override examples: string[] = [
@@ -61,7 +63,7 @@ export default class ResourceData extends ChangeCommand {
     const status = await this.client.status();
     checkKnown('resource', args.resource, resourceNames(status.resources));
     const resource = resourceId(args.resource);
-    const users = usersWith(status, status.facts, resource).filter((it) => it.written.length > 0);
+    const users = usersWith(status, status.facts, resource).filter(hasData);
     if (flags.on === undefined && !flags.forget) return this.#show(status, resource, users);
     if (users.length === 0) throw new UserError('bad-request', withoutData(resource));
     if (flags.on !== undefined) checkKnown('node', flags.on, nodeNames(status));
@@ -81,7 +83,8 @@ export default class ResourceData extends ChangeCommand {
     if (ended.length > 0 && !options.dryRun) {
       const nodes = listText([...new Set(ended.map((place) => place.node))]);
       const instead = node === undefined ? 'may start without it' : `will use the data on ${node}`;
-      const question = `give up ${dataNamesText(ended.flatMap((place) => place.names))} on ${nodes}: ${names} ${instead}`;
+      const lost = ended.flatMap((place) => place.names).filter((it) => !it.startsWith(MARK));
+      const question = `give up ${lost.length === 0 ? 'the data' : dataNamesText(lost)} on ${nodes}: ${names} ${instead}`;
       await confirm(safeText(question), resource, flags.yes);
     }
     const write = () =>
@@ -103,7 +106,8 @@ export default class ResourceData extends ChangeCommand {
       const tied = ties.filter(({ user }) => user.id === id).flatMap(({ places }) => places);
       const all = status.facts.data?.places ?? [];
       const places = tied.length > 0 ? tied : all.filter(({ owner }) => primitiveOf(owner) === id);
-      const nodes = [...new Set(places.map(({ node }) => node))];
+      const noted = [...new Set(places.map(({ node }) => node))];
+      const nodes = noted.length > 0 ? noted : activeNodes(status.facts, instanceId(id));
       return { resource: id, names: written, nodes, isTied: tied.length > 0 };
     });
     if (data.length === 0) this.log(withoutData(resource));
@@ -122,7 +126,8 @@ function withoutData(resource: string): string {
 function viewText({ resource, names, nodes, isTied }: DataView): string {
   const where = nodes.length === 0 ? '' : ` on ${listText(nodes)}`;
   const rule = isTied ? 'starts only there' : 'may start on any node';
-  return `${resource} writes to ${dataNamesText(names)}${where}, and ${rule}`;
+  const fact = names.length === 0 ? 'keeps its data' : `writes to ${dataNamesText(names)}`;
+  return `${resource} ${fact}${where}, and ${rule}`;
 }
 
 function waysFor(resource: string): readonly Remedy[] {

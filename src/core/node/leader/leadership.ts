@@ -327,7 +327,9 @@ function isRoutineReport(command: Command, { state }: NodeContext): boolean {
   if (command.kind === 'result') return state.orderCount > 0;
   if (command.kind === 'order') return !areRefused({ state }, command.decision);
   if (endsDrain(command)) return true;
-  return ['cost', 'hazards', 'health', 'seen', 'adopted', 'run-released'].includes(command.kind);
+  return ['cost', 'hazards', 'data-found', 'health', 'seen', 'adopted', 'run-released'].includes(
+    command.kind,
+  );
 }
 
 function endsDrain(command: Command): boolean {

@@ -1,7 +1,7 @@
 import type { ClusterConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { type InstanceId, instanceId, primitiveOf } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
 import { LOCAL_RESTART_LEVEL } from '../../../model/levels.ts';
-import { dataUsers } from '../../../model/local-data/data-users.ts';
 import { missingConnections, missingWays } from '../../../model/network/connections.ts';
 import { fileResources, fileVerdictIn } from '../../../model/readiness/file-readiness.ts';
 import { lacksIn } from '../../../model/readiness/lacks.ts';
@@ -39,7 +39,7 @@ export function mayRestartLocally(state: State, place: Place, wallMs: number): b
   if (level < LOCAL_RESTART_LEVEL || !config || !member || !primitive) return false;
   if (halt || disarmed || !isConfigured(config, instance)) return false;
   const whole = wholeAround(config, primitive, wallMs);
-  if (whole === undefined || dataUsers(config, state).has(primitive.id)) return false;
+  if (whole === undefined || kindOf(primitive.agent).data !== undefined) return false;
   const others = state.members.list
     .filter((it) => it.presence === 'joined' && config.nodes[it.node]?.role !== 'witness')
     .flatMap((it) => (it.node === node ? [] : it.node));

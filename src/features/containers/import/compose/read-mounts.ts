@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
 import { quotedWord } from '../../../../import/quoted-word.ts';
-import { choicesText } from '../../../../model/local-data/data-notices.ts';
+import { settingsText } from '../../../../model/local-data/data-advice.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import { isVolume, secretPrefix } from '../../model/container.ts';
 import { type MountSpec, writtenMounts } from '../../model/mounts.ts';
@@ -150,8 +150,9 @@ function noteData(mounts: MountSpec, place: Place): void {
   const reading = written.some((name) => name.startsWith('/'))
     ? '; add :ro to a path that it only reads'
     : '';
+  const choices = settingsText({ kind: 'stays', names: written });
   place.decide(
-    `no failover, because only the node of its first start has ${listText(written)}: ${choicesText('to accept that')}${reading}`,
+    `no failover, because only the node of its first start has ${listText(written)}: ${choices}${reading}`,
   );
 }
 

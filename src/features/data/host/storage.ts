@@ -1,0 +1,124 @@
+/** Which file systems stay behind on this node. Only /proc and /sys are read, which never hang on a mount. */
+
+import { readdirSync, readlinkSync, statSync } from 'node:fs';
+import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
+import { readText } from '../../../runtime/gate/proc.ts';
+
+/** A line of mountinfo (proc_pid_mountinfo(5)). */
+export interface Mount {
+  readonly id: string;
+  /** `major:minor` */
+  readonly device: string;
+  /** The directory of the file system that is mounted. */
+  readonly root: string;
+  readonly path: string;
+  readonly type: string;
+  readonly source: string;
+}
+
+/** All others are in memory, on a server, shared by a cluster, or read-only. */
+const diskTypes =
+  /^(?:ext[234]|xfs|btrfs|zfs|f2fs|jfs|bcachefs|reiserfs|vfat|exfat|ntfs3|fuseblk|overlay)$/;
+const DRBD_MAJOR = '147';
+
+export function readMounts(pid: number | 'self'): readonly Mount[] {
+  return mountsIn(Buffer.from(readText(`/proc/${pid}/mountinfo`) ?? '', 'latin1').toString());
+}
+
+export function mountsIn(table: string): readonly Mount[] {
+  const plain = (text: string): string =>
+    text.replace(/\\([0-7]{3})/g, (_, code: string) =>
+      String.fromCharCode(Number.parseInt(code, 8)),
+    );
+  return table.split('\n').flatMap((line) => {
+    const fields = line.split(' ');
+    const [id = '', , device = '', root = '', path] = fields;
+    const [type = '', source = ''] = fields.slice(fields.indexOf('-') + 1);
+    return path === undefined
+      ? []
+      : { id, device, root: plain(root), path: plain(path), type, source };
+  });
+}
+
+/** The mounts of this host at one moment. */
+export class Storage {
+  readonly mounts: readonly Mount[];
+  readonly #clusterMounts: readonly string[];
+  readonly #blockDirectory: string;
+  readonly #local = new Map<Mount, boolean>();
+
+  /** @param clusterMounts the mount points that resources make, which move with them */
+  constructor(
+    clusterMounts: readonly string[],
+    mounts: readonly Mount[] = readMounts('self'),
+    blockDirectory: string = '/sys/dev/block',
+  ) {
+    this.mounts = mounts;
+    this.#clusterMounts = clusterMounts;
+    this.#blockDirectory = blockDirectory;
+  }
+
+  /** Links are not followed. A later mount hides an earlier one at the same place. */
+  mountOf(path: string): Mount | undefined {
+    return this.mounts
+      .filter((mount) => isWithin(path, mount.path))
+      .toSorted((a, b) => a.path.length - b.path.length)
+      .at(-1);
+  }
+
+  /** Whether no other node gets what is written to a path. */
+  isLocal(path: string): boolean {
+    const mount = this.mountOf(path);
+    if (mount === undefined) return false;
+    const isLocal = this.#local.get(mount) ?? this.#isLocal(mount);
+    this.#local.set(mount, isLocal);
+    return isLocal;
+  }
+
+  /** The path on this host of a file that a process sees on one of its own mounts; undefined: the host has not mounted it. */
+  hostPath(file: string, seen: Mount): string | undefined {
+    if (!isWithin(file, seen.path)) return file;
+    const inner = joined(seen.root, file.slice(seen.path.replace(/\/$/, '').length));
+    const paths = this.mounts
+      .filter(({ device, root }) => device === seen.device && isWithin(inner, root))
+      .map(({ root, path }) => joined(path, inner.slice(root.replace(/\/$/, '').length)));
+    return paths.includes(file) ? file : paths[0];
+  }
+
+  #isLocal({ type, device, source, path }: Mount): boolean {
+    if (!diskTypes.test(type) || isWithinAny(path, this.#clusterMounts)) return false;
+    // A bind mount of a directory on such a file system moves with it.
+    const moves = (it: Mount): boolean =>
+      it.device === device && it.root === '/' && isWithinAny(it.path, this.#clusterMounts);
+    const isMoving = this.mounts.some(moves);
+    return !isMoving && !this.#isReplicated(type === 'btrfs' ? deviceOf(source) : device);
+  }
+
+  /** DRBD and Ceph's block devices, also below LVM or encryption. */
+  #isReplicated(device: string): boolean {
+    if (device.startsWith(`${DRBD_MAJOR}:`)) return true;
+    const directory = `${this.#blockDirectory}/${device}`;
+    try {
+      if (/\/rbd\d+(?:p\d+)?$/.test(readlinkSync(directory))) return true;
+      const below = readdirSync(`${directory}/slaves`).map(
+        (name) => readText(`${directory}/slaves/${name}/dev`)?.trim() ?? '',
+      );
+      return below.length > 0 && below.every((it) => this.#isReplicated(it));
+    } catch {
+      return false; // It is a partition, or no block device.
+    }
+  }
+}
+
+function joined(directory: string, rest: string): string {
+  return `${directory.replace(/\/$/, '')}${rest}` || '/';
+}
+
+/** btrfs reports a number of its own instead of that of its disk. The bits are those of makedev(3). */
+function deviceOf(source: string): string {
+  const facts = source.startsWith('/dev/')
+    ? statSync(source, { throwIfNoEntry: false })
+    : undefined;
+  const number = facts?.rdev ?? 0;
+  return `${(number >>> 8) & 0xfff}:${(number & 0xff) | ((number >>> 12) & 0xfff00)}`;
+}

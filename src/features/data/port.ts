@@ -1,0 +1,14 @@
+import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { DataWatch } from './port/data-watch.ts';
+import { measuredProbe } from './port/measured-probe.ts';
+
+export const featurePort: FeaturePort = { open };
+
+/** Finds the data that units, processes and agents keep on this node. */
+function open(around: PortAround): Port {
+  const watch = new DataWatch(around);
+  return {
+    look: () => watch.look(),
+    carryOut: (operation, perform) => measuredProbe(around, operation, perform),
+  };
+}

@@ -1,0 +1,45 @@
+/** The settings by which a user decides about data. Every screen takes them from here. */
+
+import type { Remedy } from '../quorum/survival.ts';
+
+/** Data about which the user has to decide. */
+export interface UndecidedData {
+  /** The group, clone or single resource. */
+  readonly unit: string;
+  /** `stays`: it has no failover. `moves`: it starts without its data on another node. */
+  readonly kind: 'stays' | 'moves';
+  /** The directories and volumes of all its members; empty if none is known. */
+  readonly names: readonly string[];
+}
+
+export interface DataChoice extends Remedy {
+  /** The same as a line of the configuration file. */
+  readonly setting: string;
+}
+
+/** The first choice is the one that a screen shows if it has room for only one. */
+export function dataAdvice({ unit, kind }: UndecidedData): readonly DataChoice[] {
+  const choice = (text: string, value: string): DataChoice => ({
+    text,
+    command: `holdfast resource set ${unit} data=${value}`,
+    setting: `data: ${value}`,
+  });
+  return [
+    choice(kind === 'stays' ? 'to accept that' : 'to keep it on the node of its data', 'local'),
+    choice('if its data is on shared or replicated storage', 'shared'),
+    choice('if it may start empty', 'disposable'),
+  ];
+}
+
+/** `if it may start empty: holdfast resource set …; …` */
+export function commandsText(remedies: readonly Remedy[]): string {
+  return remedies.map(({ text, command }) => `${text}: ${command}`).join('; ');
+}
+
+/** The choices in one sentence for the author of a file. */
+export function settingsText(data: Omit<UndecidedData, 'unit'>): string {
+  const parts = dataAdvice({ ...data, unit: '' }).map(
+    ({ text, setting }) => `\`${setting}\` ${text}`,
+  );
+  return `write ${parts.slice(0, -1).join(', ')}, or ${parts.at(-1)}`;
+}
