@@ -62,6 +62,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/chaos-checks.test.ts',
   'test/e2e/clock-steps.test.ts',
   'test/e2e/container-data.test.ts',
+  'test/e2e/local-data.test.ts',
   'test/e2e/compose.test.ts',
   'test/e2e/container-parameters.test.ts',
   'test/e2e/container-ports.test.ts',

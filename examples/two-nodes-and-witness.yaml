@@ -12,10 +12,12 @@ resources:
     with: { ip: 192.0.2.20/24 }
   files:
     agent: systemd:smbd
+    data: shared # both nodes mount its shares from a file server: docs/guides/data.md
     start: { timeout: 90s }
     stop: { timeout: 90s }
   mail:
     agent: "systemd:postfix@-"
+    data: disposable # mail in the queue of a failed node waits until Postfix returns there
     restarts: 1
     failure-window: 1h
 

@@ -105,7 +105,7 @@ function cutOffTrials(
 function batchConfig(agents: readonly CataloguedAgent[], owner: Host): string {
   const resources = agents.map(
     ({ agent, parameters = '' }) =>
-      `  ${nameOf(agent)}: { agent: "${prefix}${agent}", with: { ${parameters} }, restarts: 0 }\n`,
+      `  ${nameOf(agent)}: { agent: "${prefix}${agent}", with: { ${parameters} }, restarts: 0, data: disposable }\n`,
   );
   const names = agents.map(({ agent }) => nameOf(agent)).join(', ');
   const text = config.replace('resources:', 'options: { loss-limit: 0 }\nresources:');

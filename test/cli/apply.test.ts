@@ -7,7 +7,7 @@ import { ServedCluster } from './support/served-cluster.ts';
 const site = `cluster: simulated
 resources:
   web: { agent: "systemd:nginx" } # the shop
-  db: { agent: "systemd:postgresql" }
+  db: { agent: "systemd:postgresql", data: shared }
 `;
 
 let served: ServedCluster;

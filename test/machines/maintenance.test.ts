@@ -12,7 +12,7 @@ nodes:
 resources:
   ip: { agent: address, with: { ip: ${floatingIp}/24 } }
   web: { agent: "systemd:nginx", health: http }
-  db: { agent: "systemd:redis-server", health: 6379 }
+  db: { agent: "systemd:redis-server", health: 6379, data: disposable }
 groups:
   site: { members: [ip, web], overlap: allowed, warm-standby: true }
 `;

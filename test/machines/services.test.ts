@@ -142,7 +142,10 @@ describe('a service whose node is cut off from all others', () => {
   });
 
   test.each(services)('%s stops before another node starts it', async (_, resource, signs) => {
-    const text = patientConfig.replace('groups:', `  service: { ${resource} }\ngroups:`);
+    const text = patientConfig.replace(
+      'groups:',
+      `  service: { ${resource}, data: disposable }\ngroups:`,
+    );
     await expectStopsFirst(cluster, text, signs);
   });
 

@@ -25,6 +25,13 @@ export const ofData: readonly RemedyCase[] = [
       proposes: `holdfast resource set box data=${value}`,
     }),
   ),
+  ...['local', 'shared', 'disposable'].map(
+    (value): RemedyCase => ({
+      status: 'data-left-behind',
+      cause: (scene) => scene.type('resource create sessions systemd:redis-server'),
+      proposes: `holdfast resource set sessions data=${value}`,
+    }),
+  ),
   {
     status: 'data-left-behind',
     ...upgraded,

@@ -49,7 +49,7 @@ const slowSites = sites(
   [application('slow', 101, 10), 'agent: "systemd:slow"'],
   [checked, `agent: "systemd:checked", health: ":${checked.port}/"`],
 );
-const redisSite = sites([redis, 'agent: "systemd:redis-server"']);
+const redisSite = sites([redis, 'agent: "systemd:redis-server", data: disposable']);
 const inContainer = `image: ${hostImage}, network: host, volumes: "/usr:/usr:ro", command: ${applicationCommand(container.port)}`;
 const cutsOfAll = 'cut-all:0.7 cut-all:2 cut-all:8 cut-all:30 cut-all:60';
 const replicas = "select string_agg(sync_state, ' ' order by sync_state) from pg_stat_replication";

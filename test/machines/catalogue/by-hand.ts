@@ -113,7 +113,7 @@ export async function writeData(cluster: CatalogueCluster): Promise<string> {
   return value;
 }
 
-function asClient(
+export function asClient(
   { pc }: CatalogueCluster,
   row: Row,
   line: string,

@@ -78,9 +78,9 @@ export class CatalogueCluster {
     await script(node, 'systemctl daemon-reload');
   }
 
-  async apply(rows: readonly Row[]): Promise<void> {
+  async apply(rows: readonly Row[], isDisposable = true): Promise<void> {
     const [first] = this.nodes;
-    await first.writeFile('/srv/cluster.yaml', configOf(rows, this.release));
+    await first.writeFile('/srv/cluster.yaml', configOf(rows, this.release, isDisposable));
     await holdfast(first, 'apply', '-f', '/srv/cluster.yaml', '--yes');
   }
 

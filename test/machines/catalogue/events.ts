@@ -4,6 +4,7 @@ import { boot, checkNeverStarted, reinstall, stopByHand } from './by-hand.ts';
 import { connection } from './clients.ts';
 import { HostView } from './host-view.ts';
 import type { RowEvidence } from './judge.ts';
+import { keptData } from './kept-data.ts';
 import { maintenance } from './maintenance.ts';
 import { reload } from './reload.ts';
 import { inRelease, type Row } from './row.ts';
@@ -115,6 +116,7 @@ export const events: readonly CatalogueEvent[] = [
       await checkNeverStarted(trial.owner, trial.cluster);
     },
   },
+  keptData,
 ];
 
 /** A class can depend on what the processes do after their start, so an unexpected one is read again for a while. */

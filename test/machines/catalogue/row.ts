@@ -32,7 +32,14 @@ export interface Row {
   /** A line of sh(1) on the client's machine that succeeds if the service works. */
   readonly client?: string;
   /** Lines like `client` for a server that keeps data on its disk: `write` stores `$VALUE`, and `read` prints it. */
-  readonly data?: { readonly write: string; readonly read: string };
+  readonly data?: {
+    readonly write: string;
+    readonly read: string;
+    /** Where the value ends up. */
+    readonly directory: string;
+    /** By default the server stays with its data. */
+    readonly isDatabase?: true;
+  };
   /** A TCP port at which the server also listens on the node's own address. */
   readonly port?: number;
   /** The port of a server that has only UDP. */

@@ -20,6 +20,8 @@ export const servers: readonly Row[] = [
     data: {
       write: `psql -h $IP -p 5432 -U postgres -c "create table if not exists notes (note text); insert into notes values ('$VALUE')"`,
       read: `psql -h $IP -p 5432 -U postgres -c 'table notes'`,
+      directory: '/var/lib/postgresql',
+      isDatabase: true,
     },
     port: 5432,
     server: /^(?:\S+\/bin\/postgres -D|postgres: )/,
@@ -38,6 +40,8 @@ export const servers: readonly Row[] = [
     data: {
       write: `mariadb -h $IP -u shop -pshop -e "create database if not exists shop; create or replace table shop.notes as select '$VALUE' as note"`,
       read: `mariadb -h $IP -u shop -pshop -e 'select * from shop.notes'`,
+      directory: '/var/lib/mysql',
+      isDatabase: true,
     },
     port: 3306,
     server: /^\/usr\/sbin\/mariadbd$/,
@@ -51,7 +55,11 @@ export const servers: readonly Row[] = [
     resource: unit('redis-server'),
     leaseClass: 'pause',
     client: 'redis-cli -h $IP set key value | grep -x OK',
-    data: { write: 'redis-cli -h $IP set note $VALUE', read: 'redis-cli -h $IP get note' },
+    data: {
+      write: 'redis-cli -h $IP set note $VALUE',
+      read: 'redis-cli -h $IP get note',
+      directory: '/var/lib/redis',
+    },
     port: 6379,
     server: /^\/usr\/bin\/redis-server /,
     keepsProcesses: true,
@@ -78,6 +86,7 @@ export const servers: readonly Row[] = [
     data: {
       write: 'mosquitto_pub -h $IP -q 1 -t note -r -m $VALUE',
       read: 'mosquitto_sub -h $IP -t note -C 1 -W 10',
+      directory: '/var/lib/mosquitto',
     },
     port: 1883,
     server: /^\/usr\/sbin\/mosquitto /,
@@ -94,6 +103,7 @@ export const servers: readonly Row[] = [
       write:
         'amqp-declare-queue --url amqp://$IP --durable -q $VALUE && amqp-publish --url amqp://$IP -p -r $VALUE -b $VALUE',
       read: 'amqp-get --url amqp://$IP -q $VALUE',
+      directory: '/var/lib/rabbitmq',
     },
     port: 5672,
     server: /^\S+\/beam\.smp .* -s rabbit boot/,
@@ -123,6 +133,7 @@ export const servers: readonly Row[] = [
     data: {
       write: 'curl -sSk -u reader:letters imaps://$IP/ -X "CREATE $VALUE"',
       read: 'curl -sSk -u reader:letters imaps://$IP/',
+      directory: '/home/reader/mail',
     },
     port: 993,
     server: /^(?:\/usr\/sbin\/dovecot |dovecot\/)/,

@@ -44,8 +44,12 @@ export function addressOf(row: Row): string | undefined {
     : undefined;
 }
 
-/** The configuration of a cluster with these rows. All settings have their defaults. */
-export function configOf(rows: readonly Row[], release: DebianRelease): string {
+/** The configuration of a cluster with these rows. All settings have their defaults, except that data may be left behind if `isDisposable`. */
+export function configOf(
+  rows: readonly Row[],
+  release: DebianRelease,
+  isDisposable = true,
+): string {
   const resources: string[] = [];
   const groups: string[] = [];
   for (const row of rows) {
@@ -60,6 +64,7 @@ export function configOf(rows: readonly Row[], release: DebianRelease): string {
   return [
     'cluster: machines',
     'nodes: { gamma: { role: witness } }',
+    ...(isDisposable ? ['defaults: { resources: { data: disposable } }'] : []),
     ...(resources.length > 0 ? ['resources:', ...resources] : []),
     ...(groups.length > 0 ? ['groups:', ...groups] : []),
     '',
