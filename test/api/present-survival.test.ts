@@ -15,7 +15,7 @@ const site = `cluster: demo
 resources:
   ip: { agent: address, with: { ip: 10.77.0.100/24 } }
   web: { agent: "systemd:nginx" }
-  db: { agent: "systemd:postgresql" }
+  db: { agent: "systemd:postgresql", data: shared }
 groups:
   site: { members: [ip, web] }
 `;

@@ -163,7 +163,10 @@ describe.each([0, 1])('a dry run on the survivor (node %i)', (index) => {
 });
 
 test('a forecast without a quorum starts nothing that must run once', async () => {
-  const config = site.replace('groups:', '  db: { agent: "systemd:postgresql" }\ngroups:');
+  const config = site.replace(
+    'groups:',
+    '  db: { agent: "systemd:postgresql", data: shared }\ngroups:',
+  );
   const { cluster, holder, type } = await pair(1, config);
   await type('resource move db alpha');
   cluster.run(3000);

@@ -133,6 +133,8 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/containers/host/running-volumes.ts': 5,
   'src/features/containers/host/volumes.ts': 1,
   'src/features/costs/port.ts': 1,
+  'src/features/data/host/open-files.ts': 4,
+  'src/features/data/host/storage.ts': 5,
   'src/runtime/docker/docker-daemon.ts': 2,
   'src/runtime/has-systemd.ts': 1,
   'src/runtime/hazards/mounts.ts': 1,

@@ -30,6 +30,8 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
   { file: /\/kernel(?:\/|\.test)/, text: /weight/ },
   // Linux: the ports of a bond.
   { file: /^test\/kernels\//, text: / master bond0|bonding\/active_slave/ },
+  // sysfs: the devices below a block device.
+  { file: /^(?:src|test)\/features\/data\//, text: /[/']slaves[/`]/ },
   // mount_namespaces(7): a kind of propagation.
   { file: /^test\/lab\/(?:namespaces\.ts|machine\.sh)$/, text: /--propagation'?,? '?slave/ },
   // fast-check: how often a branch is taken.

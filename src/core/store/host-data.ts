@@ -2,6 +2,7 @@
 
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { sortedBy } from '../../base/order.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { sightingOf } from '../../model/lease/outside.ts';
@@ -110,7 +111,7 @@ function forgetChanged(
     const [former, present] = [before, state.config].map((it) => primitiveById(it, resource));
     const user = formerUsers.get(resource);
     if (former === undefined || present === undefined || user === undefined) return true;
-    if (former.agent.kind !== present.agent.kind) return false;
+    if (agentName(former.agent) !== agentName(present.agent)) return false;
     const isRestarted = changeOf(former, present, undefined) === 'restart';
     return !user.isOnHost || user.tied.length > 0 || !isRestarted;
   });

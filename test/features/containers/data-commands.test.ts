@@ -180,7 +180,7 @@ test('a container from before the upgrade moves, and each command warns', async 
   await said('cluster upgrade --finish');
   expect(await said(`apply ${file}`)).toContain(warning);
   expect(await said('status')).toContain(warning);
-  expect(await said('simulate --fail bravo')).toContain('db moves, and its volumes stay behind');
+  expect(await said('simulate --fail bravo')).toContain(warning);
   expect(await said('node standby bravo --wait')).toContain(warning);
   expect(nodesOfDb()).toHaveLength(1);
 }, 60_000);

@@ -34,7 +34,7 @@ const tops: readonly string[] = [
   '/home',
   '/data',
 ];
-/** root and nobody own the files of many services. */
+/** These two accounts own the files of many services. */
 const commonUsers: readonly number[] = [0, 65_534];
 /** A database without a data file after this time has none on a disk: it uses /tmp, or it is only a client of that name. */
 const SETTLED_MS = 10_000;

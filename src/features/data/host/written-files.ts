@@ -15,7 +15,7 @@ export interface Search {
   readonly directories: readonly string[];
   /** Directories and mounts that are left out. */
   readonly skipped: readonly string[];
-  /** The owners of the files; undefined: anybody. */
+  /** The owners of the files; undefined: any user. */
   readonly users: readonly number[] | undefined;
   readonly sinceMs: number;
 }
