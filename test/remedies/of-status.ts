@@ -408,7 +408,10 @@ export const ofStatus: readonly RemedyCase[] = [
     cause: async ({ served }) => {
       const client = new ControlClient({ socket: served.socket(), by: 'ann', timeoutMs: 60_000 });
       const { source = '', version } = await client.config();
-      const text = source.replace('groups:', '  twin: { agent: "systemd:postgresql" }\ngroups:');
+      const text = source.replace(
+        'groups:',
+        '  twin: { agent: "systemd:postgresql", data: shared }\ngroups:',
+      );
       await client.configure({ text, ifVersion: version, what: 'a restore', dryRun: false });
     },
     proposes: 'holdfast resource delete twin',

@@ -44,7 +44,7 @@ const baseConfig = `cluster: simulated
 resources:
   ip: { agent: address, with: { ip: 10.0.0.100/24 } }
   web: { agent: "systemd:nginx" }
-  db: { agent: "systemd:postgresql" }
+  db: { agent: "systemd:postgresql", data: shared }
 groups:
   site: { members: [ip, web] }
 `;

@@ -15,7 +15,7 @@ export interface Search {
   readonly directories: readonly string[];
   /** Directories and mounts that are left out. */
   readonly skipped: readonly string[];
-  /** The owners of the files; undefined: any user. */
+  /** The owners of the files; undefined: any user but root. */
   readonly users: readonly number[] | undefined;
   readonly sinceMs: number;
 }
@@ -28,7 +28,7 @@ export async function changedFiles(search: Search): Promise<readonly string[]> {
     ...passingNames.map((name) => ['-iname', name]),
     ...skipped.map((path) => ['-path', path]),
   ]);
-  const owned = users === undefined ? [] : ownedBy(users);
+  const owned = users === undefined ? ['!', '-uid', '0'] : ownedBy(users);
   const changed = ['-type', 'f', '-newermt', `@${(sinceMs / 1000).toFixed(3)}`, ...owned];
   const limits = ['-xdev', '-maxdepth', String(SEARCH_DEPTH)];
   const lines = await linesOf([

@@ -14,10 +14,12 @@ import { dataProtocol } from '../model.ts';
 /** The time between two looks at an instance doubles from the first to the second value. */
 const LOOK_MS = { first: 1000, last: 20_000 } as const;
 const INSTANCES_PER_LOOK = 5;
-/** Searches start programs and read directories, so they take at most this share of the time: all together, and those of one instance. */
-const SEARCH_SHARE = { all: 1 / 100, one: 1 / 200 } as const;
-/** A service that only writes a log is searched again after a quarter of its age, and at least this often. */
-const SEARCH_PAUSE_MAX_MS = 60_000;
+/** Searches start programs and read directories, so each is followed by a pause of this many times its duration. */
+const SEARCH_PAUSES = { ofNode: 100, ofInstance: 200 } as const;
+/** One slow search must not keep the node from those of other instances for long. */
+const NODE_PAUSE_MAX_MS = 10_000;
+/** For a service that keeps writing, if only to its log. A young one waits at most a quarter of its age. */
+const INSTANCE_PAUSE_MS = 60_000;
 
 /** One run of an instance on this node. */
 interface Watched {
@@ -107,10 +109,11 @@ export class DataWatch {
       if (service !== undefined && (await watched.finder.search(service, this.#storage())))
         watched.lookAtMs = 0;
     } finally {
-      const tookMs = performance.now() - beganMs;
-      this.#searchAtMs = beganMs + tookMs / SEARCH_SHARE.all;
-      const pauseMs = Math.min((beganMs - watched.beganMs) / 4, SEARCH_PAUSE_MAX_MS);
-      watched.searchAtMs = beganMs + Math.max(pauseMs, tookMs / SEARCH_SHARE.one);
+      const endedMs = performance.now();
+      const tookMs = endedMs - beganMs;
+      this.#searchAtMs = endedMs + Math.min(tookMs * SEARCH_PAUSES.ofNode, NODE_PAUSE_MAX_MS);
+      const pauseMs = Math.max(tookMs * SEARCH_PAUSES.ofInstance, INSTANCE_PAUSE_MS);
+      watched.searchAtMs = endedMs + Math.min(pauseMs, (endedMs - watched.beganMs) / 4);
     }
   }
 
