@@ -44,7 +44,7 @@ export const ofData: readonly RemedyCase[] = [
     ...upgraded,
     cause: async (scene) => {
       await withData(scene);
-      await scene.type('cluster upgrade --finish');
+      await scene.type('cluster upgrade --finish', 'resource set db data=shared');
     },
     proposes: 'holdfast resource set box data=local',
   },

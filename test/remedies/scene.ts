@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { ProblemCode } from '../../src/api/status-problem.ts';
+import { DATA_LEVEL } from '../../src/model/levels.ts';
 import type { Operation } from '../../src/model/operation.ts';
 import type { Reason } from '../../src/model/reason.ts';
 import { ServedCluster } from '../cli/support/served-cluster.ts';
@@ -65,7 +66,9 @@ export class Scene {
 
   /** Applies the usual configuration with these lines. */
   async configure(lines: string): Promise<void> {
-    writeFileSync(this.file, `${baseConfig}${lines}\n`);
+    const knowsData = (this.served.status.facts.level ?? 1) >= DATA_LEVEL;
+    const base = knowsData ? baseConfig : baseConfig.replace(', data: shared', '');
+    writeFileSync(this.file, `${base}${lines}\n`);
     await this.type(`apply -f ${this.file} --yes`);
     this.wait(2000);
   }

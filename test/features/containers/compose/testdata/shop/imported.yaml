@@ -8,8 +8,8 @@ resources:
     agent: address
     with: { ip: 192.0.2.100/24 }
   # no failover, because only the node of its first start has volume shop_data: write `data: local` to accept
-  #  that, `data: shared` if it is on shared or replicated storage, or `data: disposable` if it may start empty
-  #  (line 51)
+  #  that, `data: shared` if its data is on shared or replicated storage, or `data: disposable` if it may start
+  #  empty (line 51)
   # store the value of POSTGRES_PASSWORD first: holdfast secret set shop-postgres_password (line 48)
   # left out: logging: the output goes to the journal: holdfast logs --resource (line 3)
   shop-db:
