@@ -21,9 +21,12 @@ const bootPackages: readonly string[] = [
   'psmisc',
 ];
 
+/** For replicated directories, on every release. */
+const volumePackages: readonly string[] = ['drbd-utils', 'lvm2', 'mariadb-server', 'rsync'];
+
 /** One image of a release serves all tests, because each further one takes minutes and gigabytes. */
 const servicePackages: Readonly<Record<DebianRelease, readonly string[]>> = {
-  bookworm: ['drbd-utils', 'postgresql-15', 'nfs-kernel-server', 'nfs-common', 'rpcbind'],
+  bookworm: ['postgresql-15', 'nfs-kernel-server', 'nfs-common', 'rpcbind'],
   trixie: ['podman', 'crun', 'netavark', 'aardvark-dns', 'catatonit'],
 };
 
@@ -55,7 +58,7 @@ export async function kernelImage(
   say: (line: string) => void,
   { release, packages }: ImageOptions,
 ): Promise<string> {
-  const all = [...bootPackages, ...servicePackages[release], ...packages];
+  const all = [...bootPackages, ...volumePackages, ...servicePackages[release], ...packages];
   const tree = await machineImage(say, { release, packages: all });
   const recipe = createHash('sha256').update(
     JSON.stringify([basename(tree), makeDisk, bootModules]),
