@@ -1,5 +1,5 @@
-import { randomBytes, randomUUID } from 'node:crypto';
 import type { ApiResponse } from '../../../api/requests.ts';
+import { ownSecret } from '../../../daemon/own-secret.ts';
 import type { PortAround, Remnant } from '../../../daemon/port.ts';
 import { agentName } from '../../../model/agents/agent-spec.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
@@ -7,7 +7,6 @@ import { kindOf, unitOf } from '../../../model/kinds/kinds.ts';
 import { isLeftAlone } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { isIntact } from '../../../model/status.ts';
-import { storedSecret } from '../../../runtime/stored-secrets.ts';
 import type { CopyHost } from '../host/server/copy-host.ts';
 import { type Note, NoteFiles } from '../host/server/note-file.ts';
 import type { Surroundings } from '../host/server/surroundings.ts';
@@ -139,42 +138,9 @@ export class Databases {
           .instancesOn(self)
           .some((it) => isOwn(it) && isIntact(it)),
       isLeftAlone: () => isLeftAlone(state().actingConfig, instanceId(resource), self),
-      password: (creates) => this.#password(secretName({ name: databaseName(resource) }), creates),
+      password: (creates) =>
+        ownSecret(this.#around, secretName({ name: databaseName(resource) }), creates),
       onUnit: (operation) => resources.units.perform(operation, unitOf(operation.agent) ?? ''),
     };
-  }
-
-  async #password(name: string, creates: boolean): Promise<string | undefined> {
-    const { ask, self: node } = this.#around;
-    const stored = storedSecret(name);
-    if (stored !== undefined || !creates) return stored;
-    const section = 'secrets';
-    const list = await ask({
-      kind: 'read-section',
-      section,
-      request: 'list',
-      body: {},
-      after: undefined,
-    });
-    if (
-      list.kind !== 'section' ||
-      (list.value as readonly { name: string }[]).some((it) => it.name === name)
-    )
-      return undefined;
-    const id = randomUUID();
-    await ask({
-      kind: 'ask-host',
-      node,
-      question: { kind: 'secret-offer', id, value: randomBytes(24).toString('base64url') },
-    });
-    await ask({
-      kind: 'change-section',
-      section,
-      request: 'set',
-      body: { name, id },
-      what: `set the secret ${name}`,
-      by: `holdfast on ${node}`,
-    });
-    return storedSecret(name);
   }
 }
