@@ -70,6 +70,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'secret-value': 12,
   'watchdog-trial': TRIAL_LEVEL,
   'provider-test': 16,
+  'volume-check': 29,
   'database-check': REPLACEMENT_LEVEL,
 };
 

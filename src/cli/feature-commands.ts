@@ -38,6 +38,8 @@ export interface FeatureCommands extends Ranked {
     after: ClusterConfig,
     client: ControlClient,
   ): Promise<FeatureDoubts>;
+  /** Throws if the hosts cannot follow this new text of the configuration. Every command that changes it asks first. */
+  checkText?(client: ControlClient, text: string): Promise<void>;
   /** Warnings about the hosts for a configuration. `apply` also shows them when nothing changes. */
   hostWarnings?(client: ControlClient, config: ClusterConfig): Promise<readonly string[]>;
   /** Its tests for `doctor` on these nodes. */

@@ -17,4 +17,5 @@ export { featureCommands as secrets } from './secrets/cli.ts';
 export { featureCommands as services } from './services/cli.ts';
 export { featureCommands as sites } from './sites/cli.ts';
 export { featureCommands as tasks } from './tasks/cli.ts';
+export { featureCommands as volumes } from './volumes/cli.ts';
 export { featureCommands as witness } from './witness/cli.ts';

@@ -17,3 +17,4 @@ export { featureConfig as secrets } from './secrets/config.ts';
 export { featureConfig as services } from './services/config.ts';
 export { featureConfig as sites } from './sites/config.ts';
 export { featureConfig as tasks } from './tasks/config.ts';
+export { featureConfig as volumes } from './volumes/config.ts';

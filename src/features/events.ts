@@ -8,3 +8,4 @@ export { eventTexts as postgresql } from './postgresql/events.ts';
 export { eventTexts as providers } from './providers/events.ts';
 export { eventTexts as services } from './services/events.ts';
 export { eventTexts as tasks } from './tasks/events.ts';
+export { eventTexts as volumes } from './volumes/events.ts';

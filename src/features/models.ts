@@ -16,3 +16,4 @@ export { featureModel as pings } from './pings/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as providers } from './providers/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';
+export { featureModel as volumes } from './volumes/model.ts';

@@ -28,3 +28,4 @@ export { featureNode as services } from './services/node.ts';
 export { featureNode as sites } from './sites/node.ts';
 export { featureNode as starts } from './starts/node.ts';
 export { featureNode as tasks } from './tasks/node.ts';
+export { featureNode as volumes } from './volumes/node.ts';

@@ -30,4 +30,5 @@ export { featurePort as services } from './services/port.ts';
 export { featurePort as sites } from './sites/port.ts';
 export { featurePort as starts } from './starts/port.ts';
 export { featurePort as tasks } from './tasks/port.ts';
+export { featurePort as volumes } from './volumes/port.ts';
 export { featurePort as wake } from './wake/port.ts';

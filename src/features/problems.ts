@@ -26,3 +26,4 @@ export { featureStatus as secrets } from './secrets/problems.ts';
 export { featureStatus as services } from './services/problems.ts';
 export { featureStatus as sites } from './sites/problems.ts';
 export { featureStatus as tasks } from './tasks/problems.ts';
+export { featureStatus as volumes } from './volumes/problems.ts';

@@ -9,3 +9,4 @@ export { requests as providers } from './providers/requests.ts';
 export { requests as secrets } from './secrets/requests.ts';
 export { requests as services } from './services/requests.ts';
 export { requests as tasks } from './tasks/requests.ts';
+export { requests as volumes } from './volumes/requests.ts';

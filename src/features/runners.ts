@@ -2,3 +2,4 @@
 
 export { featureRunner as containers } from './containers/runner.ts';
 export { featureRunner as notify } from './notify/runner.ts';
+export { featureRunner as volumes } from './volumes/runner.ts';

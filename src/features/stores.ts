@@ -2,3 +2,4 @@
 
 export { featureStore as drbd } from './drbd/store.ts';
 export { featureStore as postgresql } from './postgresql/store.ts';
+export { featureStore as volumes } from './volumes/store.ts';

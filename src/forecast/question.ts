@@ -1,6 +1,7 @@
 import { didYouMean } from '../base/nearest-word.ts';
 import type { Command } from '../model/command.ts';
 import { type ClusterConfig, defaultNode } from '../model/config.ts';
+import { completed } from '../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../model/ids.ts';
 import { allPrimitives, resourceById, resourceContains } from '../model/resources/resources.ts';
 import type { MemberStatus } from '../model/status.ts';
@@ -60,7 +61,7 @@ export function apply(dryRun: DryRun, command: Unstamped<Command>): boolean {
 function configure(dryRun: DryRun, config: ClusterConfig): void {
   dryRun.apply({
     kind: 'configure',
-    config,
+    config: completed(config, dryRun.state.facts()),
     ifVersion: dryRun.state.configVersion,
     source: undefined,
     by: 'simulate',

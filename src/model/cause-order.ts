@@ -93,6 +93,8 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'stopped-by-hand': 'intent',
   unfit: 'agent',
   'data-unchosen': 'agent',
+  'no-copy': 'ban',
+  'data-moving': 'agent',
   'no-fit-replica': 'agent',
   'data-outdated': 'agent',
 

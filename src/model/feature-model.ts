@@ -19,6 +19,8 @@ export interface FeatureModel extends Ranked {
     resource: string,
     stopped: boolean,
   ) => Partial<ClusterConfig> | undefined;
+  /** The configuration with the resources and rules that follow from the state, in place of earlier ones. No file has them. */
+  completed?(config: ClusterConfig, status: Partial<ClusterStatus>): ClusterConfig;
   /** The entry of the feature to which a resource belongs, so that commands cannot change the resource alone. */
   ownerOf?(config: ClusterConfig, resource: string): ResourceOwner | undefined;
   /** The setting for which a rule about this resource stands, such as `farms.web.on`. Such a rule cannot be deleted. */
@@ -102,6 +104,11 @@ export function mirroredDirectories(
   resource: ResourceId,
 ): readonly string[] {
   return featureModels.flatMap((feature) => feature.mirrored?.(config, facts, resource) ?? []);
+}
+
+/** The configuration as the log keeps it. With an empty status: as people have written it. */
+export function completed(config: ClusterConfig, status: Partial<ClusterStatus>): ClusterConfig {
+  return featureModels.reduce((it, feature) => feature.completed?.(it, status) ?? it, config);
 }
 
 /** The configuration with what nodes have measured in `uses`; the same object if there is nothing. */

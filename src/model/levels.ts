@@ -285,3 +285,5 @@ export const ARCHIVE_LEVEL = 29;
 export const HOST_DATA_LEVEL = 29;
 /** Copies of a database are replaced in turns, and the log has the facts of their fitness. */
 export const REPLACEMENT_LEVEL = 29;
+/** The log has the volumes of `replicate`. */
+export const VOLUME_LEVEL = 29;

@@ -100,6 +100,8 @@ const steps: Steps = {
   unusable: cleanupNamed,
   'not-promotable': none,
   'data-unchosen': () => look('status'),
+  'no-copy': () => look('status'),
+  'data-moving': () => look('status'),
   'no-fit-replica': () => look('status'),
   'data-outdated': () => look('status'),
   'stopped-by-hand': ({ instance }) => look(`why ${primitiveOf(instance)}`),

@@ -109,6 +109,9 @@ const texts: Texts = {
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
   'data-elsewhere': tieText,
   'data-unchosen': ({ resource }) => `it is not decided yet which node has the data of ${resource}`,
+  'no-copy': ({ resource, node }) => `${node} has no copy of the data of ${resource}`,
+  'data-moving': ({ resource, node }) =>
+    `the directories of ${resource} are being copied on ${node}`,
   'no-fit-replica': ({ resource, node }) => `${node} has no fit replica of ${resource}`,
   'data-outdated': ({ resource, node, current }) =>
     `${resource} has written on ${current.length > 0 ? listText(current) : 'another node'} without ${node}, which may have old data`,

@@ -21,6 +21,9 @@ export type Reason =
   | { readonly rule: 'new-member'; readonly node: NodeId }
   /** For replicated databases. Since feature level 28. */
   | { readonly rule: 'data-unchosen'; readonly resource: ResourceId }
+  | { readonly rule: 'no-copy'; readonly resource: ResourceId; readonly node: NodeId }
+  /** `node` has the plain directories, whose data enters or leaves a volume. */
+  | { readonly rule: 'data-moving'; readonly resource: ResourceId; readonly node: NodeId }
   | { readonly rule: 'no-fit-replica'; readonly resource: ResourceId; readonly node: NodeId }
   /** `isRestored`: only in the events of releases up to feature level 27, for a start after the end of a lease. */
   | { readonly rule: 'should-run'; readonly resource: ResourceId; readonly isRestored?: true }

@@ -3,6 +3,7 @@ import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient, DoneAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { AGREED_CLOCK_LEVEL } from '../../model/levels.ts';
+import { commandFeatures } from '../feature-commands.ts';
 
 /** Options that every writing verb has. */
 export interface ChangeOptions {
@@ -100,6 +101,7 @@ export function writeText(
   options: ChangeOptions,
 ): Promise<ChangeResult> {
   const write = async (): Promise<Done> => {
+    for (const feature of commandFeatures) await feature.checkText?.(client, change.text);
     const done = await client.configure({ ...change, dryRun: options.dryRun });
     if (!options.dryRun || isSame) return done;
     const { previewText } = await import('./preview.ts');

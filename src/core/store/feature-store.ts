@@ -20,6 +20,8 @@ export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
   follow?(state: State): void;
   /** Why this configuration cannot follow the present one now. */
   objection?(state: Running, next: ClusterConfig): Objection | undefined;
+  /** Why the cluster cannot return to a level below the present one. */
+  againstLowering?(facts: ClusterStatus): Objection | undefined;
   /** Its fields of the facts, for the scheduler and the screens. */
   facts?(state: State): Partial<ClusterStatus>;
 }
@@ -27,6 +29,7 @@ export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
 export interface Running {
   readonly config: ClusterConfig | undefined;
   readonly runs: readonly RunRecord[];
+  facts(): ClusterStatus;
 }
 
 const stores: readonly FeatureStore[] = Object.values(registry);
@@ -43,6 +46,10 @@ export function followFeatures(state: State): void {
 
 export function factsOfFeatures(state: State): Partial<ClusterStatus> {
   return Object.assign({}, ...stores.map((store) => store.facts?.(state)));
+}
+
+export function featuresAgainstLowering(facts: ClusterStatus): Objection | undefined {
+  return stores.flatMap((store) => store.againstLowering?.(facts) ?? [])[0];
 }
 
 export function reportsProgress(kind: string): boolean {

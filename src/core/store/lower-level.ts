@@ -20,6 +20,7 @@ import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { forgetHostData } from './host-data.ts';
+import { featuresAgainstLowering } from './feature-store.ts';
 import { keepReadableEvents } from './readable-events.ts';
 import type { State } from './state.ts';
 
@@ -28,7 +29,8 @@ export function againstLowering(state: ClusterState, level: number): Objection |
   if (level >= state.level) return undefined;
   const { members, orders, updates = [], runs = [] } = state.facts();
   const [ofMember] = members.flatMap((member) => againstMember(member, level) ?? []);
-  if (ofMember !== undefined) return ofMember;
+  const first = ofMember ?? featuresAgainstLowering(state.facts());
+  if (first !== undefined) return first;
   for (const { section, state: held } of state.sections.all) {
     if (section.level > level && section.save(held).length > 0)
       return section.againstLowering ?? { text: `${section.name} needs level ${section.level}` };

@@ -17,7 +17,14 @@ const addedBy: Readonly<Record<number, readonly (Happening['kind'] | Reason['rul
     'data-unchosen',
     'no-fit-replica',
   ],
-  29: ['commits-unguarded'],
+  29: [
+    'copies-changed',
+    'directories-moved',
+    'volume-retired',
+    'no-copy',
+    'data-moving',
+    'commits-unguarded',
+  ],
 };
 
 /** Call it before the level is lowered. Keeps the events that the programs of `level` can print, or none if that is unknown. */

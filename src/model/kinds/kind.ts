@@ -18,6 +18,9 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   /** For names with further parts, such as `systemd:nginx`. */
   readonly naming?: Naming<Agent>;
 
+  /** Only the cluster makes such resources, so no list of agents names it. */
+  readonly isInternal?: true;
+
   // Parameters and metadata.
 
   /** The line for `resource describe`. */

@@ -26,7 +26,7 @@ export const nativeAgents: readonly string[] = resourceKinds
 
 /** The kinds of features, for lists in messages: `container`. */
 export const featureKindsText: string = sortedTexts(
-  Object.values(registry).map(({ name }) => name),
+  Object.values(registry).flatMap(({ name, isInternal }) => (isInternal ? [] : name)),
 ).join(', ');
 
 const byName = new Map<string, ResourceKind>(resourceKinds.map((kind) => [kind.name, kind]));

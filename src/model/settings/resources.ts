@@ -1,5 +1,6 @@
 import { fileSettings } from './files.ts';
 import { healthSettings } from './health.ts';
+import { replicateSettings } from './replicate.ts';
 import { updateSettings } from './update.ts';
 
 /** Settings that primitives, groups, clones and bundles share, and that `defaults` can give all resources. */
@@ -141,6 +142,13 @@ export const resourceSettings = {
     since: 15,
     means:
       '`local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node). Without it, databases and containers stay with their data, and other services move ([more](../guides/data.md))',
+  },
+  replicate: {
+    map: replicateSettings as typeof replicateSettings,
+    short: 'paths',
+    since: 29,
+    means:
+      'directories that follow a resource or group, because each write reaches two nodes ([more](../guides/data.md))',
   },
   multiplyActive: {
     key: 'multiply-active',

@@ -1,6 +1,7 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../api/requests.ts';
 import { isRunAlone, seenExplanation } from '../../../api/seen-explanation.ts';
 import { explain } from '../../../explain/explain.ts';
+import { completed } from '../../../model/feature-model.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
@@ -133,7 +134,7 @@ function revisionAnswer(state: ClusterState, version: number): ApiResponse {
 export function configAnswer({ state }: NodeContext, isCurrent: boolean): ApiResponse {
   const { config, configVersion: version, configSource: source } = state;
   if (config === undefined) return noConfiguration;
-  return { kind: 'config', isCurrent, version, config, source };
+  return { kind: 'config', isCurrent, version, config: completed(config, {}), source };
 }
 
 const noConfiguration: ApiResponse = {

@@ -2,6 +2,7 @@ import type { RequestOf } from '../../../api/declared/declaration.ts';
 import type { featureRequests } from '../../../api/declared/declared.ts';
 import type { ApiRequest, ApiResponse, SectionChange } from '../../../api/requests.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { completed } from '../../../model/feature-model.ts';
 import { isDoubted } from '../../../model/fencing/awaiting-proof.ts';
 import { levelsFor, noFencing } from '../../../model/fencing/fencing.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
@@ -223,14 +224,15 @@ function configureCommand(
   if (trouble !== undefined) return trouble;
   const failed = state.againstFailedDefinition(request.config);
   if (failed !== undefined) return refuse('unsafe', failed.text, failed.hint);
+  const config = completed(request.config, state.facts());
   if (request.dryRun) {
-    const plan = planWith(context, request.config)?.actions;
+    const plan = planWith(context, config)?.actions;
     const response: ApiResponse = { kind: 'done', changed: false, index: state.index, plan };
     return { kind: 'answer', response };
   }
   return append({
     kind: 'configure',
-    config: request.config,
+    config,
     ifVersion: request.ifVersion,
     source: request.source,
     by: request.by,

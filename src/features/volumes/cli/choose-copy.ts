@@ -1,0 +1,61 @@
+import type { StatusReport } from '../../../api/requests.ts';
+import { confirm } from '../../../cli/confirm.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import type { ControlClient } from '../../../client/control-client.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { listText } from '../../../model/reason-text.ts';
+import type { Volume } from '../model/volume.ts';
+import { membersOf } from '../model/wanted.ts';
+import { choicesIn } from '../problems/volume-problems.ts';
+import { copiesOf } from '../problems/volume-views.ts';
+
+/** By its own name, that of its owner, or that of a member. */
+export function volumeNamed(status: StatusReport, name: string): Volume | undefined {
+  return status.facts.volumes?.find(
+    (it) =>
+      !it.isEnded && [it.name, it.owner, ...membersOf(it.owner, status)].some((id) => id === name),
+  );
+}
+
+/** Gives up the newest data of a volume. Returns the node whose copy counts from now on. */
+export async function forceVolume(
+  client: ControlClient,
+  status: StatusReport,
+  volume: Volume,
+  { node: named, yes }: { readonly node: string | undefined; readonly yes: boolean },
+): Promise<NodeId> {
+  const { owner } = volume;
+  const choices = choicesIn(volume, copiesOf(volume, status));
+  if (choices === undefined)
+    throw new UserError(
+      'unsafe',
+      `${owner} needs no force: a working node has its current data`,
+      `holdfast why ${owner}`,
+    );
+  const whole = choices.filter(({ isPartial }) => !isPartial);
+  const copy =
+    named === undefined && whole.length === 1
+      ? whole[0]
+      : choices.find(({ node }) => node === named);
+  if (copy === undefined) {
+    const nodes = listText(choices.map(({ node }) => node));
+    const hint =
+      nodes === ''
+        ? 'holdfast status'
+        : `name one: holdfast resource force-promote ${owner} ${choices[0]?.node}`;
+    throw new UserError(
+      'unsafe',
+      nodes === ''
+        ? `no working node has a copy of ${owner}`
+        : `the copies of ${owner} that can be used are on ${nodes}`,
+      hint,
+    );
+  }
+  const { node, isPartial } = copy;
+  const risk = isPartial
+    ? `the copy of ${owner} on ${node} is incomplete, so its files may be damaged; the other copy will be overwritten`
+    : `all that ${owner} has written without ${node} will be lost`;
+  await confirm(risk, owner, yes);
+  await client.ask('choose-copy', { resource: owner, node });
+  return node;
+}

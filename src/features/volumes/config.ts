@@ -1,0 +1,4 @@
+import type { FeatureConfig } from '../../model/config-file/feature-config.ts';
+import { checkReplicate } from './config/check-replicate.ts';
+
+export const featureConfig: FeatureConfig = { keys: [], check: checkReplicate };

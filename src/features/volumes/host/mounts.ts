@@ -1,0 +1,42 @@
+import { readText } from '../../../runtime/gate/proc.ts';
+import { volumeDirectory } from '../model/storage.ts';
+import { deviceIn, readDevices } from './drbd-state.ts';
+
+const DRBD_MAJOR = 147;
+
+export interface Mount {
+  readonly target: string;
+  /** The file system has made itself read-only, after an error. */
+  readonly isBroken: boolean;
+}
+
+export function mountsOf(minor: number): readonly Mount[] {
+  return (readText('/proc/self/mountinfo') ?? '').split('\n').flatMap((line) => {
+    const fields = line.split(' ');
+    if (fields[2] !== `${DRBD_MAJOR}:${minor}`) return [];
+    const target = (fields[4] ?? '').replaceAll(/\\(\d{3})/g, (_, code: string) =>
+      String.fromCharCode(Number.parseInt(code, 8)),
+    );
+    return {
+      target,
+      isBroken: /(?:^|,)(?:emergency_)?ro(?:,|$)|shutdown/.test(fields.at(-1) ?? ''),
+    };
+  });
+}
+
+/** Why a service cannot use these directories of a volume; undefined: it can. */
+export function mountFault(
+  id: string,
+  minor: number,
+  paths: readonly string[],
+): string | undefined {
+  const [mounts, device] = [mountsOf(minor), deviceIn(readDevices(), minor)];
+  const missing = [...paths, `${volumeDirectory}/${id}`].find(
+    (path) => !mounts.some(({ target }) => target === path),
+  );
+  if (missing !== undefined) return `${missing} is not mounted`;
+  if (device?.disk === 'none' && device.peerDisk !== 'current') return 'its disk has failed';
+  return mounts.some(({ isBroken }) => isBroken)
+    ? 'its file system has had an error, and is read-only'
+    : undefined;
+}

@@ -1,0 +1,18 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
+import { resourceId } from '../../model/ids.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
+import { isVolume, withVolumes } from './model/parts.ts';
+import { volumeBans } from './model/placement.ts';
+import { volumeName, wantedVolumes } from './model/wanted.ts';
+
+export const featureModel: FeatureModel = {
+  completed: withVolumes,
+  bans: volumeBans,
+  ownerOf(config, resource) {
+    const [found] = chainTo(config.resources, resourceId(resource));
+    const isOwned = found
+      ? isVolume(found)
+      : wantedVolumes(config).some(({ owner }) => volumeName(owner.id) === resource);
+    return isOwned ? { kind: 'setting', key: 'replicate' } : undefined;
+  },
+};

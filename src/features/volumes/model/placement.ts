@@ -1,0 +1,94 @@
+/* What the volumes mean for the scheduler. */
+
+import type { ClusterConfig } from '../../../model/config.ts';
+import type { Unpromotable } from '../../../model/feature-model.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import type { Reason } from '../../../model/reason.ts';
+import { resourceById } from '../../../model/resources/resources.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
+import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
+import { isInUse } from './parts.ts';
+import type { Volume } from './volume.ts';
+import { membersOf, wantedOf } from './wanted.ts';
+
+export interface Around {
+  readonly config: ClusterConfig;
+  readonly status: ClusterStatus;
+}
+
+export function volumeBans(around: Around): readonly Unpromotable[] {
+  return (around.status.volumes ?? []).flatMap((volume) =>
+    hostsOf(around).flatMap((node) => bansOn(node, volume, around)),
+  );
+}
+
+function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromotable[] {
+  const { owner: resource, name, nodes, pin, isEnded } = volume;
+  if (isEnded) return [];
+  const members = membersOf(resource, around.config);
+  const ban = (ids: readonly ResourceId[], reason: Reason | undefined): readonly Unpromotable[] =>
+    reason === undefined ? [] : ids.map((id) => ({ resource: id, node, reason }));
+  if (nodes.length === 0) {
+    const isFree =
+      isSurveyed(volume, around) || nodesRunning(members, around.status).includes(node);
+    return ban(members, isFree ? undefined : { rule: 'data-unchosen', resource });
+  }
+  const pinned: Reason | undefined =
+    pin === undefined || pin === node ? undefined : { rule: 'data-moving', resource, node: pin };
+  // The rules of a volume reach the configuration one entry after its record has changed.
+  const isUntied = isInUse(volume) && resourceById(around.config, name) === undefined;
+  const reason = whyNotOn(node, volume, around);
+  return [
+    ...ban([name], reason ?? pinned),
+    ...ban(members, isUntied ? (pinned ?? reason) : pinned),
+  ];
+}
+
+function whyNotOn(node: NodeId, volume: Volume, { config }: Around): Reason | undefined {
+  const { owner: resource, nodes, current, pin } = volume;
+  const named = wantedOf(config, volume)?.nodes ?? nodes;
+  // A node that `nodes` no longer names keeps the volume until another one can take it.
+  const isLeaving =
+    !named.includes(node) && pin !== node && current.some((it) => named.includes(it));
+  if (!nodes.includes(node) || isLeaving) return { rule: 'no-copy', resource, node };
+  return current.includes(node) ? undefined : { rule: 'data-outdated', resource, node, current };
+}
+
+/** An earlier volume has two copies, so one node may be missing. */
+export function isSurveyed({ surveyed }: Volume, around: Around): boolean {
+  const unheard = hostsOf(around).filter((node) => !surveyed.includes(node));
+  const isJoined = (node: NodeId): boolean =>
+    around.status.members.some((it) => it.node === node && it.presence === 'joined');
+  return surveyed.length > 0 && unheard.length <= 1 && !unheard.some(isJoined);
+}
+
+/** The working members that run one of these primitives, or have the order to start it. */
+export function nodesRunning(
+  primitives: readonly ResourceId[],
+  { instances, orders, members }: ClusterStatus,
+): readonly NodeId[] {
+  const rows = [
+    ...instances.filter(({ role }) => role !== 'stopped'),
+    ...orders.filter(({ action }) => action === 'start'),
+  ].filter(({ instance }) => primitives.includes(primitiveOf(instance)));
+  return members
+    .filter(({ node, presence }) => presence === 'joined' && rows.some((it) => it.node === node))
+    .map(({ node }) => node);
+}
+
+/** The node that should have the second copy, as seen from the one with the first. */
+export function partnerOf(node: NodeId, volume: Volume, around: Around): NodeId | undefined {
+  const { status, config } = around;
+  const named = wantedOf(config, volume)?.nodes;
+  const others = hostsOf(around).filter((it) => it !== node && !volume.former.includes(it));
+  const present = others.find((it) => volume.nodes.includes(it));
+  if (named?.includes(node)) return others.find((it) => named.includes(it));
+  const burden = (it: NodeId): number =>
+    (status.members.some((member) => member.node === it && member.presence === 'joined')
+      ? 0
+      : 1000) + (status.volumes ?? []).filter(({ nodes }) => nodes.includes(it)).length;
+  const choice = others.filter((it) => named?.includes(it) ?? true);
+  // If `nodes` names two other nodes, the volume gets there by way of one of them.
+  if (present !== undefined && choice.includes(present)) return present;
+  return choice.toSorted((a, b) => burden(a) - burden(b))[0];
+}

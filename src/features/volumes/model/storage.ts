@@ -1,0 +1,16 @@
+import type { Layout } from './volume.ts';
+
+/** Outside the directories of holdfast, so that a purge of the package removes no data. */
+export const volumeDirectory = '/var/lib/holdfast-volumes';
+
+export type Storage = { readonly path: string } & (
+  | { readonly kind: 'file' | 'device' }
+  | { readonly kind: 'group'; readonly group: string }
+);
+
+export function storageOf({ id, storage = '' }: Pick<Layout, 'id' | 'storage'>): Storage {
+  if (storage.startsWith('/dev/')) return { kind: 'device', path: storage };
+  if (storage === '' || storage.startsWith('/'))
+    return { kind: 'file', path: `${storage.replace(/\/+$/, '') || volumeDirectory}/${id}.img` };
+  return { kind: 'group', group: storage, path: `/dev/${storage}/${id}` };
+}

@@ -1,0 +1,52 @@
+import { type NodeContext, peerView } from '../../../core/node/context.ts';
+import { type InstanceId, type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { isIntact } from '../../../model/status.ts';
+import { type Around, nodesRunning, partnerOf } from '../model/placement.ts';
+import { otherOf, type Volume } from '../model/volume.ts';
+
+/** One volume as the keeper on one node finds it in the applied state. */
+export interface View extends Around {
+  readonly volume: Volume;
+  readonly self: NodeId;
+  readonly other: NodeId | undefined;
+  /** The other node is a working member, and the path of an open link reaches it. */
+  readonly isOtherPresent: boolean;
+  /** The first path that reaches it. */
+  readonly route: LinkId | undefined;
+  /** The node that should have the second copy. */
+  readonly partner: NodeId | undefined;
+  /** This node has the order to start the volume. */
+  readonly isOrdered: boolean;
+  /** It has started it, and has no other order for it. */
+  readonly isRunning: boolean;
+  readonly hasRival: boolean;
+  /** A request could be answered now. */
+  readonly hasQuorum: boolean;
+}
+
+export function viewOf(volume: Volume, around: Around, context: NodeContext): View {
+  const { self, state, raft } = context;
+  const { status } = around;
+  const other = otherOf(volume, self);
+  const isOwn = (it: { readonly instance: InstanceId; readonly node: NodeId }): boolean =>
+    it.node === self && primitiveOf(it.instance) === volume.name;
+  const orders = status.orders.filter(isOwn);
+  // Workers of a large cluster do not watch each other.
+  const links = peerView(context, other ?? self)?.links;
+  const routes = (state.member(other ?? self)?.addresses ?? [])
+    .map(({ link }) => link)
+    .filter((link) => state.member(self)?.addresses.some((it) => it.link === link))
+    .filter((link) => links?.some((it) => it.link === link && it.up) ?? true);
+  const isReached = routes.some((it) => volume.link === 'cut' || it === (volume.route ?? it));
+  return {
+    ...{ ...around, volume, self, other },
+    isOtherPresent: other !== undefined && state.member(other)?.presence === 'joined' && isReached,
+    route: routes[0],
+    partner: partnerOf(self, volume, around),
+    isOrdered: orders.some(({ action }) => action === 'start'),
+    isRunning: orders.length === 0 && status.instances.some((it) => isOwn(it) && isIntact(it)),
+    hasRival: nodesRunning([volume.name], status).some((node) => node !== self),
+    hasQuorum:
+      raft.leader !== undefined && state.member(self)?.presence === 'joined' && !context.isPaused,
+  };
+}

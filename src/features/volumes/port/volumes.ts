@@ -1,0 +1,149 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ownSecret } from '../../../daemon/own-secret.ts';
+import type { PortAround } from '../../../daemon/port.ts';
+import { type LinkId, primitiveOf } from '../../../model/ids.ts';
+import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { ocf, result } from '../../../runtime/resources/result.ts';
+import type { Peers } from '../host/drbd-config.ts';
+import { deviceIn, readDevices } from '../host/drbd-state.ts';
+import { mountFault } from '../host/mounts.ts';
+import { pathsIn } from '../host/volume-files.ts';
+import { VolumeHost } from '../host/volume-host.ts';
+import { type StepCall, volumeProtocol } from '../model/protocol.ts';
+import { layoutOf, minorOf, otherOf, type Volume } from '../model/volume.ts';
+
+/** Writes stay frozen until the keeper knows of it. */
+const WATCH_MS = 200;
+const POLL_MS = 25;
+const PROMOTION_MS = 60_000;
+const SECRET = 'volume-replication';
+
+/** The volumes on this node. */
+export class Volumes {
+  readonly #around: PortAround;
+  readonly #hosts = new Map<string, { readonly host: VolumeHost; seen?: string }>();
+  readonly #timer = setInterval(() => this.#watch(), WATCH_MS).unref();
+  readonly #closing = new AbortController();
+
+  constructor(around: PortAround) {
+    this.#around = around;
+  }
+
+  async perform({ layout, step }: StepCall): Promise<void> {
+    const look = await this.#hostOf(layout.id).take(layout, step);
+    this.#around.feed(volumeProtocol.answer({ volume: layout.id, look }));
+  }
+
+  /** As `Port.prepare`, for an operation of the volume itself. */
+  async prepare(
+    operation: Operation,
+    volume: Volume,
+  ): Promise<string | OperationResult | undefined> {
+    const { action } = operation;
+    if (action === 'stop') await this.#hosts.get(volume.id)?.host.interrupt();
+    // The keeper removes what a former holder has left.
+    if (action === 'monitor' && volume.holder !== this.#around.self)
+      return result('done', ocf.notRunning, 'another node has it');
+    if (action !== 'start') return undefined;
+    return await this.#start(operation, volume.id).then(
+      () => undefined,
+      (error: Error) => error.message,
+    );
+  }
+
+  /** A service must never begin on the plain directories that lie below its mounts. */
+  whyUnusable(volumes: readonly Volume[]): string | undefined {
+    return volumes.flatMap((volume) => {
+      const paths = volume.paths.filter((path) => volume.ordered.includes(path));
+      const fault = paths.length === 0 ? undefined : mountFault(volume.id, minorOf(volume), paths);
+      return fault === undefined ? [] : `its volume ${volume.name} is not ready: ${fault}`;
+    })[0];
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#closing.abort();
+    await Promise.all(this.#hosts.values().map(({ host }) => host.interrupt()));
+  }
+
+  async #start(operation: Operation, id: string): Promise<void> {
+    const { self, state } = this.#around;
+    const endsAtMs = performance.now() + PROMOTION_MS;
+    for (;;) {
+      const volume = this.#volume(id);
+      const isOrdered = state()
+        .facts()
+        .orders.some((it) => it.node === self && primitiveOf(it.instance) === volume?.name);
+      if (!volume?.current.includes(self) || !isOrdered)
+        throw new Error('this node does not have its current data');
+      const device = deviceIn(readDevices(), minorOf(volume));
+      if (volume.holder === self && device?.isPrimary && !device.isFrozen) {
+        const signal = AbortSignal.any([
+          this.#closing.signal,
+          AbortSignal.timeout(operation.timeoutMs),
+        ]);
+        return await this.#hostOf(id).start(
+          layoutOf(volume),
+          pathsIn(operation.parameters.paths),
+          volume.pin === self,
+          signal,
+        );
+      }
+      const { trouble, state: copy } = volume.copies[self] ?? {};
+      if (performance.now() > endsAtMs)
+        throw new Error(trouble ?? `its copy is ${copy ?? 'not ready'}, and was not promoted`);
+      await pause(POLL_MS);
+    }
+  }
+
+  #watch(): void {
+    const text = this.#hosts.size === 0 ? '' : readDevices();
+    for (const [id, entry] of this.#hosts) {
+      const volume = this.#volume(id);
+      if (volume === undefined) this.#hosts.delete(id);
+      const seen = JSON.stringify({ ...(volume && deviceIn(text, minorOf(volume))), percent: 0 });
+      if (seen !== entry.seen) this.#around.feed(volumeProtocol.answer({ volume: id }));
+      entry.seen = seen;
+    }
+  }
+
+  #volume(id: string): Volume | undefined {
+    return this.#around
+      .state()
+      .facts()
+      .volumes?.find((it) => it.id === id);
+  }
+
+  #hostOf(id: string): VolumeHost {
+    const entry = this.#hosts.get(id) ?? {
+      host: new VolumeHost({
+        peers: (route) => this.#peers(id, route),
+        changed: () => this.#around.feed(volumeProtocol.answer({ volume: id })),
+      }),
+    };
+    this.#hosts.set(id, entry);
+    return entry.host;
+  }
+
+  async #peers(id: string, route: LinkId | undefined): Promise<Peers> {
+    const { self, state } = this.#around;
+    const volume = this.#volume(id);
+    const [ours = [], theirs = []] = [self, volume && otherOf(volume, self)].map(
+      (node) => node && state().member(node)?.addresses,
+    );
+    const common = ours.filter(({ link }) => theirs.some((it) => it.link === link));
+    const own = common.find(({ link }) => link === route) ?? common[0];
+    const other = theirs.find(({ link }) => link === own?.link);
+    if (own === undefined || other === undefined)
+      throw new Error('the two nodes have no path in common');
+    const secret = await ownSecret(this.#around, SECRET, volume?.holder === self);
+    if (secret === undefined) throw new Error(`this node does not have the secret ${SECRET} yet`);
+    // DRBD takes at most 63 characters, and no quote.
+    return {
+      own: own.host,
+      other: other.host,
+      secret: createHash('sha256').update(`${id} ${secret}`).digest('base64url'),
+    };
+  }
+}
