@@ -277,6 +277,7 @@ export const kernelPackages: readonly DebianPackage[] = [
   'e2fsprogs',
   'gcc',
   'libc6-dev',
+  'mariadb-client-core',
   'openssh-client',
   'qemu-system-x86',
   'qemu-utils',
