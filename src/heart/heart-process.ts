@@ -43,6 +43,7 @@ import type { WatchdogMeasure } from './watchdog-measure.ts';
 
 /** EX_TEMPFAIL of sysexits: the unit starts again. */
 const exitAgain = 75;
+const noteMs = 2000;
 const copyNoticeMs = 10_000;
 /** An agent that was asked to end is killed after this. */
 const agentEndMaxMs = 3000;
@@ -313,6 +314,12 @@ export class HeartProcess {
     }, waitMs);
   }
 
+  /** The disk needs a moment for the note that explains the reset. */
+  #resetSoon(reason: string): void {
+    this.#options.resets.expect('agent', reason);
+    setTimeout(() => this.#options.resetHost(reason), noteMs);
+  }
+
   #leaveWatchdog(leaseMs: number): void {
     const { watchdog } = this.#options;
     try {
@@ -450,6 +457,7 @@ export class HeartProcess {
       case 'outage-announced':
         return this.#outages.answer();
       case 'reset-host':
+        if (effect.isAsked) return this.#resetSoon(effect.reason);
         this.#resets = true;
         return this.#options.resetHost(this.#stops.reason(effect.reason));
       case 'note': {

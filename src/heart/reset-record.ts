@@ -3,7 +3,7 @@ import type { WatchdogSetting } from '../model/fencing/watchdog.ts';
 import type { ResetNoteFile } from './reset-note-file.ts';
 
 /** Why a reset is near. Of several the first one is reported. */
-const causes = ['reset', 'asked', 'late-stop', 'unfed'] as const;
+const causes = ['reset', 'asked', 'agent', 'late-stop', 'unfed'] as const;
 
 export type ResetCause = (typeof causes)[number];
 

@@ -75,6 +75,9 @@ export class AgentDialogue {
       case 'end-pause':
         guard.endPause(now);
         break;
+      case 'reset':
+        out.push({ kind: 'reset-host', reason: message.reason, isAsked: true });
+        break;
       case 'bye':
         agent.leaves();
         break;

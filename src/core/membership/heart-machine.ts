@@ -145,8 +145,8 @@ export type HeartEffect =
   | { readonly kind: 'may-end'; readonly leaseMs: number }
   /** After `outage-ahead`: the lease will not get any longer, so the network may go down. */
   | { readonly kind: 'outage-announced' }
-  /** Something did not stop in time: the host resets itself. */
-  | { readonly kind: 'reset-host'; readonly reason: string }
+  /** Something did not stop in time: the host resets itself. `isAsked`: by the agent, and no lease depends on the moment. */
+  | { readonly kind: 'reset-host'; readonly reason: string; readonly isAsked?: true }
   | { readonly kind: 'note'; readonly note: HeartNote };
 
 /** What survives a crash of the heart within one boot of the host. */

@@ -200,6 +200,8 @@ export type AgentToHeart =
   | { readonly kind: 'put-down'; readonly sparesPause?: true }
   /** Kills the paused processes, and continues the incarnation. Since feature level 20. */
   | { readonly kind: 'end-pause' }
+  /** Only a reset frees this host of something. `reason` follows `alpha reset itself: `. Since feature level 29. */
+  | { readonly kind: 'reset'; readonly reason: string }
   /** The agent is about to end as planned (upgrade, restart): start it again immediately, and do not count a crash. */
   | { readonly kind: 'bye' }
   /**

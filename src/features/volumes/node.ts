@@ -9,11 +9,12 @@ import { hostsOf } from '../postgresql/model/replicas/candidates.ts';
 import { mayHaveVolumes } from './model/parts.ts';
 import { volumeProtocol } from './model/protocol.ts';
 import { Keeper } from './node/keeper.ts';
+import { LastResort } from './node/last-resort.ts';
 import { PartsWriter } from './node/parts-writer.ts';
 import { viewOf } from './node/view.ts';
 
 export const featureNode: FeatureNode = {
-  part: (around) => [new Keepers(around), new PartsWriter()],
+  part: (around) => [new Keepers(around), new PartsWriter(), new LastResort()],
   planned(request, { state }) {
     if (request.kind !== 'choose-copy') return undefined;
     const { resource, node } = request;

@@ -27,7 +27,10 @@ export const requests = {
     role: 'admin',
     args: {
       node: { type: 'node' },
-      paths: { listOf: String, means: 'the directories of `replicate`' },
+      paths: {
+        listOf: (path: unknown): string => String(path),
+        means: 'the directories of `replicate`',
+      },
       storage: { type: 'text', optional: true, means: 'its `storage`' },
     },
     request: ({ node, ...wish }: HostWish & { readonly node: NodeId }): AskHost => ({

@@ -29,6 +29,7 @@ export interface Surroundings {
   changed(): void;
 }
 
+const stuckText = 'DRBD has lost a request, and only a reset of that host ends it';
 /** The metadata of DRBD needs less than this share of the storage. */
 const METADATA_SHARE = 0.01;
 
@@ -44,6 +45,7 @@ export class VolumeHost {
   /** The size to which the file system has been grown since its mount. */
   #grownMb = 0;
   #error: string | undefined;
+  isStuck = false;
 
   constructor(around: Surroundings) {
     this.#around = around;
@@ -197,7 +199,7 @@ export class VolumeHost {
       usedPercent: space && Math.round(100 * (1 - space.bavail / space.blocks)),
       ...{ survey: this.#survey, copied: this.#copied },
       started: failed ?? (paths && { paths, isDone: true }),
-      trouble: this.#error ?? this.#background.trouble,
+      trouble: (this.isStuck ? stuckText : this.#error) ?? this.#background.trouble,
     };
   }
 }

@@ -96,6 +96,8 @@ export interface StepCall {
 export interface StepAnswer {
   readonly volume: string;
   readonly look?: Look | undefined;
+  /** The kernel will never complete some request to the device. */
+  readonly isStuck?: true;
 }
 
 export const volumeProtocol: PortProtocol<StepCall, StepAnswer> = new PortProtocol('volumes');

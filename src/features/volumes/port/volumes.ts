@@ -8,6 +8,7 @@ import { ocf, result } from '../../../runtime/resources/result.ts';
 import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
 import { mountFault } from '../host/mounts.ts';
+import { StuckRequests } from '../host/stuck-requests.ts';
 import { pathsIn } from '../host/volume-files.ts';
 import { VolumeHost } from '../host/volume-host.ts';
 import { type StepCall, volumeProtocol } from '../model/protocol.ts';
@@ -22,7 +23,10 @@ const SECRET = 'volume-replication';
 /** The volumes on this node. */
 export class Volumes {
   readonly #around: PortAround;
-  readonly #hosts = new Map<string, { readonly host: VolumeHost; seen?: string }>();
+  readonly #hosts = new Map<
+    string,
+    { readonly host: VolumeHost; readonly requests: StuckRequests; seen?: string }
+  >();
   readonly #timer = setInterval(() => this.#watch(), WATCH_MS).unref();
   readonly #closing = new AbortController();
 
@@ -105,6 +109,11 @@ export class Volumes {
       const seen = JSON.stringify({ ...(volume && deviceIn(text, minorOf(volume))), percent: 0 });
       if (seen !== entry.seen) this.#around.feed(volumeProtocol.answer({ volume: id }));
       entry.seen = seen;
+      const isStuck =
+        volume !== undefined && entry.requests.isStuck(text, minorOf(volume), performance.now());
+      if (isStuck && !entry.host.isStuck)
+        this.#around.feed(volumeProtocol.answer({ volume: id, isStuck }));
+      entry.host.isStuck = isStuck;
     }
   }
 
@@ -117,6 +126,7 @@ export class Volumes {
 
   #hostOf(id: string): VolumeHost {
     const entry = this.#hosts.get(id) ?? {
+      requests: new StuckRequests(),
       host: new VolumeHost({
         peers: (route) => this.#peers(id, route),
         changed: () => this.#around.feed(volumeProtocol.answer({ volume: id })),

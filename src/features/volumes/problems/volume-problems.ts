@@ -155,7 +155,9 @@ function frozen({
   trouble,
 }: Copy): readonly StatusProblem[] {
   const text = `the writes of ${owner} wait on ${node}${trouble === undefined ? '' : `: ${trouble}`}`;
-  return state === 'frozen' && isMounted ? [problem('critical', 'volume-frozen', owner, text)] : [];
+  return (state === 'frozen' || trouble?.startsWith('DRBD has lost')) && isMounted
+    ? [problem('critical', 'volume-frozen', owner, text)]
+    : [];
 }
 
 function full({ volume: { owner, sizeMb }, usedPercent = 0 }: Copy): readonly StatusProblem[] {
