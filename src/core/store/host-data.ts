@@ -4,12 +4,18 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { sortedBy } from '../../base/order.ts';
 import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { sightingOf } from '../../model/lease/outside.ts';
 import { HOST_DATA_LEVEL } from '../../model/levels.ts';
-import { type DataFoundCommand, MARK, noData } from '../../model/local-data/data-status.ts';
+import {
+  type DataFoundCommand,
+  type DataPlace,
+  MARK,
+  noData,
+} from '../../model/local-data/data-status.ts';
 import { dataTieOf, ownerOf } from '../../model/local-data/data-ties.ts';
 import { type DataUser, dataUsers } from '../../model/local-data/data-users.ts';
+import { isWithinAny } from '../../model/local-data/directories.ts';
 import { knownData } from '../../model/local-data/known-data.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { allPrimitives, primitiveById } from '../../model/resources/resources.ts';
@@ -80,6 +86,24 @@ export function followHostData(state: State, before: ClusterConfig | undefined):
     const isNewlyTied = user.tied.length > 0 && !formerUsers.get(user.id)?.tied.length;
     if (isNewlyTied && primitiveById(before, user.id)) placeWhereItRan(state, user);
   }
+}
+
+/** These directories have become plain ones on this node, so no earlier place of them or of their resources holds any more. */
+export function noteDataArrived(
+  state: State,
+  node: NodeId,
+  directories: readonly string[],
+  resources: readonly ResourceId[],
+): void {
+  const { config, data } = state;
+  const isMoved = ({ owner, names }: DataPlace): boolean =>
+    resources.includes(primitiveOf(owner)) || names.some((name) => isWithinAny(name, directories));
+  const places = data?.places.map((it) =>
+    isMoved(it) ? { owner: it.owner, names: it.names, node } : it,
+  );
+  if (data !== undefined && places !== undefined) state.data = { ...data, places };
+  for (const user of config === undefined ? [] : dataUsers(config, state).values())
+    if (resources.includes(user.id)) placeWhereItRan(state, user);
 }
 
 /** Call it before the level is lowered: the previous release would take all of this for the data of containers. */

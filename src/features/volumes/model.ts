@@ -3,11 +3,15 @@ import { resourceId } from '../../model/ids.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { isVolume, withVolumes } from './model/parts.ts';
 import { volumeBans } from './model/placement.ts';
-import { volumeName, wantedVolumes } from './model/wanted.ts';
+import { membersOf, volumeName, wantedVolumes } from './model/wanted.ts';
 
 export const featureModel: FeatureModel = {
   completed: withVolumes,
   bans: volumeBans,
+  mirrored: (config, { volumes = [] }, resource) =>
+    volumes.flatMap(({ owner, paths }) =>
+      membersOf(owner, config).includes(resource) ? paths : [],
+    ),
   ownerOf(config, resource) {
     const [found] = chainTo(config.resources, resourceId(resource));
     const isOwned = found

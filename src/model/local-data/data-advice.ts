@@ -10,6 +10,8 @@ export interface UndecidedData {
   readonly kind: 'stays' | 'moves';
   /** The directories and volumes of all its members; empty if none is known. */
   readonly names: readonly string[];
+  /** The resource that could get `replicate`, with all the directories for it. */
+  readonly replicable?: { readonly owner: string; readonly paths: readonly string[] } | undefined;
 }
 
 export interface DataChoice extends Remedy {
@@ -18,13 +20,19 @@ export interface DataChoice extends Remedy {
 }
 
 /** The first choice is the one that a screen shows if it has room for only one. */
-export function dataAdvice({ unit, kind }: UndecidedData): readonly DataChoice[] {
+export function dataAdvice({ unit, kind, replicable }: UndecidedData): readonly DataChoice[] {
   const choice = (text: string, value: string): DataChoice => ({
     text,
     command: `holdfast resource set ${unit} data=${value}`,
     setting: `data: ${value}`,
   });
+  const replicating = replicable && {
+    text: 'to make the data follow it',
+    command: `holdfast resource set ${replicable.owner} replicate.paths=${replicable.paths.join(',')}`,
+    setting: `replicate: [${replicable.paths.join(', ')}]`,
+  };
   return [
+    ...(replicating ? [replicating] : []),
     choice(kind === 'stays' ? 'to accept that' : 'to keep it on the node of its data', 'local'),
     choice('if its data is on shared or replicated storage', 'shared'),
     choice('if it may start empty', 'disposable'),

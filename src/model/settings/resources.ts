@@ -148,7 +148,7 @@ export const resourceSettings = {
     short: 'paths',
     since: 29,
     means:
-      'directories that follow a resource or group, because each write reaches two nodes ([more](../guides/data.md))',
+      'directories that follow a resource or group, because each write reaches two nodes ([more](../guides/replicate.md))',
   },
   multiplyActive: {
     key: 'multiply-active',

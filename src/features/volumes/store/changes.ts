@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { isSameData } from '../../../base/same-data.ts';
 import { record } from '../../../core/store/event-log.ts';
+import { noteDataArrived } from '../../../core/store/host-data.ts';
 import type { State } from '../../../core/store/state.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
@@ -15,6 +16,7 @@ import {
   type VolumeChange,
   type VolumeCommand,
 } from '../model/volume.ts';
+import { membersOf } from '../model/wanted.ts';
 
 type Entry = VolumeCommand & { readonly atMs: number };
 
@@ -34,6 +36,9 @@ export function changeVolume(state: State, entry: Entry): Outcome {
   if (canonicalJson(after) === canonicalJson(before)) return unchanged;
   state.volumes = state.volumes?.map((it) => (it === before ? after : it));
   const resource = after.owner;
+  const left = before.paths.filter((path) => !after.paths.includes(path));
+  if (left.length > 0 && state.config !== undefined)
+    noteDataArrived(state, node, left, membersOf(resource, state.config));
   if (change.kind === 'force') record(state, atMs, { kind: 'loss-accepted', resource, node });
   else if (before.nodes.length > 0 && !isSameData(after.current, before.current))
     record(state, atMs, { kind: 'copies-changed', resource, current: after.current });
