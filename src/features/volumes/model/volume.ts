@@ -6,7 +6,7 @@ import type { DrbdBan } from '../../drbd/model/bans.ts';
 declare module '../../../model/status.ts' {
   interface ClusterStatus {
     /** Since feature level 29. */
-    readonly volumes?: readonly Volume[];
+    readonly volumes?: readonly Volume[] | undefined;
   }
 }
 
