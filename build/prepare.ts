@@ -324,6 +324,7 @@ export const quickPackages: readonly DebianPackage[] = [
   'man-db',
   'psmisc',
   'python3',
+  'rsync',
   'systemd',
 ];
 

@@ -31,6 +31,8 @@ export interface FeatureModel extends Ranked {
   drainMs?(config: ClusterConfig, resource: ResourceId): number | undefined;
   /** Programs that one of its resources runs, beside that of its command. */
   programs?(config: ClusterConfig, resource: ResourceId): readonly string[];
+  /** Programs that each node needs for this configuration. `cluster create --install` brings their packages. */
+  tools?(config: Pick<ClusterConfig, 'resources'>): readonly string[];
   /** What it needs from a host on which a primitive may run: kernel settings, the firewall, programs. */
   hostNeeds?(use: HostUse): readonly DeclaredNeed[];
   /** The secrets that a support bundle must not contain. */

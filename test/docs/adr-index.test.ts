@@ -14,7 +14,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Health checks': [109, 110, 140, 142],
   'Floating addresses': [5, 6, 35, 45, 52, 77, 111, 115, 128, 129, 147, 150, 160],
   'Processes, units and containers': [19, 40, 41, 71, 94, 112, 118, 119, 120],
-  'Databases and DRBD': [63, 93, 95, 161, 166],
+  'Databases and DRBD': [63, 93, 95, 161, 166, 167],
   'Configuration and rolling updates': [15, 28, 60, 121, 122, 123, 137, 141],
   'Maintenance and upgrades': [21, 30, 87, 88, 100, 103, 125, 148, 159],
   'Screens, history and alerts': [14, 26, 29, 34, 67, 68, 89, 107],

@@ -3,6 +3,7 @@ import { resourceId } from '../../model/ids.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { isVolume, withVolumes } from './model/parts.ts';
 import { volumeBans } from './model/placement.ts';
+import { portOf } from './model/volume.ts';
 import { membersOf, volumeName, wantedVolumes } from './model/wanted.ts';
 
 export const featureModel: FeatureModel = {
@@ -12,6 +13,13 @@ export const featureModel: FeatureModel = {
     volumes.flatMap(({ owner, paths }) =>
       membersOf(owner, config).includes(resource) ? paths : [],
     ),
+  tools: (config) => (wantedVolumes(config).length === 0 ? [] : ['drbdadm', 'rsync', 'fuser']),
+  hostNeeds({ primitive }) {
+    if (!isVolume(primitive)) return [];
+    const port = portOf({ slot: Number(primitive.parameters.slot) });
+    const effect = 'the other copy of the volume gets no writes';
+    return [{ kind: 'open-port', protocol: 'tcp', port, grade: 'risk', effect }];
+  },
   ownerOf(config, resource) {
     const [found] = chainTo(config.resources, resourceId(resource));
     const isOwned = found

@@ -1,5 +1,6 @@
 import type { AgentSpec } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
+import { featureModels } from '../../model/feature-model.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { interruptedDpkg } from '../../model/package-manager/apt.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
@@ -24,12 +25,13 @@ export const programPrefix = 'program:';
 /** What to look for on a host that is to run these resources of a configuration. */
 export function neededBy(
   primitives: readonly PrimitiveConfig[],
-  { fencing }: Pick<ClusterConfig, 'fencing'>,
+  { fencing, resources = [] }: Partial<Pick<ClusterConfig, 'fencing' | 'resources'>>,
 ): Pick<ProbeQuestion, 'agents' | 'fenceAgents' | 'programs'> {
   const needs = primitives.flatMap(needsOf);
   const programs = needs.filter(
     ({ kind, what }) => kind === 'program' && packageOf(what) !== undefined,
   );
+  const tools = featureModels.flatMap((feature) => feature.tools?.({ resources }) ?? []);
   return {
     agents: [...new Map(primitives.map(({ agent }) => [JSON.stringify(agent), agent])).values()],
     fenceAgents: [
@@ -37,7 +39,7 @@ export function neededBy(
         (fencing?.devices ?? []).flatMap(({ agent, disks }) => (disks === undefined ? agent : [])),
       ),
     ],
-    programs: [...new Set(programs.map(({ what }) => what))],
+    programs: [...new Set([...programs.map(({ what }) => what), ...tools])],
   };
 }
 

@@ -44,7 +44,7 @@ export class Site {
   ): Promise<Site> {
     const { hasMariadb = false, kernels } = options;
     const cluster = await KernelCluster.up({
-      name: `volumes-${process.pid % 100_000}`,
+      name: `vol-${process.pid % 100_000}`,
       release: process.env.HOLDFAST_VOLUME_RELEASE === 'trixie' ? 'trixie' : 'bookworm',
       ...{ hosts: ['alpha', 'bravo', 'gamma'], kernels },
       async prepare(host) {

@@ -77,6 +77,8 @@ export function obstacleOf(config: ClusterConfig, primitive: PrimitiveConfig): s
   const shape = cloneShapeOf(config, id);
   const { needsCluster } = kindOf(agent);
   if (needsCluster !== undefined) return `${id} ${needsCluster}`;
+  if (settingsOf(config, id).replicate !== undefined)
+    return `${id} has replicated directories, and only the cluster's log knows which copy is current`;
   if (shape?.promoted) return `${id} has to be promoted`;
   if (shape?.unique) return `the copies of ${id} differ`;
   if (config.rules.some((it) => it.kind === 'ticket' && usersOf(config, it.ticket).has(id)))

@@ -20,7 +20,8 @@ const packages: Readonly<Record<string, string>> = {
 };
 
 const directoryScript = `
-if [ "$(realpath -m "$1")" != "$1" ]; then echo link
+place=$1; until [ -e "$place" ] || [ -L "$place" ]; do place=$(dirname "$place"); done
+if [ "$(readlink -f "$place")" != "$place" ]; then echo link
 elif [ ! -e "$1" ]; then echo missing
 elif [ ! -d "$1" ]; then echo file
 elif findmnt -ln -o TARGET | awk -v path="$1/" 'index($0 "/", path) == 1 { found = 1 } END { exit !found }'; then echo mount
@@ -30,7 +31,7 @@ else
 fi`;
 
 const roomScripts = {
-  file: 'place=$1; until [ -d "$place" ]; do place=$(dirname "$place"); done; df -Pm "$place" | awk \'END { print $4 }\'',
+  file: 'place=$1; until [ -d "$place" ]; do place=$(dirname "$place"); done; df -Pk "$place" | awk \'END { print int($4 / 1024) }\'',
   group:
     'vgs --noheadings --units m --nosuffix -o vg_free "$2" 2>/dev/null || fail "there is no volume group $2"',
   device: 'check_empty "$1"; megabytes "$1"',

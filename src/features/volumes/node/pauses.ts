@@ -1,7 +1,7 @@
 import { addMs, type Instant, msBetween } from '../../../base/instant.ts';
 import type { Move } from './moves.ts';
 
-/** So many attempts follow each other without a pause, because the other node may void a request. */
+/** The number of attempts that follow each other without a pause, because the other node may void a request. */
 const FREE_ATTEMPTS = 3;
 const FIRST_MS = 100;
 /** Clients wait for the urgent moves. The others can make writes stall for a moment if a disk or a link is bad. */

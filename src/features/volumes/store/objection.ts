@@ -28,7 +28,7 @@ function againstOwn(
   volume: Volume | undefined,
 ): Objection | undefined {
   if (volume === undefined) return undefined;
-  const anew = `to make it anew, remove \`replicate\` first: holdfast resource set ${volume.owner} replicate= --wait`;
+  const anew = `to make a new one, remove \`replicate\` first: holdfast resource set ${volume.owner} replicate= --wait`;
   if (storage !== volume.storage)
     return { text: `the storage of the volume of ${owner.id} cannot change`, hint: anew };
   if (sizeMb !== undefined && sizeMb < volume.sizeMb)

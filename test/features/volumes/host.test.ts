@@ -1,0 +1,69 @@
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { deviceIn } from '../../../src/features/volumes/host/drbd-state.ts';
+import { commonScript, filesScript } from '../../../src/features/volumes/host/files-script.ts';
+import { StuckRequests } from '../../../src/features/volumes/host/stuck-requests.ts';
+
+const counters = (open: string) =>
+  `    ns:0 nr:65496 dw:65496 dr:0 al:8 bm:0 ${open} ep:1 wo:f oos:0`;
+const idle = counters('lo:0 pe:0 ua:0 ap:0');
+/** As Linux 6.1 prints it. */
+const devices = `version: 8.4.11 (api:1/proto:86-101)
+srcversion: B536C32A3EADA868561EFD9 
+ 0: cs:Unconfigured
+
+900: cs:WFConnection ro:Primary/Unknown ds:UpToDate/DUnknown C s-----
+${counters('lo:0 pe:0 ua:0 ap:1')}
+901: cs:SyncTarget ro:Secondary/Primary ds:Inconsistent/UpToDate C r-----
+${idle}
+	[==>.................] sync'ed: 17.7% (54272/65496)K
+902: cs:StandAlone ro:Secondary/Unknown ds:Consistent/DUnknown   r----s
+${idle}
+903: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+${counters('lo:0 pe:0 ua:0 ap:1')}
+904: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+${counters('lo:1 pe:0 ua:0 ap:1')}
+`;
+
+it('reads each device from its own lines', () => {
+  expect(deviceIn(devices, 0)).toBeUndefined();
+  expect(deviceIn(devices, 900)).toEqual({
+    ...{ link: 'seeking', isPrimary: true, isPeerPrimary: false },
+    ...{ disk: 'current', peerDisk: 'unknown', isFrozen: true },
+  });
+  expect(deviceIn(devices, 901)).toMatchObject({ link: 'syncing', disk: 'partial', percent: 17 });
+  expect(deviceIn(devices, 902)).toMatchObject({ link: 'none', disk: 'unproven', isFrozen: false });
+});
+
+it('takes a request for lost only if it has long waited neither for the disk, the peer nor a thaw', () => {
+  const stuckAtMs = (minor: number) => {
+    const requests = new StuckRequests();
+    const times = Array.from({ length: 300 }, (_, at) => at * 200);
+    return times.find((atMs) => requests.isStuck(devices, minor, atMs));
+  };
+  expect([900, 901, 903, 904].map(stuckAtMs)).toEqual([undefined, undefined, 20_000, undefined]);
+});
+
+it('copies a file again that has changed without a new size or time', () => {
+  const root = mkdtempSync(join(tmpdir(), 'volume-'));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const [from, to] = [join(root, 'my data'), join(root, 'copy')];
+  const copyWith = (text: string): string => {
+    writeFileSync(join(from, 'table'), text);
+    utimesSync(join(from, 'table'), 1e9, 1e9);
+    execFileSync('sh', [
+      '-ec',
+      `BASE=/; sync() { :; }\n${commonScript}${filesScript}"$@"`,
+      'sh',
+      'copy_tree',
+      from,
+      to,
+    ]);
+    return readFileSync(join(to, 'table'), 'utf8');
+  };
+  mkdirSync(from);
+  expect([copyWith('old'), copyWith('new')]).toEqual(['old', 'new']);
+});
