@@ -74,7 +74,7 @@ export interface Grant {
 
 export type CopyState = 'missing' | 'down' | 'apart' | 'syncing' | 'connected' | 'frozen';
 
-/** For the screens. No decision depends on it. */
+/** For the screens. Only the moment at which a link is opened depends on it, and safety does not. */
 export interface CopyReport {
   readonly state: CopyState;
   /** DRBD could not start a service from it, as in the middle of a resync. */
@@ -84,6 +84,8 @@ export interface CopyReport {
   readonly usedPercent?: number | undefined;
   readonly sizeMb?: number | undefined;
   readonly trouble?: string | undefined;
+  /** The holder has finished V1 in this incarnation, and reaches the other node on this path. A link that opened earlier would only be cut again. */
+  readonly invites?: { readonly incarnation: number; readonly route: LinkId } | undefined;
 }
 
 export type VolumeChange =

@@ -28,6 +28,7 @@ export class Keeper {
   #asked: Pick<Grant, 'request' | 'seen'> | undefined;
   #dueAt: Instant | undefined;
   #isStale = false;
+  #wasOrdered = false;
   #reportedAt: Instant | undefined;
 
   constructor(proposals: PartAround['proposals']) {
@@ -48,8 +49,11 @@ export class Keeper {
   }
 
   advance(view: View, context: NodeContext): void {
+    const { volume, self, isOrdered } = view;
+    // The other node has stopped the volume just before the order, and the host may not have reported that yet.
+    this.#isStale ||= isOrdered !== this.#wasOrdered;
+    this.#wasOrdered = isOrdered;
     if (this.#busySince !== undefined) return;
-    const { volume, self } = view;
     const step = volume.nodes.includes(self)
       ? this.#inside(view, context)
       : this.#outside(view, context);
@@ -90,14 +94,14 @@ export class Keeper {
   #report(seen: Look, view: View, context: NodeContext): void {
     const { now } = context;
     const areFiguresDue = msBetween(this.#reportedAt ?? now, now) >= LOOK_MS;
-    const report = newsOf(seen, view.volume.copies[view.self], areFiguresDue);
+    const report = newsOf(view, seen, areFiguresDue);
     if (report === undefined) return;
     this.#reportedAt = now;
     this.#propose('report', { kind: 'report', report }, view, context);
   }
 
   #begin(move: Move | undefined, view: View, context: NodeContext): Step | undefined {
-    const { volume, hasQuorum, route } = view;
+    const { volume, hasQuorum, invitedRoute: route } = view;
     const { now } = context;
     const isOpen = this.#asked !== undefined && this.#proposals.has(`volume ${volume.id} ask`);
     const isWaiting = move?.ask !== undefined && (!hasQuorum || isOpen);

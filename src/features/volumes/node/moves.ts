@@ -36,13 +36,14 @@ export function nextMove(view: View, seen: Look): Move | undefined {
 
 /** V5, for a device that stands alone. */
 function linkMove(
-  { self, volume, isOtherPresent }: View,
+  { self, volume, isOtherPresent, invitedRoute }: View,
   { isAhead }: Look,
   { disk }: Device,
 ): Move | undefined {
   const { link, current, route, grant } = volume;
   const discards = volume.outdated === self;
-  const isOpen = link === 'open' || (link === 'cut' && discards && isOtherPresent);
+  const isInvited = isOtherPresent && invitedRoute !== undefined;
+  const isOpen = link === 'open' || (link === 'cut' && discards && isInvited);
   const isBehind = disk === 'partial' || disk === 'outdated';
   if (!isOpen || (current.includes(self) && !isAhead) || (isBehind && !discards)) return undefined;
   return {
@@ -72,6 +73,8 @@ function ofCurrent(view: View, seen: Look, device: Device): Move | undefined {
     if (isPrimary || !isOrdered) return undefined;
     const step = { kind: 'promote', isAlone: false, isForced: false, stays: true } as const;
     if (!device.isPeerPrimary) return { ask: 'take', step };
+    // The keeper of a working node demotes it, which spares both a resync.
+    if (view.isOtherPresent) return undefined;
   }
   const isGood = disk === 'current' || disk === 'unproven' || isForced;
   // A copy that DRBD has marked must leave `current`, or the other one could never take over.

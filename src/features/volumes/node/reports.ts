@@ -1,14 +1,17 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { Look } from '../model/protocol.ts';
 import type { CopyReport, CopyState } from '../model/volume.ts';
+import type { View } from './view.ts';
 
 /** Undefined: the log is current enough. Figures change all the time, so they wait until `areFiguresDue`. */
 export function newsOf(
+  { self, volume, incarnation, isOtherPresent, route }: View,
   look: Look,
-  known: CopyReport | undefined,
   areFiguresDue: boolean,
 ): CopyReport | undefined {
-  const { device, usedPercent, sizeMb, trouble } = look;
+  const { device, usedPercent, sizeMb, trouble, isAhead } = look;
+  const known = volume.copies[self];
+  const isReady = isAhead && device?.disk === 'current' && isOtherPresent;
   const report: CopyReport = {
     state: stateOf(look),
     isPartial: device?.disk === 'partial' || undefined,
@@ -16,6 +19,7 @@ export function newsOf(
     usedPercent,
     sizeMb,
     trouble,
+    invites: isReady && route !== undefined ? { incarnation, route } : undefined,
   };
   const figures = areFiguresDue ? {} : { percent: known?.percent, usedPercent: known?.usedPercent };
   return known && canonicalJson({ ...report, ...figures }) === canonicalJson(known)

@@ -8,11 +8,14 @@ import { otherOf, type Volume } from '../model/volume.ts';
 export interface View extends Around {
   readonly volume: Volume;
   readonly self: NodeId;
+  readonly incarnation: number;
   readonly other: NodeId | undefined;
   /** The other node is a working member, and the path of an open link reaches it. */
   readonly isOtherPresent: boolean;
   /** The first path that reaches it. */
   readonly route: LinkId | undefined;
+  /** The path on which the other node is ready to meet this one. */
+  readonly invitedRoute: LinkId | undefined;
   /** The node that should have the second copy. */
   readonly partner: NodeId | undefined;
   /** This node has the order to start the volume. */
@@ -25,7 +28,7 @@ export interface View extends Around {
 }
 
 export function viewOf(volume: Volume, around: Around, context: NodeContext): View {
-  const { self, state, raft } = context;
+  const { self, incarnation, state, raft } = context;
   const { status } = around;
   const other = otherOf(volume, self);
   const isOwn = (it: { readonly instance: InstanceId; readonly node: NodeId }): boolean =>
@@ -38,10 +41,15 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
     .filter((link) => state.member(self)?.addresses.some((it) => it.link === link))
     .filter((link) => links?.some((it) => it.link === link && it.up) ?? true);
   const isReached = routes.some((it) => volume.link === 'cut' || it === (volume.route ?? it));
+  const member = other && state.member(other);
+  const { invites } = (other && volume.copies[other]) ?? {};
   return {
-    ...{ ...around, volume, self, other },
-    isOtherPresent: other !== undefined && state.member(other)?.presence === 'joined' && isReached,
+    ...{ ...around, volume, self, incarnation, other },
+    isOtherPresent: member?.presence === 'joined' && isReached,
     route: routes[0],
+    invitedRoute: routes.find(
+      (it) => it === invites?.route && invites.incarnation === member?.incarnation,
+    ),
     partner: partnerOf(self, volume, around),
     isOrdered: orders.some(({ action }) => action === 'start'),
     isRunning: orders.length === 0 && status.instances.some((it) => isOwn(it) && isIntact(it)),
