@@ -28,7 +28,7 @@ export function dataAdvice({ unit, kind, replicable }: UndecidedData): readonly 
   });
   const replicating = replicable && {
     text: 'to make the data follow it',
-    command: `holdfast resource set ${replicable.owner} replicate.paths=${replicable.paths.join(',')}`,
+    command: `holdfast resource set ${replicable.owner} replicate=${replicable.paths.join(',')}`,
     setting: `replicate: [${replicable.paths.join(', ')}]`,
   };
   return [

@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { type Checked, refusalOf } from '../../../src/features/volumes/model/host-facts.ts';
 import { wantedVolumes } from '../../../src/features/volumes/model/wanted.ts';
+import {
+  changeSettings,
+  leadsIntoList,
+  readSetting,
+} from '../../../src/model/config-file/edits/edit-parts.ts';
 import { readConfig } from '../../../src/model/config-file/read-config.ts';
 import { readForCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import { writeConfig } from '../../../src/model/config-file/write-config.ts';
@@ -52,6 +57,18 @@ describe('replicate in a file', () => {
     ['{ paths: [/srv/a], nodes: [alpha, w] }', 'nodes: { w: { role: witness } }', /is a witness/],
   ])('refuses %s beside "%s"', (setting, more, message) => {
     expect(errorsOf(file(setting, more))).toMatch(message);
+  });
+
+  it('takes a list with commas from a command, and keeps the other settings', () => {
+    const set = (text: string, key: string, word: string) => {
+      const setting = readSetting(key, word);
+      if (typeof setting === 'string') expect.fail(setting);
+      expect(leadsIntoList(text, ['resources', 'db'], setting.path)).toBe(false);
+      return changeSettings(text, ['resources', 'db'], [setting]);
+    };
+    const grown = set(file('[/srv/a]'), 'replicate.size', '3GB');
+    const [wanted] = wantedVolumes(configOf(set(grown, 'replicate', '/srv/a,/srv/b')));
+    expect(wanted).toMatchObject({ paths: ['/srv/a', '/srv/b'], sizeMb: 3072 });
   });
 
   it('waits for the end of an upgrade', () => {

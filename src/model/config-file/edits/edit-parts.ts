@@ -50,6 +50,8 @@ export function readSetting(key: string, word: string): Setting | string {
   if (/^health(?:\.check|\.text)?$/.test(key) && !(key === 'health' && word.startsWith('{'))) {
     return { key, path, value: plainWord(word) };
   }
+  if (/^replicate(?:\.paths|\.nodes)?$/.test(key) && /^[^[{"']/.test(word))
+    return { key, path, value: word.split(',') };
   // YAML would drop the `!` of the command `! cat FILE`, and take `*.example.org` for an alias.
   if ((path.length > 1 && textMaps.has(head)) || /^(?:! |\*)/.test(word)) {
     return { key, path, value: word };
@@ -96,6 +98,7 @@ function nestedPath(
 /** The maps of a resource that have a short form, each with the key that it stands for. */
 const shortKeys: ReadonlyMap<string, string> = new Map([
   ['health', 'check'],
+  ['replicate', 'paths'],
   ['update', 'at-once'],
 ]);
 
@@ -112,7 +115,7 @@ function longPath(
   const at = [...place, head];
   const old = document.getIn(at, true);
   if (path.length === 1) return isMap(old) && !isRecord(value) ? [head, short] : path;
-  if (isScalar(old)) change(document, at, { [short]: old.value });
+  if (isScalar(old) || isSeq(old)) change(document, at, { [short]: old.toJSON() });
   return path;
 }
 
@@ -141,7 +144,9 @@ export function leadsIntoList(
 ): boolean {
   const document = parseDocument(text, { logLevel: 'error' });
   return path.some(
-    (_, depth) => depth > 0 && isSeq(document.getIn([...place, ...path.slice(0, depth)], true)),
+    (_, depth) =>
+      depth > Number(shortKeys.has(path[0] ?? '')) &&
+      isSeq(document.getIn([...place, ...path.slice(0, depth)], true)),
   );
 }
 
