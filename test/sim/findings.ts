@@ -23,6 +23,7 @@ const rules: Partial<Record<FindingClass, readonly string[]>> = {
     ...['acknowledged-lost', 'made-once', 'logs-agree', 'states-agree', 'stale-read', 'section'],
     ...['due-forgotten', 'part-forgotten', 'wall-clock'],
     ...['commit-lost', 'commit-discarded', 'false-label'],
+    ...['write-lost', 'plain-start'],
   ],
   crash: ['assert', 'replay'],
   'not at rest': ['unrest', 'leftover'],

@@ -47,6 +47,7 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
   --witness  the last of three nodes is a witness (otherwise in every other seed)
   --features  storms whose users have exactly these features: ${featureNames.join(', ')};
              or databases alone: a replicated database under a writer
+             or volumes alone: services that write to replicated directories
   --without  the features that each seed draws, but not these
   --updates  storms that have the feature updates, beside those that they draw
   --story    print the faults, commands, starts and stops of each seed that fails
@@ -142,7 +143,7 @@ export function readOptions(args: readonly string[]): SimOptions | string {
 
 function featuresOf(text: string | undefined): readonly Feature[] | undefined {
   if (text === 'none') return [];
-  if (text === 'databases') return [text];
+  if (text === 'databases' || text === 'volumes') return [text];
   return text?.split(',').map((name) => {
     const feature = featureNames.find((it) => it === name.trim());
     if (feature === undefined) throw new RangeError(`no feature is called "${name}"`);

@@ -12,7 +12,7 @@ import { familyOf, handleOf, serviceOf } from './definitions.ts';
 import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
-import type { HostPorts } from './simulated-feature.ts';
+import type { HostPorts, OperationOutlets } from './simulated-feature.ts';
 import { DIES_AFTER_MS, flawOf, versionOf, WRONG_SECRET } from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
@@ -36,7 +36,7 @@ const brokenVersion = { exitCode: 1, reason: 'this version is broken' };
 const FLOATING_DEVICE = 'net0';
 
 export interface RunnerOutlets {
-  readonly ports?: Pick<HostPorts, 'holdsBack' | 'operates'>;
+  readonly ports?: Pick<HostPorts, 'holdsBack' | 'takesOver' | 'operates'>;
   done(operation: number, result: OperationResult): void;
   /** `isCertain`: false asks for a monitor; undefined: the host draws. */
   ended(instance: InstanceId, detail: string, isCertain?: boolean): void;
@@ -88,6 +88,8 @@ export class ResourceRunner {
   /** A start gets its secret when it begins, and may outlive the agent. */
   readonly #secrets = new WeakMap<Operation, Marks['secret']>();
   readonly #watched = new Set<InstanceId>();
+  /** The instances that the world does not know, because a port watches them. */
+  readonly #withoutProcess = new Set<InstanceId>();
   readonly #asked = new Map<number, AddressAnswered>();
   /** When no other host answered for an address, asked in advance. */
   readonly #foundFree = new Map<InstanceId, number>();
@@ -154,6 +156,7 @@ export class ResourceRunner {
     this.#later(operation.timeoutMs, () => {
       this.#finish(operation.id, 'timed-out', 1, 'no answer within its timeout');
     });
+    if (this.#isForPort(operation)) return;
     const fails = operation.action === 'start' && this.#cannotStart(operation);
     const broken = fails ? brokenVersion : this.#quality().broken?.(operation);
     const flaw = operation.action === 'start' && flawOf(versionOf(operation.parameters));
@@ -168,6 +171,19 @@ export class ResourceRunner {
       });
     } else if (operation.agent.kind === 'address') this.#address(operation, script);
     else this.#command(operation, script);
+  }
+
+  #isForPort(operation: Operation): boolean {
+    const { id, instance, agent } = operation;
+    if (agent.kind === 'volume') this.#withoutProcess.add(instance);
+    const outlets: OperationOutlets = {
+      isOpen: () => this.#alive && this.#running.has(id),
+      done: (exitCode, reason) => this.#finish(id, 'done', exitCode, reason),
+      ended: (detail) => {
+        if (this.#alive && this.#watched.has(instance)) this.#outlets.ended(instance, detail, true);
+      },
+    };
+    return this.#outlets.ports?.takesOver(operation, outlets) ?? false;
   }
 
   /** The network is asked now whether another host has the address; the answer may be old when the start follows. */
@@ -204,6 +220,7 @@ export class ResourceRunner {
       return;
     }
     this.#watched.add(instance);
+    if (this.#withoutProcess.has(instance)) return;
     this.#later(between(this.#prng, 2, 50), () => {
       const kernel = this.#world.kernel(this.#host);
       const name = kernel.nameOf(instance, kernel.handles.get(instance));
@@ -479,7 +496,7 @@ export class ResourceRunner {
   #gateShut(gate: number, except?: readonly InstanceId[]): void {
     for (const { operation } of [...this.#running.values()]) {
       if (gateOf(operation) !== gate || except?.includes(operation.instance)) continue;
-      if (operation.agent.kind === 'address') continue;
+      if (operation.agent.kind === 'address' || operation.agent.kind === 'volume') continue;
       this.#later(except ? 0 : between(this.#prng, 1, 200), () => {
         this.#finish(operation.id, 'done', 1, 'killed with its gate');
       });

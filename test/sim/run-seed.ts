@@ -24,6 +24,7 @@ import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
 import { ClockDrill } from './clock-drill.ts';
 import { runDatabases } from './databases/run-databases.ts';
+import { runVolumes } from './volumes/run-volumes.ts';
 import {
   drawOutbreak,
   drawPlan,
@@ -162,6 +163,8 @@ const SAMPLE = 7;
 export function runSeed(options: RunOptions): RunResult {
   if (options.features !== 'drawn' && options.features?.includes('databases'))
     return runDatabases(options);
+  if (options.features !== 'drawn' && options.features?.includes('volumes'))
+    return runVolumes(options);
   return new Run(options).result();
 }
 

@@ -27,6 +27,8 @@ export interface SimulatedFeature {
 export interface SimulatedPort<Call = unknown> extends CalledPort<Call> {
   /** Whether an operation on a resource has to wait for the port. */
   holdsBack?(operation: Operation): boolean;
+  /** Returns true if the port carries the operation out itself, or refuses it. */
+  takesOver?(operation: Operation, outlets: OperationOutlets): boolean;
   /** An operation is about to take effect. */
   operates?(operation: Operation): void;
   poweredOff?(): void;
@@ -34,9 +36,18 @@ export interface SimulatedPort<Call = unknown> extends CalledPort<Call> {
   settle?(): void;
 }
 
+export interface OperationOutlets {
+  /** False after its end, its timeout or its cancellation. */
+  isOpen(): boolean;
+  done(exitCode: number, reason: string): void;
+  /** The resource has failed, some time after the operation. */
+  ended(detail: string): void;
+}
+
 export interface PortHost {
   readonly index: number;
   readonly id: NodeId;
+  readonly frozen: boolean;
   /** The present process of the agent; without one, an answer is lost. */
   readonly agent: AgentProcess | undefined;
 }
@@ -69,6 +80,10 @@ export class HostPorts {
 
   holdsBack(operation: Operation): boolean {
     return this.#ports.some((port) => port.holdsBack?.(operation));
+  }
+
+  takesOver(operation: Operation, outlets: OperationOutlets): boolean {
+    return this.#ports.some((port) => port.takesOver?.(operation, outlets));
   }
 
   operates(operation: Operation): void {

@@ -100,13 +100,14 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
   'the simulated hosts have no certificates': ['replace-ca', 'authority.announce'],
   'all simulated nodes have the newest level': ['legacy.seen'],
   'scenarios/lower-level.test.ts draws these': ['raise-level', 'lower-level'],
-  'the simulated hosts have no volumes and no DRBD': ['place-data', 'restore-data', 'drbd-ban'],
+  'the simulated hosts have no containers, and no DRBD that was set up by hand': ['place-data', 'restore-data', 'drbd-ban'],
   'only commands hold the guard, and scenarios/last-copy.test.ts runs these': ['disruption'],
   'only a node without a quorum takes it, and scenarios/pair-storm.test.ts draws these': [
     'recover',
     'switch',
   ],
   'databases/database-faults.ts draws it': ['choose-data'],
+  'scenarios/volumes.test.ts sends it': ['choose-copy'],
   'backups are not simulated': ['restore-section'],
   'the simulated hosts do not check registered programs': ['services.status', 'services.verdict'],
   'the sites of a run are joined once, without TLS': [

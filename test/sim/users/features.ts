@@ -30,8 +30,8 @@ export const featureNames = [
   'mistakes',
 ] as const;
 
-/** No seed draws `databases`, which has a cluster and users of its own. */
-export type Feature = (typeof featureNames)[number] | 'databases';
+/** No seed draws `databases` or `volumes`, which have clusters and users of their own. */
+export type Feature = (typeof featureNames)[number] | 'databases' | 'volumes';
 
 export interface FeatureWishes {
   /** The features of the users in a storm; `drawn`: as the seed draws. Undefined: none. */
