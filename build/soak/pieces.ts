@@ -85,6 +85,7 @@ export function allPieces(): readonly Piece[] {
     ...slices(1, timedSeeds('groups', 3, ['coordination'])),
     timedSeeds('dues', 3, ['tasks', jobs]),
     timedSeeds('databases', 3, ['--features=databases', jobs]),
+    timedSeeds('volumes', 3, ['--features=volumes', jobs]),
     ...['tickets', 'disks'].map(failures),
     bugs,
     clients,

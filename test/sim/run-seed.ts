@@ -24,7 +24,6 @@ import { TaskChecker } from './checkers/task-checker.ts';
 import { TruthChecker } from './checkers/truth-checker.ts';
 import { ClockDrill } from './clock-drill.ts';
 import { runDatabases } from './databases/run-databases.ts';
-import { runVolumes } from './volumes/run-volumes.ts';
 import {
   drawOutbreak,
   drawPlan,
@@ -70,6 +69,7 @@ import {
 } from './users/features.ts';
 import { firstConfig } from './users/things.ts';
 import { UserStorm } from './users/user-storm.ts';
+import { runVolumes } from './volumes/run-volumes.ts';
 import { type Acknowledged, Workload } from './workload.ts';
 
 /** Time within which the whole cluster must run after its first start, in ms. */

@@ -20,6 +20,7 @@ import { screenBugs } from './screen-bugs.ts';
 import { serviceBugs } from './service-bugs.ts';
 import { taskBugs } from './task-bugs.ts';
 import { updateBugs } from './update-bugs.ts';
+import { volumeBugs } from './volume-bugs.ts';
 import { voteBugs } from './vote-bugs.ts';
 
 export const allBugs: readonly Bug[] = [
@@ -41,6 +42,7 @@ export const allBugs: readonly Bug[] = [
   ...screenBugs,
   ...changeBugs,
   ...mistakeBugs,
+  ...volumeBugs,
 ];
 
 export interface Catch {

@@ -89,36 +89,33 @@ export class DatabaseCluster extends FileCluster<DatabaseFile> {
 }
 
 function textOf(file: DatabaseFile, nodes: readonly NodeId[]): string {
-    const { withoutReplica, settings, maintenance, standby, witness, preferred, hasApp } =
-      file;
-    const parameters = {
-      address: '10.0.0.150/24',
-      readers: '10.0.0.151/24',
-      'without-replica': withoutReplica,
-      settings,
-    };
-    return (
-      JSON.stringify({
-        cluster: 'simulated',
-        options: { maintenance },
-        nodes: Object.fromEntries(
-          nodes.map((it) => [
-            it,
-            it === witness ? { role: 'witness' } : { standby: standby.includes(it) },
-          ]),
-        ),
-        resources: {
-          pg: { agent: 'postgresql', with: parameters, patience: file.patience },
-          ...(hasApp && { app: { agent: 'systemd:app' } }),
-        },
-        rules: [
-          ...(hasApp ? [{ together: { dependent: 'app', with: 'promoted pg' } }] : []),
-          ...nodes
-            .filter((it) => it === preferred)
-            .map((node) => ({ prefer: { resource: 'promoted pg', node, score: 5000 } })),
-        ],
-      }),
-    );
+  const { withoutReplica, settings, maintenance, standby, witness, preferred, hasApp } = file;
+  const parameters = {
+    address: '10.0.0.150/24',
+    readers: '10.0.0.151/24',
+    'without-replica': withoutReplica,
+    settings,
+  };
+  return JSON.stringify({
+    cluster: 'simulated',
+    options: { maintenance },
+    nodes: Object.fromEntries(
+      nodes.map((it) => [
+        it,
+        it === witness ? { role: 'witness' } : { standby: standby.includes(it) },
+      ]),
+    ),
+    resources: {
+      pg: { agent: 'postgresql', with: parameters, patience: file.patience },
+      ...(hasApp && { app: { agent: 'systemd:app' } }),
+    },
+    rules: [
+      ...(hasApp ? [{ together: { dependent: 'app', with: 'promoted pg' } }] : []),
+      ...nodes
+        .filter((it) => it === preferred)
+        .map((node) => ({ prefer: { resource: 'promoted pg', node, score: 5000 } })),
+    ],
+  });
 }
 
 function setText({

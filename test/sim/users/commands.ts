@@ -100,7 +100,11 @@ export const excusedRequests: Readonly<Record<string, readonly string[]>> = {
   'the simulated hosts have no certificates': ['replace-ca', 'authority.announce'],
   'all simulated nodes have the newest level': ['legacy.seen'],
   'scenarios/lower-level.test.ts draws these': ['raise-level', 'lower-level'],
-  'the simulated hosts have no containers, and no DRBD that was set up by hand': ['place-data', 'restore-data', 'drbd-ban'],
+  'the simulated hosts have no containers, and no DRBD that was set up by hand': [
+    'place-data',
+    'restore-data',
+    'drbd-ban',
+  ],
   'only commands hold the guard, and scenarios/last-copy.test.ts runs these': ['disruption'],
   'only a node without a quorum takes it, and scenarios/pair-storm.test.ts draws these': [
     'recover',

@@ -16,6 +16,8 @@ export class Backing {
   /** The bitmap and the activity log. */
   readonly marked: Set<Block> = new Set();
   needsFullSync = true;
+  /** How often it has been the target of a full resync. */
+  fullSyncs = 0;
   /** The state with which it is attached. */
   stored: Disk = 'partial';
   /** The last generation that it has shared with another copy. */

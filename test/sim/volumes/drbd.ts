@@ -89,7 +89,8 @@ export class Drbd {
   write(block: Block): Write | undefined {
     if (this.isFrozen) return undefined;
     const write = { block, isLocal: this.disk !== 'none' };
-    if (write.isLocal) this.backing.durable.add(block);
+    if (write.isLocal) this.backing.cached.add(block);
+    if (write.isLocal) this.backing.flush();
     this.#log.push(write);
     if (this.#connection === undefined || this.peerDisk === 'none') this.#clearLog();
     return write;
@@ -258,14 +259,19 @@ export class Drbd {
     if (outcome === 'refused') return;
     // A frozen primary completes its writes when it meets a peer that has restarted, and gives up this attempt.
     const frozen = both.find(({ isFrozen }) => isFrozen);
-    if (outcome === 'equal' && frozen && both.some((it) => it !== frozen && it.disk === 'unproven')) {
+    if (
+      outcome === 'equal' &&
+      frozen &&
+      both.some((it) => it !== frozen && it.disk === 'unproven')
+    ) {
       frozen.thaw();
       frozen.isFrozen = true;
       return;
     }
     const connection: Connection = { ends: both, isOpen: true };
     if (outcome === 'equal') inStep(both.map(({ backing }) => backing));
-    if (outcome instanceof Drbd) connection.resync = beginResync(outcome, outcome === this ? peer : this);
+    if (outcome instanceof Drbd)
+      connection.resync = beginResync(outcome, outcome === this ? peer : this);
     for (const it of both) it.#meet(connection);
     this.#see(peer);
     peer.#see(this);
@@ -302,7 +308,9 @@ function handshake(
   const winner = discards[0] === discards[1] ? undefined : discards[0] ? b : a;
   const source =
     ahead.length === 2 ? winner : (ahead[0] ?? both.find((it) => it.isPrimary) ?? crashed[0]);
-  return source === undefined || both.some((it) => it !== source && it.isPrimary) ? 'refused' : source;
+  return source === undefined || both.some((it) => it !== source && it.isPrimary)
+    ? 'refused'
+    : source;
 }
 
 function beginResync(source: Drbd, target: Drbd): Connection['resync'] {
@@ -310,6 +318,7 @@ function beginResync(source: Drbd, target: Drbd): Connection['resync'] {
   const isFull = from.needsFullSync || to.needsFullSync || from.generation !== to.generation;
   const all = isFull ? [...from.blocks, ...to.blocks, ...unused] : [];
   const left = [...new Set([...all, ...from.marked, ...to.marked])];
+  to.fullSyncs += Number(isFull);
   for (const block of left) from.marked.add(block);
   [from.needsFullSync, to.needsFullSync, from.isAhead, to.isAhead] = [false, false, true, false];
   [to.generation, target.disk] = [from.generation, 'partial'];

@@ -53,7 +53,9 @@ export function runVolumes(options: RunOptions): RunResult {
 function rage(cluster: VolumeCluster, plan: FaultPlan, names: readonly string[] | undefined): void {
   const { simulation } = cluster;
   const prng = forkPrng(simulation.seed, 'volume storm');
-  const kinds = volumeKinds(cluster).filter(({ name }) => names?.includes(name) ?? prng.chance(0.35));
+  const kinds = volumeKinds(cluster).filter(
+    ({ name }) => names?.includes(name) ?? prng.chance(0.35),
+  );
   const everyMs = plan.everyMs * prng.pick([1, 4, 20]);
   const storms = [
     new Storm(simulation, { ...plan, everyMs, ...(names && { kinds: [] }) }),

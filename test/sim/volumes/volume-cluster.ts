@@ -1,5 +1,6 @@
 import { isSameData } from '../../../src/base/same-data.ts';
 import type { ClusterState } from '../../../src/core/store/cluster-state.ts';
+import { isVolume } from '../../../src/features/volumes/model/parts.ts';
 import { areSamePaths, type Volume } from '../../../src/features/volumes/model/volume.ts';
 import { volumeFor, wantedVolumes } from '../../../src/features/volumes/model/wanted.ts';
 import { instanceId, type NodeId } from '../../../src/model/ids.ts';
@@ -50,7 +51,9 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
   }
 
   ownerOf(service: string): VolumePort | undefined {
-    return this.ports.find(({ index }) => this.simulation.world.isActive(index, instanceId(service)));
+    return this.ports.find(({ index }) =>
+      this.simulation.world.isActive(index, instanceId(service)),
+    );
   }
 
   /** Why something is left to do; undefined: each volume is as configured, and has two current copies. */
@@ -68,7 +71,10 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
       const lack = this.#lackOf(volume);
       if (lack !== undefined) return `${volume.name}: ${lack}`;
     }
-    return missing(this.simulation, reportsOf(this.simulation));
+    const reports = reportsOf(this.simulation).map(
+      (it) => it && { ...it, resources: it.resources.filter((resource) => !isVolume(resource)) },
+    );
+    return missing(this.simulation, reports);
   }
 
   /** Throws unless the directory of each running service, and each current copy, has every confirmed write. */
@@ -142,9 +148,15 @@ function textOf(file: VolumeFile, nodes: readonly NodeId[]): string {
     cluster: 'simulated',
     options: { maintenance },
     nodes: Object.fromEntries(
-      nodes.map((it) => [it, it === witness ? { role: 'witness' } : { standby: standby.includes(it) }]),
+      nodes.map((it) => [
+        it,
+        it === witness ? { role: 'witness' } : { standby: standby.includes(it) },
+      ]),
     ),
-    resources: { ...(group && members), ...(mail && { mail: { agent: 'systemd:dovecot', ...mail } }) },
+    resources: {
+      ...(group && members),
+      ...(mail && { mail: { agent: 'systemd:dovecot', ...mail } }),
+    },
     groups: { ...(group && { [group]: { members: Object.keys(members), ...site } }) },
     rules,
   });

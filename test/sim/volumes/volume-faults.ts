@@ -55,13 +55,16 @@ function faultsOf(cluster: VolumeCluster): Acts {
   };
   // Nothing is promised if both disks fail before a resync has ended.
   const mayFail = (port: VolumePort, id: string): boolean =>
-    site.ports.every((it) => it === port || !it.copies.get(id)?.note || !it.copies.get(id)?.backing?.hasFailed);
+    site.ports.every(
+      (it) => it === port || !it.copies.get(id)?.note || !it.copies.get(id)?.backing?.hasFailed,
+    );
   return {
     'primary off': ({ primary }) => powerOff(primary),
     'secondary off': ({ secondary }) => powerOff(secondary),
     'both off': ({ primary, secondary }) => powerOff(primary, secondary),
     'primary isolated': ({ primary, faults }) => faults.isolate(primary.index),
-    'copies apart': ({ primary, secondary, faults }) => faults.cutPair(primary.index, secondary.index),
+    'copies apart': ({ primary, secondary, faults }) =>
+      faults.cutPair(primary.index, secondary.index),
     'replication cut': ({ either }) => setting(either, { isCut: true }),
     'slow resync': ({ primary }) => setting(primary, { resyncMs: 60_000 }),
     'slow copy': ({ primary }) => setting(primary, { copyMs: 20_000 }),
@@ -75,13 +78,24 @@ function faultsOf(cluster: VolumeCluster): Acts {
     },
     'storage lost': ({ volume, either }) => {
       const copy = volume && either.copies.get(volume.id);
-      const isSpare = volume?.current.length === 2 && !volume.pin && copy?.device?.peer?.disk === 'current';
+      const isSpare =
+        volume?.current.length === 2 && !volume.pin && copy?.device?.peer?.disk === 'current';
       if (!isSpare || copy === undefined || !mayFail(either, volume.id)) return;
       const undo = powerOff(either);
       either.tell(`the storage of ${volume.name} is gone`);
       [copy.note, copy.deviceMb] = [undefined, 0];
       copy.backing = Object.assign(new Backing(), { hasFailed: true });
       return undo;
+    },
+    'off during a takeover': ({ prng, primary, secondary, remember }) => {
+      simulation.ambushes.add({
+        isMoment: (effect) => volumeProtocol.callIn(effect)?.step.kind === 'promote',
+        spring: () =>
+          simulation.queue.after(between(prng, 0, 300), () =>
+            remember(between(prng, 500, 5000), 'off during a takeover', powerOff(secondary)),
+          ),
+      });
+      return powerOff(primary);
     },
     'fault at a step': ({ prng, primary, secondary, remember }) => {
       const kind = prng.pick(steps);
@@ -124,7 +138,12 @@ function commandsOf(cluster: VolumeCluster): Acts {
       replicate({ size: `${sizeGb}GB` });
     },
     'other nodes': ({ prng }) =>
-      replicate({ nodes: prng.shuffle(cluster.ports).slice(0, 2).map(({ id }) => id) }),
+      replicate({
+        nodes: prng
+          .shuffle(cluster.ports)
+          .slice(0, 2)
+          .map(({ id }) => id),
+      }),
     'no replicate': () => {
       site({ replicate: undefined });
       return () => replicate({});

@@ -108,7 +108,10 @@ export class VolumePort implements SimulatedPort<StepCall> {
 
   run(script: Script, program: Program = {}): void {
     this.#followAgent();
-    this.#programs.set(script, { ...program, endsAtMs: this.now + (program.timeoutMs ?? Infinity) });
+    this.#programs.set(script, {
+      ...program,
+      endsAtMs: this.now + (program.timeoutMs ?? Infinity),
+    });
   }
 
   advance(ms: number): void {
@@ -126,11 +129,14 @@ export class VolumePort implements SimulatedPort<StepCall> {
 
   perform({ layout, step }: StepCall): void {
     const steps = this.#stepsOf(layout.id);
-    if (step.kind !== 'look') this.tell(`${layout.name} ${Object.values(step).join(' ')}`);
+    if (!['look', 'survey', 'copy', 'grow'].includes(step.kind))
+      this.tell(`${layout.name} ${Object.values(step).join(' ')}`);
     this.run(steps.take(layout, step), {
       timeoutMs: STEP_MS,
       ended: () =>
-        this.#agent?.deliver(volumeProtocol.answer({ volume: layout.id, look: steps.look(layout) })),
+        this.#agent?.deliver(
+          volumeProtocol.answer({ volume: layout.id, look: steps.look(layout) }),
+        ),
     });
   }
 

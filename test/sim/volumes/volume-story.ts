@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import { reportsOf } from '../checkers/recovery-checker.ts';
+import { emptyImage } from '../disk-image.ts';
 import { Faults } from '../faults.ts';
 import { VolumeCluster } from './volume-cluster.ts';
 
@@ -23,7 +24,7 @@ export class Volumes extends VolumeCluster {
     const { failure } = this.simulation;
     const cause = failure ? `${failure.rule}: ${failure.text}` : `not ${condition}`;
     if (failure || !isMet)
-      expect.fail([cause, failure ? '' : this.lack(), ...this.story.lines.slice(-40)].join('\n'));
+      expect.fail([cause, failure ? '' : this.lack(), ...this.story.lines.slice(-30)].join('\n'));
   }
 
   run(ms) {
@@ -58,7 +59,34 @@ export class Volumes extends VolumeCluster {
 
   /** How often a service has started. */
   starts(service = 'db') {
-    return this.story.lines.filter((line) => line.endsWith(`+ ${service} (start)`)).length;
+    return this.said(`+ ${service} (start)`);
+  }
+
+  /** How many lines of the story have this text. */
+  said(text) {
+    return this.story.lines.filter((line) => line.includes(text)).length;
+  }
+
+  /** Changes settings of the group. */
+  change(settings) {
+    this.configure({ site: { ...this.file.site, ...settings } });
+  }
+
+  /** The host fails, and its node is removed. */
+  remove(port) {
+    this.off(port);
+    this.run(8000);
+    this.send('remove-node', { node: port.id });
+    this.until(() => !this.ports.includes(port));
+    this.configure({});
+  }
+
+  /** Empties all disks of a host that is off. */
+  reinstall(port) {
+    const host = this.hostOf(port);
+    host.disk.image = emptyImage();
+    for (const files of [port.copies, port.directories]) files.clear();
+    return host;
   }
 
   copyOn(port) {

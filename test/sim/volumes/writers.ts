@@ -26,7 +26,8 @@ export class Writers {
     const { things } = this.#world.kernel(this.#port.index);
     for (const thing of things.values()) {
       const path = this.#port.site.uses.get(thing.instance);
-      if (path !== undefined && !this.#writers.has(thing)) this.#writers.set(thing, this.#open(path));
+      if (path !== undefined && !this.#writers.has(thing))
+        this.#writers.set(thing, this.#open(path));
     }
     for (const [thing, { script }] of this.#writers) {
       if (things.get(thing.instance) !== thing) this.#writers.delete(thing);
@@ -60,7 +61,14 @@ export class Writers {
       const { blocks } = copy.device ?? {};
       return blocks && recordsIn(blocks, directory);
     };
-    return { host, where: `${path} in the volume on ${id}`, isPlain: false, records, copy, directory };
+    return {
+      host,
+      where: `${path} in the volume on ${id}`,
+      isPlain: false,
+      records,
+      copy,
+      directory,
+    };
   }
 
   findPlain(path: string): Opened {

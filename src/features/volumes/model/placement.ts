@@ -4,12 +4,11 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import type { Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { resourceById } from '../../../model/resources/resources.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
 import { isInUse } from './parts.ts';
 import type { Volume } from './volume.ts';
-import { membersOf, wantedOf } from './wanted.ts';
+import { membersOf, needsPlainData, wantedOf } from './wanted.ts';
 
 export interface Around {
   readonly config: ClusterConfig;
@@ -33,15 +32,13 @@ function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromot
       isSurveyed(volume, around) || nodesRunning(members, around.status).includes(node);
     return ban(members, isFree ? undefined : { rule: 'data-unchosen', resource });
   }
-  const pinned: Reason | undefined =
-    pin === undefined || pin === node ? undefined : { rule: 'data-moving', resource, node: pin };
-  // The rules of a volume reach the configuration one entry after its record has changed.
-  const isUntied = isInUse(volume) && resourceById(around.config, name) === undefined;
-  const reason = whyNotOn(node, volume, around);
-  return [
-    ...ban([name], reason ?? pinned),
-    ...ban(members, isUntied ? (pinned ?? reason) : pinned),
-  ];
+  const isHeld = pin !== undefined && pin !== node && needsPlainData(volume, around.config);
+  const pinned: Reason | undefined = isHeld
+    ? { rule: 'data-moving', resource, node: pin }
+    : undefined;
+  const reason = whyNotOn(node, volume, around) ?? pinned;
+  // The rules would keep the members away too, but they come one entry later, and say less about the cause.
+  return [...ban([name], reason), ...ban(members, isInUse(volume) ? reason : pinned)];
 }
 
 function whyNotOn(node: NodeId, volume: Volume, { config }: Around): Reason | undefined {
@@ -49,7 +46,7 @@ function whyNotOn(node: NodeId, volume: Volume, { config }: Around): Reason | un
   const named = wantedOf(config, volume)?.nodes ?? nodes;
   // A node that `nodes` no longer names keeps the volume until another one can take it.
   const isLeaving =
-    !named.includes(node) && pin !== node && current.some((it) => named.includes(it));
+    !named.includes(node) && pin === undefined && current.some((it) => named.includes(it));
   if (!nodes.includes(node) || isLeaving) return { rule: 'no-copy', resource, node };
   return current.includes(node) ? undefined : { rule: 'data-outdated', resource, node, current };
 }
@@ -82,6 +79,7 @@ export function partnerOf(node: NodeId, volume: Volume, around: Around): NodeId 
   const named = wantedOf(config, volume)?.nodes;
   const others = hostsOf(around).filter((it) => it !== node && !volume.former.includes(it));
   const present = others.find((it) => volume.nodes.includes(it));
+  if (present !== undefined && present === volume.pin) return present;
   if (named?.includes(node)) return others.find((it) => named.includes(it));
   const burden = (it: NodeId): number =>
     (status.members.some((member) => member.node === it && member.presence === 'joined')

@@ -7,7 +7,7 @@ import { plainPath } from '../../../model/readiness/file-paths.ts';
 import { partsOf } from '../../../model/resources/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { parseAmount } from '../../../model/text/amount.ts';
-import type { Volume } from './volume.ts';
+import { areSamePaths, type Volume } from './volume.ts';
 
 export interface Wanted {
   /** The resource or group with `replicate`. */
@@ -60,6 +60,13 @@ export function volumeFor(
     wantedOf(config, volume) === undefined &&
     [...volume.paths, ...volume.ordered].some((path) => paths.includes(path));
   return living.find((it) => it.owner === owner.id) ?? living.find(isLeft);
+}
+
+/** Whether the plain directories of one node count at present. The first copy out of the volume can begin anew on the other node. */
+export function needsPlainData(volume: Volume, config: Resources): boolean {
+  const { paths, ordered } = volume;
+  const isEntering = wantedOf(config, volume)?.paths.some((path) => !paths.includes(path));
+  return isEntering || paths.length === 0 || !areSamePaths(ordered, paths);
 }
 
 /** The primitives that use the directories. */

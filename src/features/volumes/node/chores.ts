@@ -29,7 +29,7 @@ export function outsideChore(view: View, look: Look | undefined): Chore | undefi
       ({ id, name, paths }) =>
         (name === volume.name || paths.some((path) => wanted.paths.includes(path))) &&
         paths.length > 0 &&
-        !status.volumes?.some((it) => it.id === id),
+        !status.volumes?.some((it) => it !== volume && it.id === id),
     );
     return { change: { kind: 'surveyed', found } };
   }

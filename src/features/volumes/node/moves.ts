@@ -52,11 +52,12 @@ function linkMove(
   };
 }
 
-function withoutDevice({ self, volume }: View, { hasStorage }: Look): Move | undefined {
+function withoutDevice({ self, other, volume }: View, { hasStorage }: Look): Move | undefined {
   const { current, link, outdated, paths, ordered, isForced } = volume;
   if (hasStorage) return { ask: 'detached', step: { kind: 'attach' } };
   const isBlank = isForced && paths.length + ordered.length === 0;
   if (outdated === self || isBlank) return { step: { kind: 'create' } };
+  if (current.length === 0 && other !== outdated) return { ask: 'yield', step: look };
   return current.includes(self) && link !== 'cut' ? { ask: 'detached', step: look } : undefined;
 }
 

@@ -6,7 +6,14 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import { VOLUME_LEVEL } from '../../../model/levels.ts';
 import { isInUse, ruleNames } from '../model/parts.ts';
 import { areSamePaths, SLOTS, type Volume } from '../model/volume.ts';
-import { volumeFor, volumeName, type Wanted, wantedOf, wantedVolumes } from '../model/wanted.ts';
+import {
+  needsPlainData,
+  volumeFor,
+  volumeName,
+  type Wanted,
+  wantedOf,
+  wantedVolumes,
+} from '../model/wanted.ts';
 
 export function followVolumes(state: State): void {
   const { config, level } = state;
@@ -21,8 +28,14 @@ export function followVolumes(state: State): void {
         ? [...volumes, ...newVolume(wanted, volumes, state)]
         : volumes.map((it) => (it === known ? { ...it, owner: wanted.owner.id } : it));
   }
+  // An earlier volume that the nodes have found keeps its slot.
+  for (const volume of volumes.filter(({ nodes, isEnded }) => nodes.length === 0 && !isEnded)) {
+    const slot = freeSlot(volumes);
+    if (slot >= 0 && volumes.some((it) => it !== volume && it.slot === volume.slot))
+      volumes = volumes.map((it) => (it === volume ? { ...it, slot } : it));
+  }
   const next = volumes
-    .map((it) => followed(it, config))
+    .map((it) => followed(withPresentPin(it, state), config))
     .map((it) => ({ ...it, former: it.former.filter((node) => state.members.get(node)) }))
     .filter(({ isEnded, former }) => !isEnded || former.length > 0);
   if (canonicalJson(next) !== canonicalJson(state.volumes ?? []))
@@ -33,20 +46,38 @@ export function followVolumes(state: State): void {
 function newVolume(wanted: Wanted, others: readonly Volume[], state: State): readonly Volume[] {
   const { owner, storage } = wanted;
   const name = volumeName(owner.id);
-  const slot = Array.from({ length: SLOTS }).findIndex(
-    (_, at) => !others.some((it) => it.slot === at),
-  );
+  const slot = freeSlot(others);
   if (slot < 0) return [];
   const id = `${name}-${Math.floor(state.lastMs).toString(36)}`;
-  const layout = { id, name, slot, nodes: [], storage, sizeMb: 0, paths: [] };
-  const standing = { current: [], index: state.index, link: 'cut' } as const;
-  return [
-    { ...layout, ...standing, owner: owner.id, surveyed: [], ordered: [], former: [], copies: {} },
-  ];
+  return [blankVolume({ id, name, slot, storage, owner: owner.id, index: state.index })];
+}
+
+function blankVolume(
+  known: Pick<Volume, 'id' | 'name' | 'slot' | 'storage' | 'owner' | 'index'>,
+): Volume {
+  const lists = { nodes: [], paths: [], current: [], surveyed: [], ordered: [], former: [] };
+  return { ...known, ...lists, sizeMb: 0, link: 'cut', copies: {} };
+}
+
+function freeSlot(volumes: readonly Volume[]): number {
+  return Array.from({ length: SLOTS }).findIndex((_, at) => !volumes.some((it) => it.slot === at));
+}
+
+/** The plain directories of a removed node are gone. A volume that has no data yet begins anew. */
+function withPresentPin(volume: Volume, { members, index }: State): Volume {
+  const { pin, current, paths, nodes, former } = volume;
+  if (pin === undefined || members.get(pin) !== undefined) return volume;
+  const heir = current.find((node) => members.get(node) !== undefined);
+  if (heir !== undefined || paths.length > 0) return { ...volume, pin: heir ?? pin };
+  const { id, name, slot, storage, owner } = volume;
+  return {
+    ...blankVolume({ id, name, slot, storage, owner, index }),
+    former: [...former, ...nodes],
+  };
 }
 
 function followed(volume: Volume, config: ClusterConfig): Volume {
-  const { name, nodes, paths, ordered, former, holder, pin, sizeMb } = volume;
+  const { name, nodes, paths, former, holder, pin, sizeMb } = volume;
   const wanted = wantedOf(config, volume);
   if (volume.isEnded) return volume;
   // An owner would stop together with a resource that it still depends on.
@@ -54,10 +85,10 @@ function followed(volume: Volume, config: ClusterConfig): Volume {
   if (wanted === undefined && !isInUse(volume) && !hasRules)
     return { ...volume, isEnded: true, nodes: [], former: [...former, ...nodes], copies: {} };
   if (nodes.length === 0) return { ...volume, storage: wanted?.storage };
-  const isMoving = !areSamePaths(wanted?.paths ?? [], paths) || !areSamePaths(ordered, paths);
+  const copier = areSamePaths(wanted?.paths ?? [], paths) ? undefined : holder;
   return {
     ...volume,
-    pin: isMoving || paths.length === 0 ? (pin ?? holder) : undefined,
+    pin: needsPlainData(volume, config) ? (pin ?? holder) : copier,
     sizeMb: Math.max(sizeMb, wanted?.sizeMb ?? 0),
   };
 }
