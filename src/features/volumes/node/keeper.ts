@@ -125,7 +125,7 @@ export class Keeper {
     const key = `volume ${volume.id} ${sort}`;
     if (this.#proposals.has(key) && isSameData(this.#proposed.get(sort), change)) return;
     this.#proposals.drop(key);
-    if (change === undefined || context.state.member(node)?.presence !== 'joined') return;
+    if (change === undefined || !view.isMember) return;
     this.#proposed.set(sort, change);
     const isSettled = (state: ClusterState): boolean => {
       const present = state.facts().volumes?.find(({ id }) => id === volume.id);

@@ -23,6 +23,8 @@ export interface View extends Around {
   /** It has started it, and has no other order for it. */
   readonly isRunning: boolean;
   readonly hasRival: boolean;
+  /** The log knows this incarnation as a working member. */
+  readonly isMember: boolean;
   /** A request could be answered now. */
   readonly hasQuorum: boolean;
 }
@@ -41,6 +43,8 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
     .filter((link) => state.member(self)?.addresses.some((it) => it.link === link))
     .filter((link) => links?.some((it) => it.link === link && it.up) ?? true);
   const isReached = routes.some((it) => volume.link === 'cut' || it === (volume.route ?? it));
+  const own = state.member(self);
+  const isMember = own?.presence === 'joined' && own.incarnation === incarnation;
   const member = other && state.member(other);
   const { invites } = (other && volume.copies[other]) ?? {};
   return {
@@ -54,7 +58,7 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
     isOrdered: orders.some(({ action }) => action === 'start'),
     isRunning: orders.length === 0 && status.instances.some((it) => isOwn(it) && isIntact(it)),
     hasRival: nodesRunning([volume.name], status).some((node) => node !== self),
-    hasQuorum:
-      raft.leader !== undefined && state.member(self)?.presence === 'joined' && !context.isPaused,
+    isMember,
+    hasQuorum: raft.leader !== undefined && isMember && !context.isPaused,
   };
 }
