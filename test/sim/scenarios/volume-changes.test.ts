@@ -19,6 +19,13 @@ describe('the owner', () => {
     site.writesOn(b);
   });
 
+  it('gets its data back if it loses `replicate` together with its name', () => {
+    const [site, a] = started();
+    site.configure({ group: 'shop', site: {} });
+    site.whole();
+    expect([site.ownerOf('db'), site.starts()]).toEqual([a, 3]);
+  });
+
   it('leaves plain directories with the current data when it is deleted', () => {
     const [site, a] = started();
     site.configure({ group: undefined });
@@ -50,6 +57,20 @@ describe('a copy of the directories', () => {
     site.run(3000);
     site.writesOn(owner, 'db', 5000);
     owner.hasRoom = true;
+    site.whole();
+  });
+
+  it('waits for a slow stop of the service, even if the volume has stopped first', () => {
+    const [site] = started({ site: {} });
+    const owner = site.ownerOf('db');
+    const host = site.hostOf(owner);
+    host.quality = { ...host.quality, stopMs: () => 8000 };
+    site.change({ replicate: paths });
+    // The volume stops in the moment in which its first copy is reported.
+    site.simulation.ambushes.add({
+      isMoment: (effect) => JSON.stringify(effect).includes('"change":{"kind":"order"'),
+      spring: () => site.simulation.queue.after(0, () => site.send('restart', { resource: 'site-data' })),
+    });
     site.whole();
   });
 

@@ -34,12 +34,15 @@ export class Site {
   run(): void {
     for (const port of this.ports) port.advance(TICK_MS);
     for (const volume of new Set(this.ports.flatMap(({ copies }) => [...copies.keys()])))
-      this.#judge(volume);
+      this.#follow(volume);
     this.#queue.after(TICK_MS, () => this.run());
   }
 
-  #judge(volume: string): void {
+  #follow(volume: string): void {
     const copies = this.copiesOf(volume);
+    // Connected devices agree on the size of the smaller storage.
+    const linked = copies.filter(({ device }) => device?.peer !== undefined);
+    for (const it of linked) it.deviceMb = Math.min(...linked.map(({ note }) => note?.storageMb ?? 0));
     const writable = copies.filter(({ mount, device }) => mount && device?.confirms);
     if (writable.length > 1 && !this.forced.has(volume))
       throw new Violation('safety', 'two-mounts', `two hosts can write to ${volume}`);

@@ -270,15 +270,12 @@ export class Steps {
     this.#copied = paths;
   }
 
-  *#grow({ id, sizeMb }: Layout): Script {
+  *#grow({ sizeMb }: Layout): Script {
     const [copy, port] = [this.#copy, this.#port];
     yield* port.pause(50, 300);
-    if (copy.note !== undefined && copy.note.storageMb < sizeMb) {
+    if (copy.note !== undefined && copy.note.storageMb < sizeMb)
       copy.note = { ...copy.note, storageMb: sizeMb };
-      const both = port.site.copiesOf(id).filter(({ device }) => device?.peer !== undefined);
-      const commonMb = Math.min(...both.map(({ note }) => note?.storageMb ?? 0));
-      for (const it of both) it.deviceMb = commonMb;
-    }
+    yield;
     if (copy.deviceMb >= sizeMb && copy.started !== undefined) this.#grownMb = sizeMb;
   }
 

@@ -24,11 +24,12 @@ interface Scene extends Strike {
 export function volumeKinds(cluster: VolumeCluster): readonly FaultKind[] {
   return Object.entries({ ...faultsOf(cluster), ...commandsOf(cluster) }).map(([name, act]) => ({
     ...{ name, minMs: 1000, maxMs: 25_000 },
-    strike: (strike) => act(sceneOf(cluster, strike)) || undefined,
+    strike: (strike) => act(sceneOf(cluster, strike)) as Undo | undefined,
   }));
 }
 
-type Acts = Record<string, (scene: Scene) => Undo | void>;
+/** Each returns its `Undo`, if it has one. */
+type Acts = Record<string, (scene: Scene) => unknown>;
 
 function sceneOf({ volumes, ports }: VolumeCluster, strike: Strike): Scene {
   const { prng } = strike;

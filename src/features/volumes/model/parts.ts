@@ -42,10 +42,10 @@ export function withVolumes(
   { volumes = [] }: Pick<ClusterStatus, 'volumes'>,
 ): ClusterConfig {
   const placed = volumes.filter(({ nodes }) => nodes.length > 0);
-  const former = config.resources.filter(isVolume).flatMap(({ id }) => ruleNames(id));
+  const former = config.resources.filter(isVolume);
   if (placed.length + former.length === 0) return config;
   const resources = config.resources.filter((it) => !isVolume(it));
-  const rules = config.rules.filter(({ id }) => !former.includes(id));
+  const rules = config.rules.filter((rule) => !former.some(({ id }) => isRuleOf(id, rule)));
   return {
     ...config,
     resources: [...resources, ...placed.map((it) => primitiveFor(it, config))],
@@ -55,6 +55,11 @@ export function withVolumes(
 
 export function ruleNames(name: string): readonly [together: string, order: string] {
   return [`${name}-with`, `${name}-first`];
+}
+
+/** No rule of a file can name a volume. */
+export function isRuleOf(name: string, rule: Rule): boolean {
+  return rule.kind === 'colocation' ? rule.primary === name : rule.kind === 'order' && rule.first === name;
 }
 
 /** Whether its owner needs it. */
@@ -83,20 +88,21 @@ function primitiveFor(
   };
 }
 
+/** A service that no longer belongs to the owner must also be stopped while its directory leaves. */
 function rulesFor(volume: Volume, config: ClusterConfig): readonly Rule[] {
-  const { name, owner } = volume;
-  const whole = chainTo(config.resources, owner).at(-1);
-  if (whole === undefined || !isInUse(volume)) return [];
-  const [together, order] = ruleNames(name);
-  return [
-    { kind: 'colocation', id: together, dependent: whole.id, primary: name, score: INFINITY_SCORE },
-    {
-      kind: 'order',
-      id: order,
-      first: name,
-      then: owner,
-      strength: 'mandatory',
-      symmetrical: true,
-    },
-  ];
+  const { name, owner, users } = volume;
+  if (!isInUse(volume)) return [];
+  const members = membersOf(owner, config);
+  return [owner, ...users.filter((id) => !members.includes(id))].flatMap((then, at): Rule[] => {
+    const whole = chainTo(config.resources, then).at(-1);
+    if (whole === undefined) return [];
+    const [together, order] = ruleNames(name);
+    const ending = at === 0 ? '' : `-${at}`;
+    const ties = { dependent: whole.id, primary: name, score: INFINITY_SCORE };
+    const waits = { first: name, then, strength: 'mandatory', symmetrical: true } as const;
+    return [
+      { kind: 'colocation', id: together + ending, ...ties },
+      { kind: 'order', id: order + ending, ...waits },
+    ];
+  });
 }

@@ -24,7 +24,7 @@ export function volumeBans(around: Around): readonly Unpromotable[] {
 function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromotable[] {
   const { owner: resource, name, nodes, pin, isEnded } = volume;
   if (isEnded) return [];
-  const members = membersOf(resource, around.config);
+  const members = [...new Set([...membersOf(resource, around.config), ...volume.users])];
   const ban = (ids: readonly ResourceId[], reason: Reason | undefined): readonly Unpromotable[] =>
     reason === undefined ? [] : ids.map((id) => ({ resource: id, node, reason }));
   if (nodes.length === 0) {

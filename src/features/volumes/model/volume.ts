@@ -47,6 +47,8 @@ export interface Standing extends DrbdBan {
 export interface Volume extends Layout, Standing {
   /** The resource or group that has `replicate`, or had it last. */
   readonly owner: ResourceId;
+  /** The primitives of the owner, and those of earlier owners until their directories have left. */
+  readonly users: readonly ResourceId[];
   /** The nodes that have looked for an earlier volume of this name, and have found none. */
   readonly surveyed: readonly NodeId[];
   /** The directories that its next start mounts. That start moves the data of those that differ from `paths`. */

@@ -69,6 +69,12 @@ export function needsPlainData(volume: Volume, config: Resources): boolean {
   return isEntering || paths.length === 0 || !areSamePaths(ordered, paths);
 }
 
+/** Whether some directory has to leave the volume. */
+export function isLosingPaths(volume: Volume, config: Resources): boolean {
+  const wanted = wantedOf(config, volume)?.paths ?? [];
+  return [...volume.paths, ...volume.ordered].some((path) => !wanted.includes(path));
+}
+
 /** The primitives that use the directories. */
 export function membersOf(owner: ResourceId, config: Resources): readonly ResourceId[] {
   const resource = resourceById(config, owner);

@@ -16,10 +16,7 @@ export interface Chore {
 /** For a node without a copy. Undefined: it has nothing to do with this volume. */
 export function outsideChore(view: View, look: Look | undefined): Chore | undefined {
   const { self, volume, status } = view;
-  if (volume.former.includes(self))
-    return look === undefined || look.hasStorage || look.device
-      ? { step: { kind: 'retire' } }
-      : { change: { kind: 'retired' } };
+  if (volume.former.includes(self)) return lastChore(look);
   const wanted = wantedOf(view.config, volume);
   if (volume.nodes.length > 0 || wanted === undefined) return undefined;
   const { survey } = look ?? {};
@@ -37,6 +34,12 @@ export function outsideChore(view: View, look: Look | undefined): Chore | undefi
   if (survey?.usedMb === undefined) return { step: { kind: 'survey', paths: wanted.paths } };
   const sizeMb = wanted.sizeMb ?? survey.deviceMb ?? usualSizeMb(survey.usedMb);
   return { change: { kind: 'place', seen: volume.index, partner: view.partner, sizeMb } };
+}
+
+/** The device may be frozen, because the other node has gone first. */
+function lastChore(look: Look | undefined): Chore {
+  if (look === undefined || look.device !== undefined) return { step: { kind: 'leave' } };
+  return look.hasStorage ? { step: { kind: 'retire' } } : { change: { kind: 'retired' } };
 }
 
 /** The data that counts is where the service runs, once the cluster has settled on that node. */

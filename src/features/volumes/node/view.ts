@@ -2,7 +2,7 @@ import { type NodeContext, peerView } from '../../../core/node/context.ts';
 import { type InstanceId, type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { isIntact } from '../../../model/status.ts';
 import { type Around, nodesRunning, partnerOf } from '../model/placement.ts';
-import { otherOf, type Volume } from '../model/volume.ts';
+import { areSamePaths, otherOf, type Volume } from '../model/volume.ts';
 
 /** One volume as the keeper on one node finds it in the applied state. */
 export interface View extends Around {
@@ -18,7 +18,7 @@ export interface View extends Around {
   readonly invitedRoute: LinkId | undefined;
   /** The node that should have the second copy. */
   readonly partner: NodeId | undefined;
-  /** This node has the order to start the volume. */
+  /** This node has the order to start the volume, and need not wait. */
   readonly isOrdered: boolean;
   /** It has started it, and has no other order for it. */
   readonly isRunning: boolean;
@@ -43,6 +43,9 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
     .filter((link) => state.member(self)?.addresses.some((it) => it.link === link))
     .filter((link) => links?.some((it) => it.link === link && it.up) ?? true);
   const isReached = routes.some((it) => volume.link === 'cut' || it === (volume.route ?? it));
+  // No rule puts the start of a volume after the stop of its users, and a start that moves directories must not miss a write.
+  const isEarly = (): boolean =>
+    !areSamePaths(volume.ordered, volume.paths) && nodesRunning(volume.users, { ...status, orders: [] }).includes(self);
   const own = state.member(self);
   const isMember = own?.presence === 'joined' && own.incarnation === incarnation;
   const member = other && state.member(other);
@@ -55,7 +58,7 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
       (it) => it === invites?.route && invites.incarnation === member?.incarnation,
     ),
     partner: partnerOf(self, volume, around),
-    isOrdered: orders.some(({ action }) => action === 'start'),
+    isOrdered: orders.some(({ action }) => action === 'start') && !isEarly(),
     isRunning: orders.length === 0 && status.instances.some((it) => isOwn(it) && isIntact(it)),
     hasRival: nodesRunning([volume.name], status).some((node) => node !== self),
     isMember,

@@ -1,12 +1,15 @@
 /* Keeps the records in line with the configuration and the members. */
 
 import { canonicalJson } from '../../../base/canonical-json.ts';
+import { sortedTexts } from '../../../base/order.ts';
 import type { State } from '../../../core/store/state.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { VOLUME_LEVEL } from '../../../model/levels.ts';
-import { isInUse, ruleNames } from '../model/parts.ts';
+import { isInUse, isRuleOf } from '../model/parts.ts';
 import { areSamePaths, SLOTS, type Volume } from '../model/volume.ts';
 import {
+  isLosingPaths,
+  membersOf,
   needsPlainData,
   volumeFor,
   volumeName,
@@ -56,7 +59,7 @@ function blankVolume(
   known: Pick<Volume, 'id' | 'name' | 'slot' | 'storage' | 'owner' | 'index'>,
 ): Volume {
   const lists = { nodes: [], paths: [], current: [], surveyed: [], ordered: [], former: [] };
-  return { ...known, ...lists, sizeMb: 0, link: 'cut', copies: {} };
+  return { ...known, ...lists, users: [], sizeMb: 0, link: 'cut', copies: {} };
 }
 
 function freeSlot(volumes: readonly Volume[]): number {
@@ -77,17 +80,19 @@ function withPresentPin(volume: Volume, { members, index }: State): Volume {
 }
 
 function followed(volume: Volume, config: ClusterConfig): Volume {
-  const { name, nodes, paths, former, holder, pin, sizeMb } = volume;
+  const { name, owner, nodes, paths, former, holder, pin, sizeMb } = volume;
   const wanted = wantedOf(config, volume);
   if (volume.isEnded) return volume;
   // An owner would stop together with a resource that it still depends on.
-  const hasRules = config.rules.some(({ id }) => ruleNames(name).includes(id));
+  const hasRules = config.rules.some((rule) => isRuleOf(name, rule));
   if (wanted === undefined && !isInUse(volume) && !hasRules)
     return { ...volume, isEnded: true, nodes: [], former: [...former, ...nodes], copies: {} };
   if (nodes.length === 0) return { ...volume, storage: wanted?.storage };
+  const earlier = isLosingPaths(volume, config) ? volume.users : [];
   const copier = areSamePaths(wanted?.paths ?? [], paths) ? undefined : holder;
   return {
     ...volume,
+    users: sortedTexts(new Set([...earlier, ...membersOf(owner, config)])),
     pin: needsPlainData(volume, config) ? (pin ?? holder) : copier,
     sizeMb: Math.max(sizeMb, wanted?.sizeMb ?? 0),
   };

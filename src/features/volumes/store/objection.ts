@@ -1,9 +1,10 @@
+import { isSameData } from '../../../base/same-data.ts';
 import type { Running } from '../../../core/store/feature-store.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Objection } from '../../../model/outcome.ts';
 import { isWithin } from '../../../model/readiness/file-paths.ts';
-import { resourceById } from '../../../model/resources/resources.ts';
-import { isVolume } from '../model/parts.ts';
+import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
+import { isInUse, isVolume } from '../model/parts.ts';
 import type { Volume } from '../model/volume.ts';
 import { volumeFor, volumeName, type Wanted, wantedVolumes } from '../model/wanted.ts';
 
@@ -17,10 +18,39 @@ export function againstChange(state: Running, next: ClusterConfig): Objection | 
       text: `the name ${taken.name} belongs to the volume of ${taken.owner}`,
       hint: 'use another name',
     };
-  return wantedVolumes(next).flatMap((wanted) => {
-    const own = volumeFor(wanted, next, volumes);
-    return againstOwn(wanted, own) ?? againstOthers(wanted, own, volumes) ?? [];
-  })[0];
+  return [
+    ...wantedVolumes(next).flatMap((wanted) => {
+      const own = volumeFor(wanted, next, volumes);
+      return againstOwn(wanted, own) ?? againstOthers(wanted, own, volumes) ?? [];
+    }),
+    ...volumes.flatMap((volume) => againstRename(volume, state.config, next) ?? []),
+  ][0];
+}
+
+/** Under a new name and without `replicate`, a service would start on a directory whose data has not arrived yet. */
+function againstRename(
+  volume: Volume,
+  before: ClusterConfig | undefined,
+  next: ClusterConfig,
+): Objection | undefined {
+  if (before === undefined || !isInUse(volume)) return undefined;
+  const heir = wantedVolumes(next).find((it) => volumeFor(it, next, [volume]) !== undefined);
+  const tied = heir === undefined ? [] : primitivesOf(heir.owner);
+  const added = allPrimitives(next).filter(
+    (it) => !tied.includes(it) && resourceById(before, it.id) === undefined,
+  );
+  const renamed = allPrimitives(before).find(
+    ({ id, agent }) =>
+      volume.users.includes(id) &&
+      resourceById(next, id) === undefined &&
+      added.some((it) => isSameData(it.agent, agent)),
+  );
+  return (
+    renamed && {
+      text: `${renamed.id} cannot be renamed while its data leaves the volume ${volume.name}`,
+      hint: 'change `replicate` first, with --wait',
+    }
+  );
 }
 
 function againstOwn(
