@@ -1,6 +1,7 @@
 /** The rarer events in the life of a volume. volumes.test.ts has the daily ones. */
 
 import { describe, expect, it } from 'vitest';
+import { SealingMachines } from '../support/sealing-machines.ts';
 import { MAIL, MYSQL, WWW } from '../volumes/volume-cluster.ts';
 import { started, Volumes } from '../volumes/volume-story.ts';
 
@@ -69,7 +70,8 @@ describe('a copy of the directories', () => {
     // The volume stops in the moment in which its first copy is reported.
     site.simulation.ambushes.add({
       isMoment: (effect) => JSON.stringify(effect).includes('"change":{"kind":"order"'),
-      spring: () => site.simulation.queue.after(0, () => site.send('restart', { resource: 'site-data' })),
+      spring: () =>
+        site.simulation.queue.after(0, () => site.send('restart', { resource: 'site-data' })),
     });
     site.whole();
   });
@@ -217,6 +219,11 @@ describe.each([
 describe.each([
   ['a pair with fence devices', {}, { nodes: 2, protection: 'pair' }],
   ['a pair with a witness', { witness: 'charlie' }, {}],
+  [
+    'a pair with a shared witness',
+    { witness: 'charlie' },
+    { machines: new SealingMachines('charlie') },
+  ],
 ])('%s', (_, file, shape) => {
   it('survives the loss of either node, and a cut', () => {
     const [site, a, b] = started(file, shape);

@@ -54,6 +54,9 @@ export class SealingMachines implements Machines {
     this.running.set(start.self, machine);
     return {
       step: isSharedWitness ? this.#witnessStep(machine, start) : this.#nodeStep(machine, start),
+      get state() {
+        return isSharedWitness ? undefined : machine.state;
+      },
       deadline: () => machine.deadline(),
       peek: (request, now) => machine.peek(request, now),
     };

@@ -42,7 +42,8 @@ export class Site {
     const copies = this.copiesOf(volume);
     // Connected devices agree on the size of the smaller storage.
     const linked = copies.filter(({ device }) => device?.peer !== undefined);
-    for (const it of linked) it.deviceMb = Math.min(...linked.map(({ note }) => note?.storageMb ?? 0));
+    for (const it of linked)
+      it.deviceMb = Math.min(...linked.map(({ note }) => note?.storageMb ?? 0));
     const writable = copies.filter(({ mount, device }) => mount && device?.confirms);
     if (writable.length > 1 && !this.forced.has(volume))
       throw new Violation('safety', 'two-mounts', `two hosts can write to ${volume}`);

@@ -62,7 +62,10 @@ function faultsOf(cluster: VolumeCluster): Acts {
   return {
     'primary off': ({ primary }) => powerOff(primary),
     'secondary off': ({ secondary }) => powerOff(secondary),
-    'both off': ({ primary, secondary }) => powerOff(primary, secondary),
+    'both off': ({ primary, secondary, prng, remember }) => {
+      remember(between(prng, 500, 10_000), 'both off', powerOff(secondary));
+      return powerOff(primary);
+    },
     'primary isolated': ({ primary, faults }) => faults.isolate(primary.index),
     'copies apart': ({ primary, secondary, faults }) =>
       faults.cutPair(primary.index, secondary.index),
@@ -126,6 +129,20 @@ function commandsOf(cluster: VolumeCluster): Acts {
   return {
     standby: ({ either }) => mode({ standby: [either.id] }, { standby: [] }),
     maintenance: () => mode({ maintenance: true }, { maintenance: false }),
+    disarm: () => {
+      cluster.send('disarm', { forMs: 25_000 });
+      return () => cluster.send('arm', {});
+    },
+    'node removed': ({ either }) => {
+      const isSpare = cluster.volumes.every(({ current }) =>
+        current.some((it) => it !== either.id),
+      );
+      const isOff = !cluster.hostOf(either).powered;
+      if (!isSpare || !isOff || cluster.ports.length < 4) return;
+      cluster.send('remove-node', { node: either.id });
+      if (file.site.replicate !== undefined)
+        Object.assign(file.site.replicate, { nodes: undefined });
+    },
     stop: () => {
       site({ stopped: true });
       return () => site({ stopped: undefined });

@@ -59,7 +59,9 @@ export function ruleNames(name: string): readonly [together: string, order: stri
 
 /** No rule of a file can name a volume. */
 export function isRuleOf(name: string, rule: Rule): boolean {
-  return rule.kind === 'colocation' ? rule.primary === name : rule.kind === 'order' && rule.first === name;
+  return rule.kind === 'colocation'
+    ? rule.primary === name
+    : rule.kind === 'order' && rule.first === name;
 }
 
 /** Whether its owner needs it. */

@@ -45,7 +45,8 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
   const isReached = routes.some((it) => volume.link === 'cut' || it === (volume.route ?? it));
   // No rule puts the start of a volume after the stop of its users, and a start that moves directories must not miss a write.
   const isEarly = (): boolean =>
-    !areSamePaths(volume.ordered, volume.paths) && nodesRunning(volume.users, { ...status, orders: [] }).includes(self);
+    !areSamePaths(volume.ordered, volume.paths) &&
+    nodesRunning(volume.users, { ...status, orders: [] }).includes(self);
   const own = state.member(self);
   const isMember = own?.presence === 'joined' && own.incarnation === incarnation;
   const member = other && state.member(other);
