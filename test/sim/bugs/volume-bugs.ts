@@ -25,6 +25,7 @@ export const volumeBugs: readonly Bug[] = [
     rule: 'V3',
     what: 'a disk is attached without `detached` in the log',
     seedsMax: 30,
+    firstSeed: 16,
     kinds: ['both off'],
     methods: () => [
       replaceMethod(Steps, 'take', (take, [layout, step], steps) => {

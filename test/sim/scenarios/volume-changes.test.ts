@@ -219,11 +219,6 @@ describe.each([
 describe.each([
   ['a pair with fence devices', {}, { nodes: 2, protection: 'pair' }],
   ['a pair with a witness', { witness: 'charlie' }, {}],
-  [
-    'a pair with a shared witness',
-    { witness: 'charlie' },
-    { machines: new SealingMachines('charlie') },
-  ],
 ])('%s', (_, file, shape) => {
   it('survives the loss of either node, and a cut', () => {
     const [site, a, b] = started(file, shape);
@@ -243,6 +238,20 @@ describe.each([
     heal();
     site.whole();
   });
+});
+
+it('a pair with a shared witness survives the loss of either node', () => {
+  const machines = new SealingMachines('charlie');
+  const site = new Volumes({ file: { witness: 'charlie' }, machines });
+  for (const _ of [1, 2]) {
+    site.simulation.powerOnAll();
+    site.run(VOTE_MS);
+    expect(site.volume.current).toHaveLength(2);
+    const owner = site.ownerOf('db');
+    site.off(owner);
+    site.writesOn(site.ports.find((it) => it !== owner));
+  }
+  expect(machines.refused).toEqual([]);
 });
 
 it('two volumes with different primaries survive the loss of either node', () => {

@@ -134,8 +134,10 @@ function commandsOf(cluster: VolumeCluster): Acts {
       return () => cluster.send('arm', {});
     },
     'node removed': ({ either }) => {
-      const isSpare = cluster.volumes.every(({ current }) =>
-        current.some((it) => it !== either.id),
+      // Otherwise a restart of the other node would leave the decision to a person.
+      const isSpare = cluster.volumes.every(
+        ({ nodes, link, outdated }) =>
+          !nodes.includes(either.id) || (link === 'cut' && outdated === either.id),
       );
       const isOff = !cluster.hostOf(either).powered;
       if (!isSpare || !isOff || cluster.ports.length < 4) return;
