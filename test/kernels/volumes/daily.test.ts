@@ -124,7 +124,7 @@ it('continues without the secondary, and starts on old data only when a person a
 it('survives a reboot of its primary', async () => {
   const { primary, secondary } = await site.whole();
   const resets = primary.kernel.resets().length;
-  await script(primary, 'systemd-run -q --on-active=1 systemctl reboot');
+  await script(primary, 'systemd-run -q --no-block systemctl reboot');
   await site.cluster.until(
     'the host has rebooted',
     () => primary.kernel.resets().length > resets,
