@@ -9,6 +9,7 @@ import { ofDatabases } from './of-databases.ts';
 import { ofHealth } from './of-health.ts';
 import { ofStatus } from './of-status.ts';
 import { ofUpdates } from './of-updates.ts';
+import { ofVolumes } from './of-volumes.ts';
 import { ofDoctor, ofWhy } from './of-why.ts';
 import type { RemedyCase } from './scene.ts';
 
@@ -19,6 +20,7 @@ export const inSimulation: readonly RemedyCase[] = [
   ...ofHealth,
   ...ofData,
   ...ofDatabases,
+  ...ofVolumes,
   ...ofUpdates,
   ...ofWhy,
   ...ofDoctor,
@@ -98,6 +100,8 @@ export const withoutRemedy: readonly string[] = [
   'replica-differs',
   'slot-unsynchronized',
   'update-running',
+  'volume-frozen',
+  'volume-one-copy',
 ];
 
 /** The words with which a remedy begins if it is a sentence. Any other first word is taken for a program. */

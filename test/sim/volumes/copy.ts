@@ -19,6 +19,7 @@ export class Copy {
   backing: Backing | undefined;
   device: Drbd | undefined;
   deviceMb = 0;
+  usedMb = 5;
   mount: Mount | undefined;
   started: readonly string[] | undefined;
 

@@ -48,7 +48,11 @@ export class Steps {
       sizeMb: device && deviceMb,
       isSmall:
         (note?.storageMb ?? sizeMb) < sizeMb || (paths !== undefined && this.#grownMb < sizeMb),
-      ...{ usedPercent: paths && 10, survey: this.#survey, copied: this.#copied },
+      ...{
+        usedPercent: paths && Math.round((100 * this.#copy.usedMb) / deviceMb),
+        survey: this.#survey,
+        copied: this.#copied,
+      },
       started: failed ?? (paths && { paths, isDone: true }),
       trouble: this.#error ?? this.#trouble,
     };

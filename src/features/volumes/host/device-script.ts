@@ -39,6 +39,7 @@ create() {
 }
 
 attach() {
+  [ "$(systemctl is-system-running)" != stopping ] || fail 'the host is shutting down'
   load
   watch_shutdown
   open_storage

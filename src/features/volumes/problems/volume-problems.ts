@@ -119,8 +119,7 @@ export function oneCopy(volume: Volume, copies: readonly Copy[]): StatusProblem 
       `${owner} cannot fail over, because ${cause}`,
       next,
     );
-  if (other === undefined)
-    return warn(`only ${only.node} can have a copy of its data`, 'holdfast node add NODE');
+  if (other === undefined) return warn(`only ${only.node} can have a copy of its data`);
   if (!other.isPresent)
     return warn(
       `${other.node} is not there, and ${current.length === 1 ? 'gets no writes' : 'has the other copy of its data'}`,
