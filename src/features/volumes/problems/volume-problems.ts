@@ -77,8 +77,8 @@ export function unready(
 ): StatusProblem | undefined {
   const { owner, nodes, pin, paths } = volume;
   const wanted = wantedOf(status, volume)?.paths ?? [];
-  const warn = (text: string, next?: string): StatusProblem =>
-    problem('warning', 'volume-unready', owner, text, next);
+  const warn = (text: string, hint?: string): StatusProblem =>
+    problem('warning', 'volume-unready', owner, text, hint);
   if (nodes.length === 0) {
     const [trouble] = Object.entries(volume.copies).flatMap(([node, it]) =>
       it.trouble ? `; on ${node}, ${it.trouble}` : [],
@@ -111,13 +111,13 @@ export function oneCopy(volume: Volume, copies: readonly Copy[]): StatusProblem 
   const [only] = good;
   if (only === undefined || good.length > 1) return undefined;
   const other = copies.find((it) => it !== only);
-  const warn = (cause: string, next?: string): StatusProblem =>
+  const warn = (cause: string, hint?: string): StatusProblem =>
     problem(
       'warning',
       'volume-one-copy',
       owner,
       `${owner} cannot fail over, because ${cause}`,
-      next,
+      hint,
     );
   if (other === undefined) return warn(`only ${only.node} can have a copy of its data`);
   if (!other.isPresent)
