@@ -88,8 +88,6 @@ export class ResourceRunner {
   /** A start gets its secret when it begins, and may outlive the agent. */
   readonly #secrets = new WeakMap<Operation, Marks['secret']>();
   readonly #watched = new Set<InstanceId>();
-  /** The instances that the world does not know, because a port watches them. */
-  readonly #withoutProcess = new Set<InstanceId>();
   readonly #asked = new Map<number, AddressAnswered>();
   /** When no other host answered for an address, asked in advance. */
   readonly #foundFree = new Map<InstanceId, number>();
@@ -174,8 +172,7 @@ export class ResourceRunner {
   }
 
   #isForPort(operation: Operation): boolean {
-    const { id, instance, agent } = operation;
-    if (agent.kind === 'volume') this.#withoutProcess.add(instance);
+    const { id, instance } = operation;
     const outlets: OperationOutlets = {
       isOpen: () => this.#alive && this.#running.has(id),
       done: (exitCode, reason) => this.#finish(id, 'done', exitCode, reason),
@@ -214,13 +211,14 @@ export class ResourceRunner {
     });
   }
 
-  watch(instance: InstanceId, on: boolean): void {
+  /** `isOfPort`: the world does not know it, and a port reports its end. */
+  watch(instance: InstanceId, on: boolean, isOfPort = false): void {
     if (!on) {
       this.#watched.delete(instance);
       return;
     }
     this.#watched.add(instance);
-    if (this.#withoutProcess.has(instance)) return;
+    if (isOfPort) return;
     this.#later(between(this.#prng, 2, 50), () => {
       const kernel = this.#world.kernel(this.#host);
       const name = kernel.nameOf(instance, kernel.handles.get(instance));

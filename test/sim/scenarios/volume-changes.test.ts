@@ -254,6 +254,22 @@ it('a pair with a shared witness survives the loss of either node', () => {
   expect(machines.refused).toEqual([]);
 });
 
+it('a volume that fails during the start of its service stays mounted until that start has ended', () => {
+  const [site, a] = started();
+  const host = site.hostOf(a);
+  host.quality = { ...host.quality, startMs: 20_000 };
+  site.send('restart', { resource: 'db' });
+  site.until(() => site.ownerOf('db') === undefined);
+  site.run(300);
+  expect(site.ownerOf('db')).toBeUndefined();
+  site.copyOn(a).mount.isBroken = true;
+  site.breakDisk(a);
+  site.run(25_000);
+  a.settle();
+  host.healAgents();
+  site.whole();
+});
+
 it('two volumes with different primaries survive the loss of either node', () => {
   const [site, a, b] = started({ mail: { replicate: [MAIL] }, witness: 'charlie' });
   for (const [lost, left] of [

@@ -143,7 +143,7 @@ function commandsOf(cluster: VolumeCluster): Acts {
       if (!isSpare || !isOff || cluster.ports.length < 4) return;
       cluster.send('remove-node', { node: either.id });
       if (file.site.replicate !== undefined)
-        Object.assign(file.site.replicate, { nodes: undefined });
+        Object.assign(Object(file.site.replicate), { nodes: undefined });
     },
     stop: () => {
       site({ stopped: true });

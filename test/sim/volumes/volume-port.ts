@@ -222,6 +222,8 @@ export class VolumePort implements SimulatedPort<StepCall> {
     if (action === 'start' && isKnown) yield* this.#start(operation, id);
     if (action === 'stop') {
       this.#watches.delete(id);
+      const endsAtMs = this.now + STEP_MS;
+      while (this.#isUserStarting(volume) && this.now < endsAtMs) yield;
       steps.interrupt();
       if (copy.mount !== undefined || copy.device?.isPrimary) yield* steps.unmount();
     }
@@ -234,6 +236,14 @@ export class VolumePort implements SimulatedPort<StepCall> {
     this.#watches.set(id, watch);
     this.run(watch, { isOpen: () => this.#watches.get(id) === watch });
     done(0, 'it is mounted');
+  }
+
+  /** A recovery does not wait for a start, and a service that begins after the unmount would find the plain directories. */
+  #isUserStarting(volume: Volume | undefined): boolean {
+    return (this.#agent?.state?.facts().orders ?? []).some(
+      ({ node, action, instance }) =>
+        node === this.id && action === 'start' && volume?.users.includes(primitiveOf(instance)),
+    );
   }
 
   *#watchMount(fault: () => string | undefined, ended: (detail: string) => void): Script {
