@@ -143,7 +143,11 @@ export class AgentProcess extends SimulatedProcess<NodeInput, NodeEffect> {
         this.invitedUnits = effect.units;
         break;
       case 'watch':
-        this.#outlets.runner.watch(effect.instance, effect.on, effect.primitive?.agent.kind === 'volume');
+        this.#outlets.runner.watch(
+          effect.instance,
+          effect.on,
+          effect.primitive?.agent.kind === 'volume',
+        );
         break;
       case 'connections':
         this.#outlets.runner.followConnections(effect.needs);

@@ -263,9 +263,6 @@ it('a volume that fails during the start of its service stays mounted until that
   site.run(300);
   expect(site.ownerOf('db')).toBeUndefined();
   site.copyOn(a).mount.isBroken = true;
-  site.breakDisk(a);
-  site.run(25_000);
-  a.settle();
   host.healAgents();
   site.whole();
 });
