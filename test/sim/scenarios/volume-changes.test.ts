@@ -148,6 +148,15 @@ describe('the nodes of a volume', () => {
     site.writesOn(fresh);
   });
 
+  it('keep a node that `nodes` drops while a database has plain data there', () => {
+    const [site, a, ...others] = started({ site: { replicate: [WWW] } });
+    const process = site.process();
+    site.change({ replicate: { paths: [WWW], nodes: others.map(({ id }) => id) } });
+    site.run(15_000);
+    expect(site.whole()[0]).toBe(a);
+    expect(site.process()).toBe(process);
+  });
+
   it('start from the remaining copy if both restart and one has lost its storage', () => {
     const [site, a, b] = started();
     site.off(a, b);
@@ -262,8 +271,10 @@ it('a volume that fails during the start of its service stays mounted until that
   site.until(() => site.ownerOf('db') === undefined);
   site.run(300);
   expect(site.ownerOf('db')).toBeUndefined();
-  site.copyOn(a).mount.isBroken = true;
+  const mount = Object.assign(site.copyOn(a).mount, { isBroken: true });
   host.healAgents();
+  site.until(() => site.starts() > 2);
+  expect(site.copyOn(a).mount).toBe(mount);
   site.whole();
 });
 

@@ -66,7 +66,9 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
       const volume = volumeFor(wanted, state.config, this.volumes);
       if (volume === undefined || !areSamePaths(volume.paths, wanted.paths) || volume.pin)
         return `the directories of ${wanted.owner.id} are not in their volume`;
-      if (!areSamePaths(wanted.nodes ?? volume.nodes, volume.nodes) || volume.former.length > 0)
+      // A database stays with its plain directory, whatever `nodes` says.
+      const named = wanted.paths.includes(MYSQL) ? wanted.nodes : undefined;
+      if (!areSamePaths(named ?? volume.nodes, volume.nodes) || volume.former.length > 0)
         return `${volume.name} is on ${[...volume.nodes, ...volume.former]}`;
       const lack = this.#lackOf(volume);
       if (lack !== undefined) return `${volume.name}: ${lack}`;

@@ -3,7 +3,9 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
+import { allowsNode, dataTies } from '../../../model/local-data/data-ties.ts';
 import type { Reason } from '../../../model/reason.ts';
+import { chainTo } from '../../../model/resources/resource-settings.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
 import { isInUse } from './parts.ts';
@@ -41,14 +43,22 @@ function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromot
   return [...ban([name], reason), ...ban(members, isInUse(volume) ? reason : pinned)];
 }
 
-function whyNotOn(node: NodeId, volume: Volume, { config }: Around): Reason | undefined {
+function whyNotOn(node: NodeId, volume: Volume, around: Around): Reason | undefined {
   const { owner: resource, nodes, current, pin } = volume;
-  const named = wantedOf(config, volume)?.nodes ?? nodes;
+  const named = wantedOf(around.config, volume)?.nodes ?? nodes;
   // A node that `nodes` no longer names keeps the volume until another one can take it.
   const isLeaving =
-    !named.includes(node) && pin === undefined && current.some((it) => named.includes(it));
+    !named.includes(node) &&
+    pin === undefined &&
+    current.some((it) => named.includes(it) && hasOtherData(it, volume, around));
   if (!nodes.includes(node) || isLeaving) return { rule: 'no-copy', resource, node };
   return current.includes(node) ? undefined : { rule: 'data-outdated', resource, node, current };
+}
+
+/** Whether the data that the owner keeps outside the volume lets it run on this node. */
+function hasOtherData(node: NodeId, { owner }: Volume, { config, status }: Around): boolean {
+  const whole = chainTo(config.resources, owner).at(-1);
+  return dataTies(config, status).every((it) => it.user.unit !== whole?.id || allowsNode(it, node));
 }
 
 /** An earlier volume has two copies, so one node may be missing. */
@@ -79,7 +89,10 @@ export function partnerOf(node: NodeId, volume: Volume, around: Around): NodeId 
   const named = wantedOf(config, volume)?.nodes;
   const others = hostsOf(around).filter((it) => it !== node && !volume.former.includes(it));
   const present = others.find((it) => volume.nodes.includes(it));
-  if (present !== undefined && present === volume.pin) return present;
+  const isNeeded =
+    present === volume.pin ||
+    (named?.includes(present ?? node) === false && !hasOtherData(node, volume, around));
+  if (present !== undefined && isNeeded) return present;
   if (named?.includes(node)) return others.find((it) => named.includes(it));
   const burden = (it: NodeId): number =>
     (status.members.some((member) => member.node === it && member.presence === 'joined')
