@@ -87,7 +87,7 @@ describe('a copy of the directories', () => {
     expect(site.ownerOf('db')).toBe(b);
   });
 
-  it('into the volume begins anew when its node is removed', () => {
+  it('into the volume begins again when its node is removed', () => {
     const [site] = started({ group: undefined, mail: {} }, { nodes: 4 });
     const owner = site.ownerOf('mail');
     owner.copyMs = 60_000;

@@ -11,7 +11,9 @@ import { directoriesIn, recordsIn } from './backing.ts';
 import type { Site } from './site.ts';
 import { VolumePort } from './volume-port.ts';
 
-export const [MYSQL, WWW, MAIL] = ['/var/lib/mysql', '/var/www', '/var/mail'] as const;
+export const MYSQL = '/var/lib/mysql';
+export const WWW = '/var/www';
+export const MAIL = '/var/mail';
 
 /** The parts of the configuration file that tests change. */
 export interface VolumeFile {

@@ -3,9 +3,8 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { allowsNode, dataTies } from '../../../model/local-data/data-ties.ts';
+import { isWithinAny } from '../../../model/local-data/directories.ts';
 import type { Reason } from '../../../model/reason.ts';
-import { chainTo } from '../../../model/resources/resource-settings.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
 import { isInUse } from './parts.ts';
@@ -56,9 +55,13 @@ function whyNotOn(node: NodeId, volume: Volume, around: Around): Reason | undefi
 }
 
 /** Whether the data that the owner keeps outside the volume lets it run on this node. */
-function hasOtherData(node: NodeId, { owner }: Volume, { config, status }: Around): boolean {
-  const whole = chainTo(config.resources, owner).at(-1);
-  return dataTies(config, status).every((it) => it.user.unit !== whole?.id || allowsNode(it, node));
+function hasOtherData(node: NodeId, { users, paths }: Volume, { status }: Around): boolean {
+  return !status.data?.places.some(
+    (place) =>
+      place.node !== node &&
+      users.includes(primitiveOf(place.owner)) &&
+      place.names.some((name) => name.startsWith('/') && !isWithinAny(name, paths)),
+  );
 }
 
 /** An earlier volume has two copies, so one node may be missing. */

@@ -62,7 +62,7 @@ export function volumeFor(
   return living.find((it) => it.owner === owner.id) ?? living.find(isLeft);
 }
 
-/** Whether the plain directories of one node count at present. The first copy out of the volume can begin anew on the other node. */
+/** Whether the plain directories of one node count at present. The first copy out of the volume can begin again on the other node. */
 export function needsPlainData(volume: Volume, config: Resources): boolean {
   const { paths, ordered } = volume;
   const isEntering = wantedOf(config, volume)?.paths.some((path) => !paths.includes(path));

@@ -66,7 +66,7 @@ function freeSlot(volumes: readonly Volume[]): number {
   return Array.from({ length: SLOTS }).findIndex((_, at) => !volumes.some((it) => it.slot === at));
 }
 
-/** The plain directories of a removed node are gone. A volume that has no data yet begins anew. */
+/** The plain directories of a removed node are gone. A volume that has no data yet begins again. */
 function withPresentPin(volume: Volume, { members, index }: State): Volume {
   const { pin, current, paths, nodes, former } = volume;
   if (pin === undefined || members.get(pin) !== undefined) return volume;
