@@ -6,7 +6,7 @@ import { packageOf } from '../../src/model/readiness/packages.ts';
 /** Each package that holdfast proposes for a program is here, or has another name in `rpm.ts`. */
 const sameName = [
   ...['caddy', 'dnsmasq', 'haproxy', 'memcached', 'mosquitto', 'nftables', 'nginx', 'podman'],
-  ...['postfix', 'samba', 'squid', 'unbound'],
+  ...['drbd-utils', 'postfix', 'psmisc', 'rsync', 'samba', 'squid', 'unbound'],
 ];
 
 const table = new URL('../../src/model/readiness/packages.ts', import.meta.url);

@@ -43,7 +43,7 @@
 #ifndef DELAYS
 #define DELAYS 0
 #endif
-#define NOBODY 2
+#define NEITHER 2
 #define I _pid
 #define O (1 - _pid)
 
@@ -51,7 +51,7 @@
 #define CUT 0
 #define OPEN 1
 #define BROKEN 2
-byte current = 3, holder, outdated = NOBODY, link = OPEN;
+byte current = 3, holder, outdated = NEITHER, link = OPEN;
 #define IN(n) (current >> (n) & 1)
 
 /* The keepers. OPENS is the grant of a `link` that has found the link cut. */
@@ -82,7 +82,7 @@ bool ahead[2], crashed[2], marked[2];
 #define CACHED 1
 #define DURABLE 2
 byte has[2];
-byte sender = NOBODY;  /* the primary whose transfer log has it */
+byte sender = NEITHER;  /* the primary whose transfer log has it */
 bool pending, confirmed;
 
 /* For the limits. failed: a disk error since the last resync. dropped: a power cut has taken the confirmed write. */
@@ -108,7 +108,7 @@ inline confirm() { pending = 0; confirmed = 1; printf("  the write is confirmed\
 inline flush(n) { if :: has[n] -> has[n] = DURABLE :: else fi }
 /* tl_clear(): the transfer log goes to the bitmap, and a write that the local disk has taken succeeds. */
 inline clearLog(n) {
-  if :: sender == n -> sender = NOBODY; marked[n] = marked[n] || disk[n];
+  if :: sender == n -> sender = NEITHER; marked[n] = marked[n] || disk[n];
         if :: pending && has[n] -> confirm() :: else -> pending = 0 fi
      :: else fi }
 inline thaw(n) { frozen[n] = 0; ahead[n] = ahead[n] || disk[n] == UPTODATE; clearLog(n) }
@@ -129,7 +129,7 @@ inline detach() {
         marked[I] = marked[I] || sender == I; disk[I] = DISKLESS
      :: else fi }
 inline down() {
-  detach(); if :: conn[I] == CONNECTED -> wire = 0 :: else fi; if :: sender == I -> sender = NOBODY :: else fi;
+  detach(); if :: conn[I] == CONNECTED -> wire = 0 :: else fi; if :: sender == I -> sender = NEITHER :: else fi;
   conn[I] = STANDALONE; peerDisk[I] = UNKNOWN; primary[I] = 0; frozen[I] = 0; isNewer[I] = 0 }
 /* A secondary gets a new UUID when it serves a primary without a disk, and a primary when its peer has none. */
 inline seeDisk(n) {
@@ -149,7 +149,7 @@ inline cut(n) { current = 1 << n; holder = n; outdated = 1 - n; link = CUT; drop
 inline connect() {
   wire = 1; conn[0] = CONNECTED; conn[1] = CONNECTED; frozen[0] = 0; frozen[1] = 0;
   if :: disk[0] > INCONSISTENT -> disk[0] = UPTODATE :: else fi; if :: disk[1] > INCONSISTENT -> disk[1] = UPTODATE :: else fi;
-  flush(0); flush(1); seeDisk(0); seeDisk(1); if :: !pending -> sender = NOBODY :: else fi }
+  flush(0); flush(1); seeDisk(0); seeDisk(1); if :: !pending -> sender = NEITHER :: else fi }
 
 #define MAY_LINK (link == OPEN || link == CUT && outdated == I || OFF == NO_LINK)
 #define GRANTED(what) (what == ALONE && IN(I) || what == TAKE && current == 3 || what == DETACHED || what == LINK && MAY_LINK || \
@@ -167,7 +167,7 @@ inline apply() {
         if :: grant[I] && outdated == I && link == CUT -> grant[I] = OPENS :: else fi;
         if :: OFF != NO_LINK -> link = OPEN :: else fi
      :: entry[I] == PAIR -> noted = noted || GOAL == 2 && !current && confirmed;
-        current = 3; outdated = NOBODY; link = OPEN
+        current = 3; outdated = NEITHER; link = OPEN
      :: entry[I] == YIELD -> noted = noted || GOAL == 3 && confirmed; cut(O)
      :: else fi;
   entry[0] = 0; entry[1] = 0; waits[0] = 0; waits[1] = 0 }
@@ -239,7 +239,7 @@ STEP(pending && sender == I && wire && !frozen[I] && (has[I] || THROUGH(I)))
   if :: disk[O] -> has[O] = CACHED; marked[O] = marked[O] || !peerDisk[O]; marked[I] = marked[I] || !has[I] && peerDisk[O]; confirm()
      :: else -> clearLog(I) fi;
   assert(!(GOAL == 4 && !has[I])) }
-STEP(confirmed && sender == I && wire) flush(O); sender = NOBODY; printf("n%d flushes\n", O) }
+STEP(confirmed && sender == I && wire) flush(O); sender = NEITHER; printf("n%d flushes\n", O) }
 
 /* DRBD by itself. */
 STEP(conn[I] == CONNECTED) printf("n%d loses the connection\n", I); lose(CONNECTING) }

@@ -5,7 +5,6 @@ import { primitiveOf } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { mayHaveVolumes } from './model/parts.ts';
 import { type StepCall, volumeProtocol } from './model/protocol.ts';
-import { membersOf } from './model/wanted.ts';
 import type { Volumes } from './port/volumes.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new VolumePort(around) };
@@ -33,7 +32,7 @@ class VolumePort implements Port<StepCall> {
     const own = volumes.find(({ id }) => id === operation.parameters.volume);
     if (own?.name === resource) return this.#load().then((it) => it.prepare(operation, own));
     const used = volumes.filter(
-      (it) => operation.action === 'start' && membersOf(it.owner, config).includes(resource),
+      (it) => operation.action === 'start' && it.users.includes(resource),
     );
     return used.length === 0 ? undefined : this.#load().then((it) => it.whyUnusable(used));
   }

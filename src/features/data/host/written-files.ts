@@ -84,8 +84,7 @@ export async function sizeOf(directory: string): Promise<DataSize | undefined> {
     ...anyOf(passing.map((name) => ['-name', name])),
     '-prune',
     '-o',
-    '-printf',
-    '%s\\n',
+    ...['-exec', 'stat', '-c', '%s', '{}', '+'],
   ];
   const limits = ['-ignore_readdir_race', '-xdev', '-mindepth', '1', '-maxdepth', '6'];
   try {

@@ -46,6 +46,8 @@ export class VolumeHost {
   #grownMb = 0;
   #error: string | undefined;
   isStuck = false;
+  /** A step is under way, such as a promotion that lasts only for a moment. */
+  isBusy = false;
 
   constructor(around: Surroundings) {
     this.#around = around;
@@ -54,6 +56,7 @@ export class VolumeHost {
 
   /** Never rejects. */
   async take(layout: Layout, step: Step): Promise<Look> {
+    this.isBusy = step.kind !== 'look';
     try {
       if (step.kind !== 'survey') await this.#prepare(layout);
       await this.#perform(layout, step);
@@ -63,6 +66,7 @@ export class VolumeHost {
       if (text !== this.#error) journal('warning', `agent: ${layout.name}: ${text}`);
       this.#error = text;
     }
+    this.isBusy = false;
     return await this.#look(layout).catch((error: Error) => ({
       hasStorage: true,
       trouble: error.message,

@@ -4,6 +4,7 @@ import { ownSecret } from '../../../daemon/own-secret.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { type LinkId, primitiveOf } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import type { Order } from '../../../model/status.ts';
 import { ocf, result } from '../../../runtime/resources/result.ts';
 import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
@@ -45,7 +46,10 @@ export class Volumes {
     volume: Volume,
   ): Promise<string | OperationResult | undefined> {
     const { action } = operation;
-    if (action === 'stop') await this.#hosts.get(volume.id)?.host.interrupt();
+    if (action === 'stop') {
+      await this.#hosts.get(volume.id)?.host.interrupt();
+      await this.#awaitStarts(volume);
+    }
     // The keeper removes what a former holder has left.
     if (action === 'monitor' && volume.holder !== this.#around.self)
       return result('done', ocf.notRunning, 'another node has it');
@@ -82,7 +86,8 @@ export class Volumes {
       if (!volume?.current.includes(self) || !isOrdered)
         throw new Error('this node does not have its current data');
       const device = deviceIn(readDevices(), minorOf(volume));
-      if (volume.holder === self && device?.isPrimary && !device.isFrozen) {
+      const isReady = device?.isPrimary && !device.isFrozen && !this.#hostOf(id).isBusy;
+      if (volume.holder === self && isReady) {
         const signal = AbortSignal.any([
           this.#closing.signal,
           AbortSignal.timeout(operation.timeoutMs),
@@ -99,6 +104,16 @@ export class Volumes {
         throw new Error(trouble ?? `its copy is ${copy ?? 'not ready'}, and was not promoted`);
       await pause(POLL_MS);
     }
+  }
+
+  /** The scheduler stops a failed volume without waiting for a service that is starting, which would find the plain directories. */
+  async #awaitStarts({ users }: Volume): Promise<void> {
+    const { self, state } = this.#around;
+    const isStart = ({ node, action, instance }: Order): boolean =>
+      node === self && action === 'start' && users.includes(primitiveOf(instance));
+    const endsAtMs = performance.now() + PROMOTION_MS;
+    while (state().facts().orders.some(isStart) && performance.now() < endsAtMs)
+      await pause(POLL_MS);
   }
 
   #watch(): void {
