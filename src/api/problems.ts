@@ -279,7 +279,9 @@ function protectionProblems(status: StatusReport): readonly StatusProblem[] {
   }
   if (known.length > 1) found.push(...singlePathProblems(joined));
   const exposed = resources
-    .filter(({ kind }) => kind !== 'clone')
+    .filter(
+      (it) => it.kind !== 'clone' && !(it.kind === 'primitive' && kindOf(it.agent).isInternal),
+    )
     .filter((resource) => needsFencing(resource) && !isStateless(resource, status));
   const isWatched = joined.every(({ watchdogMs }) => watchdogMs !== undefined);
   if (options.takeover === 'lease' && !isWatched && exposed.length > 0 && known.length > 1) {

@@ -19,8 +19,8 @@ import { chainTo } from '../../model/resources/resource-settings.ts';
 import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
 import type { ClusterState } from './cluster-state.ts';
-import { forgetHostData } from './host-data.ts';
 import { featuresAgainstLowering } from './feature-store.ts';
+import { forgetHostData } from './host-data.ts';
 import { keepReadableEvents } from './readable-events.ts';
 import type { State } from './state.ts';
 

@@ -34,7 +34,10 @@ export function isReplaced({ code, about = '' }: StatusProblem, status: StatusRe
 export function choicesIn(volume: Volume, copies: readonly Copy[]): readonly Copy[] | undefined {
   const isUsable = ({ isCurrent, isPresent, state, isPartial }: Copy): boolean =>
     isCurrent && isPresent && state !== 'missing' && (!isPartial || volume.isForced === true);
-  if (!isInUse(volume) || copies.some((it) => it.isMounted || isUsable(it))) return undefined;
+  // While directories move, only their node has all of the data.
+  const isPinAway = copies.some((it) => it.node === volume.pin && !it.isPresent);
+  if (!isInUse(volume) || copies.some((it) => it.isMounted || (isUsable(it) && !isPinAway)))
+    return undefined;
   return copies.filter(
     ({ state }) => state !== undefined && state !== 'missing' && state !== 'down',
   );
@@ -44,7 +47,9 @@ function oldData(volume: Volume, copies: readonly Copy[]): StatusProblem | undef
   const { owner, current } = volume;
   const choices = choicesIn(volume, copies);
   if (choices === undefined) return undefined;
-  const away = copies.filter((it) => !it.isPresent && (it.isCurrent || current.length === 0));
+  const away = copies.filter(
+    (it) => !it.isPresent && (it.isCurrent || it.node === volume.pin || current.length === 0),
+  );
   const nodes = listText(away.map(({ node }) => node));
   const states = copies.map(
     (it) => `on ${it.node} it is ${it.isPartial ? 'incomplete' : copyText(it)}${troubleText(it)}`,
