@@ -111,7 +111,9 @@ trial('a typo on the primary does not keep commits waiting for lost replicas', a
 
 trial('a replica restarts as a replica without its standby.signal', async ({ db, replica }) => {
   const mark = await copyMark(replica);
-  await shell(replica, `rm ${dataDirectory}/standby.signal; systemctl restart postgresql`);
+  await shell(replica, `rm ${dataDirectory}/standby.signal; systemctl stop postgresql`);
+  await db.untilCopy(replica, 'has been seen stopped', ({ state }) => state !== 'streaming');
+  await shell(replica, 'systemctl start postgresql');
   await db.whole();
   expect(await copyMark(replica)).toBe(mark);
 });

@@ -19,6 +19,8 @@ export interface DiskState {
   readonly identity: string | undefined;
   readonly hasFiles: boolean;
   readonly isStandby: boolean;
+  /** It runs as a replica, or was shut down as one, so it has written nothing, whatever became of its standby.signal. */
+  readonly isRecovering: boolean;
   /** It is a backup that has not been started yet. */
   readonly isRestored: boolean;
   /** Of a running postmaster. */
@@ -48,7 +50,8 @@ export async function readDisk(installation: Installation): Promise<DiskState> {
   );
   const has = (name: string): boolean => fields.has(`has ${name}`);
   const number = (name: string): number => Number(fields.get(name) ?? 0);
-  const isClean = fields.get('Database cluster state') === 'shut down';
+  const state = fields.get('Database cluster state');
+  const isClean = state === 'shut down';
   const limits = Object.entries(limitSettings).map(([name, [field]]) => [
     name,
     number(`${field} setting`),
@@ -57,6 +60,8 @@ export async function readDisk(installation: Installation): Promise<DiskState> {
     identity: fields.get('Database system identifier'),
     hasFiles: text.startsWith('has '),
     isStandby: has('standby.signal'),
+    isRecovering:
+      state === 'shut down in recovery' || (state === 'in archive recovery' && number('pid') > 0),
     isRestored: has('backup_label') || has('recovery.signal'),
     pid: number('pid') || undefined,
     cleanEnd: isClean ? positionIn(fields.get('Latest checkpoint location')) : undefined,

@@ -49,7 +49,7 @@ export class Examiner {
     // A backup may be older than what this node has acknowledged.
     if (disk.isRestored && server.noteFor(identity).isProven)
       await server.amend({ label: undefined, isProven: undefined, leads: undefined });
-    if (!isStandby && !server.note.leads) await this.#noteStray(disk);
+    if (!isStandby && !disk.isRecovering && !server.note.leads) await this.#noteStray(disk);
     const { label, isProven, leads, strayedAt } = server.noteFor(identity);
     // Only a clean shutdown has written all files.
     const ifUnused = cleanEnd === undefined ? 'unknown' : 'empty';
