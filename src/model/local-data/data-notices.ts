@@ -1,15 +1,14 @@
 /** What users must know before a node fails: data that keeps a resource from a failover, or that a failover leaves behind. */
 
 import type { ResourceId } from '../ids.ts';
-import { DATA_LEVEL, VOLUME_LEVEL } from '../levels.ts';
+import { DATA_LEVEL } from '../levels.ts';
 import type { Remedy } from '../quorum/survival.ts';
 import { dataNamesText, listText } from '../reason-text.ts';
-import { chainTo } from '../resources/resource-settings.ts';
 import { commandsText, dataAdvice, settingsText, type UndecidedData } from './data-advice.ts';
 import type { DataConfig, DataFacts } from './data-facts.ts';
 import { type DataTie, dataTies } from './data-ties.ts';
 import { type DataUser, dataUsers } from './data-users.ts';
-import { isWithin, isWithinAny } from './directories.ts';
+import { replicableOf } from './replicable.ts';
 
 export interface DataNotice extends UndecidedData {
   readonly unit: ResourceId;
@@ -33,25 +32,14 @@ export function dataNotices(config: DataConfig, facts: DataFacts): readonly Data
     // A group that stays with the data of one member leaves nothing behind.
     if (!isTied && staying.has(first.unit)) return [];
     const names = [...new Set(own.flatMap(namesOf))];
-    const chain = chainTo(config.resources, first.id);
-    const owner = chain.find(({ meta }) => meta.replicate !== undefined);
-    const coming = owner?.meta.replicate?.paths ?? [];
-    const open = names.filter((name) => !isWithinAny(name, coming));
+    const replicable = replicableOf(config, facts, first, names);
     // The volume reports how far it is.
-    if (owner !== undefined && open.length === 0) return [];
-    const canReplicate =
-      (facts.level ?? 1) >= VOLUME_LEVEL &&
-      first.copies === 1 &&
-      !first.isUnique &&
-      open.length > 0 &&
-      open.every((name) => /^\/[\w./@+-]+$/.test(name));
-    const paths = [
-      ...coming,
-      ...open.filter((name) => !open.some((it) => it !== name && isWithin(name, it))),
-    ];
+    if (replicable === 'coming') return [];
     const data: UndecidedData = {
-      ...{ unit: first.unit, kind: isTied ? 'stays' : 'moves', names },
-      replicable: canReplicate ? { owner: owner?.id ?? first.unit, paths } : undefined,
+      unit: first.unit,
+      kind: isTied ? 'stays' : 'moves',
+      names,
+      replicable,
     };
     const notice = { ...data, unit: first.unit, writers: own.map(({ id }) => id) };
     const text = isTied ? stayingText(data, own, ties) : movingText(data, own);

@@ -8,6 +8,7 @@ import { commandsText, dataAdvice } from './data-advice.ts';
 import type { DataConfig } from './data-facts.ts';
 import { activeNodes, allowsNode, type DataTie, dataTies, tiesTo } from './data-ties.ts';
 import { dataUsers } from './data-users.ts';
+import { replicableOf } from './replicable.ts';
 
 export interface DataRefusal {
   readonly text: string;
@@ -73,7 +74,9 @@ function refusal(
 function freeingText(config: DataConfig, facts: ClusterStatus, unit: ResourceId): string {
   const users = [...dataUsers(config, facts).values()].filter((user) => user.unit === unit);
   const names = [...new Set(users.flatMap(({ written }) => written))];
-  const ways = dataAdvice({ unit, kind: 'stays', names }).filter(
+  const way = users[0] && replicableOf(config, facts, users[0], names);
+  const replicable = way === 'coming' ? undefined : way;
+  const ways = dataAdvice({ unit, kind: 'stays', names, replicable }).filter(
     ({ setting }) => setting !== 'data: local',
   );
   return `${commandsText(ways)}; to copy the data: holdfast resource data ${unit}`;

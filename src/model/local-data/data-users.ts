@@ -1,3 +1,5 @@
+import { createHash } from 'node:crypto';
+import { agentName } from '../agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig, Settings } from '../config.ts';
 import { mirroredDirectories } from '../feature-model.ts';
 import type { ResourceId } from '../ids.ts';
@@ -37,7 +39,7 @@ export interface DataUser {
   readonly tied: readonly string[];
   /** Those that it only reads, and in which it follows the resource that writes them. */
   readonly read: readonly string[];
-  /** Stands for all of its data, because its directories may be unknown or change. It contains the name of its unit, which outlasts a rename. */
+  /** Stands for all of its data, because its directories may be unknown or change. It names its unit, command or agent, which outlasts a rename. */
   readonly mark: string | undefined;
 }
 
@@ -218,8 +220,12 @@ function isPinned(context: Context, unit: ResourceConfig, primitive: PrimitiveCo
   return primitive.meta.data === 'local' || canWrite(primitive) || !members.some(canWrite);
 }
 
-function markOf({ id, agent }: PrimitiveConfig): string {
-  return `${MARK}${kindOf(agent).service?.(agent) ?? id}`;
+/** A command may contain a password, and everybody can read the status. */
+function markOf({ id, agent, parameters }: PrimitiveConfig): string {
+  const { service, command, writesOnHost } = kindOf(agent);
+  const line = command?.(parameters);
+  const program = line && createHash('sha256').update(line).digest('hex').slice(0, 8);
+  return `${MARK}${service?.(agent) ?? (writesOnHost ? (program ?? agentName(agent)) : id)}`;
 }
 
 function foundPaths({ facts }: Context, { id }: PrimitiveConfig): readonly string[] | undefined {

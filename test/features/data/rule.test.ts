@@ -6,6 +6,7 @@ import { type FeatureModel, featureModels } from '../../../src/model/feature-mod
 import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
 import { HOST_DATA_LEVEL } from '../../../src/model/levels.ts';
 import { dataNotices } from '../../../src/model/local-data/data-notices.ts';
+import { whyNotMoved } from '../../../src/model/local-data/data-refusals.ts';
 import type { DataSize } from '../../../src/model/local-data/data-status.ts';
 import { withLocalData } from '../../../src/model/quorum/without-failover.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
@@ -144,6 +145,26 @@ groups: { shop: { members: [fs, db] } }`;
     }
     site.write(unit('mariadb').replace('db:', 'sql:') + rule('sql'));
     expect(site.nodes('sql')).toEqual([alpha]);
+  });
+
+  test.each([
+    'agent: process, with: { command: /opt/shop/run }, data: local',
+    'agent: "ocf:shop:server", data: local',
+  ])('stays under a new name with %s', (definition) => {
+    const site = new Site(`resources: { db: { ${definition} } }`);
+    expect(site.nodes()).toEqual([alpha]);
+    site.write(
+      `resources: { sql: { ${definition} } }\nrules: [{ prefer: { resource: sql, node: bravo } }]`,
+    );
+    expect(site.nodes('sql')).toEqual([alpha]);
+  });
+
+  test('is refused a move, with the command that replicates it', () => {
+    const site = new Site(unit('mariadb'));
+    site.settle();
+    expect(whyNotMoved(site.config, site.state.facts(), resourceId('db'), bravo)?.hint).toContain(
+      'holdfast resource set db replicate=/var/lib/mysql;',
+    );
   });
 
   test('does not follow another instance of the same server', () => {
