@@ -2,6 +2,7 @@ import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { Setting } from '../../model/config-file/edits/edit-parts.ts';
 import { publicCheck } from '../../model/health/public-check.ts';
+import { commandFeatures } from '../feature-commands.ts';
 import { UserError } from '../user-error.ts';
 import { type ChangeOptions, type ChangeResult, changeConfig } from './change.ts';
 import { parseParameters } from './create-resource.ts';
@@ -80,7 +81,11 @@ export function warningOfChange(
     const { healthWarnings } = await import('../apply/health-warnings.ts');
     const read = readConfig(text);
     if (read.kind === 'invalid') return;
+    const doubts = await Promise.all(
+      commandFeatures.flatMap((feature) => feature.doubts?.(before, read.config, client) ?? []),
+    );
     warn([
+      ...doubts.flatMap(({ lines }) => lines),
       ...hazardLines(read.config, before),
       ...(await healthWarnings(client, before, read.config)),
     ]);

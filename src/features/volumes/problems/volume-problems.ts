@@ -106,7 +106,7 @@ export function unready(
   const copy = copies.find(({ node }) => node === pin);
   const way = entering.length > 0 ? 'into' : 'out of';
   return warn(
-    `${owner} stays on ${pin} until ${listText(moving) || 'its data'} has been copied ${way} its volume${troubleText(copy)}`,
+    `${owner} stays on ${pin} until ${listText(moving) || 'its data'} ${moving.length > 1 ? 'have' : 'has'} been copied ${way} its volume${troubleText(copy)}`,
   );
 }
 
