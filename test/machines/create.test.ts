@@ -138,6 +138,9 @@ Host *
       expect.stringMatching(/^nowhere\.invalid: the name nowhere\.invalid has no address here/),
     ]);
     expect(stdout).toContain('10 faults; nothing was changed');
+    const withWitness = await create('alpha,beta,gamma', '--witness', 'gamma');
+    expect(withWitness.stdout).toMatch(/^gamma: port 7400 is in use/m);
+    expect(withWitness.stdout).not.toContain('lacks systemd:nginx');
     for (const host of lab.hosts) {
       const changed = 'find /etc /usr /var/lib /opt /root -xdev -type f -newer /srv/mark';
       expect(await sh(host, `${changed} | grep -v /var/lib/systemd || true`)).toBe('');

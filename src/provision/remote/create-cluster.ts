@@ -166,7 +166,7 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
   const surveys = await Promise.all(
     open.map(async (host) => {
       const others = open.filter((other) => other !== host).map(({ node }) => node);
-      const { facts, clock } = await surveyHost(host, probeQuestion(others, options));
+      const { facts, clock } = await surveyHost(host, probeQuestion(host.node, others, options));
       return { ...host, facts: withoutWatched(facts, options), clock };
     }),
   );
@@ -210,10 +210,16 @@ function withoutWatched(facts: HostFacts, { watching }: CreateOptions): HostFact
   };
 }
 
-/** Agents and programs that the configuration needs are looked for on every host. */
-function probeQuestion(names: readonly string[], options: CreateOptions): ProbeQuestion {
+/** Agents and programs that the configuration needs are looked for on every host but a witness. */
+function probeQuestion(
+  node: string,
+  names: readonly string[],
+  options: CreateOptions,
+): ProbeQuestion {
   const { parsed } = options.config;
-  return { names, port: options.port, ...neededBy(allPrimitives(parsed), parsed) };
+  const isWitness = parsed.nodes[node]?.role === 'witness';
+  const needed = isWitness ? neededBy([], {}) : neededBy(allPrimitives(parsed), parsed);
+  return { names, port: options.port, ...needed };
 }
 
 function planned(
