@@ -14,6 +14,7 @@ const scripts: Readonly<Record<string, string>> = {
   mapped: `exec perl -e 'open F, "+<", "/var/lib/mapped/index"; syscall($ARGV[0], 0, 4096, 3, 1, fileno(F), 0); print F "x"; close F; sleep 1000' ${MMAP}`,
   quiet: `exec 3>>/var/lib/quiet/quiet.log 4>>/var/lib/quiet/cache/a 5>>/tmp/a 6>>/var/lib/memory/a 7</var/lib/open/tables/orders
 while sleep 1; do echo line >&3; done`,
+  dovecot: 'exec sleep 1000',
   mariadbd: 'exec 3>>/var/lib/shop/ibdata1; exec sleep 1000',
 };
 
@@ -99,4 +100,13 @@ it('starts a database on the node with the most data, and keeps it there', async
   await expect(holdfast(first, ['node', 'standby', last.name])).rejects.toThrow(
     `db has its data only on ${last.name} (/var/lib/shop)`,
   );
+});
+
+it('finds the mailboxes of a server that has written nothing yet', async () => {
+  for (const host of cluster.hosts)
+    await host.execOrThrow(['sh', '-c', 'mkdir -p /var/vmail/anna/cur; : >/var/vmail/anna/cur/1']);
+  await cluster.configure(
+    config('  imap: { agent: process, with: { command: /var/opt/bin/dovecot } }\n'),
+  );
+  await expect.poll(found, soon).toMatchObject({ imap: ['/var/vmail'] });
 });

@@ -1,10 +1,16 @@
 import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
 import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { directoryOf, isCommon, mayHoldData, merged } from '../model/data-paths.ts';
-import { homePatterns, isFront, likelyDirectories, writesForUsers } from '../model/servers.ts';
+import {
+  homePatterns,
+  isFront,
+  likelyDirectories,
+  servesMailboxes,
+  writesForUsers,
+} from '../model/servers.ts';
 import { sampleOf, type Writes, writesOf } from './open-files.ts';
 import type { Storage } from './storage.ts';
-import { changedFiles, mappedFiles, ownedDirectories } from './written-files.ts';
+import { changedFiles, mappedFiles, oneFileOfEach, ownedDirectories } from './written-files.ts';
 
 /** What is known about a running service before a look. */
 export interface Service {
@@ -44,6 +50,7 @@ export class DataFinder {
   #seen: readonly string[] = [];
   #writes: Writes | undefined;
   #searchedCounter: number | undefined = 0;
+  #hasSearched = false;
 
   /** Whether the service has written to a disk since the last search. */
   get isSearchDue(): boolean {
@@ -58,6 +65,7 @@ export class DataFinder {
     const { pids, known, stateDirectories, logged, mirrored } = service;
     const writes = writesOf(sampleOf(pids), storage);
     this.#writes = pids.length === 0 ? undefined : writes;
+    if (!this.#hasSearched && servesMailboxes(service.names)) this.#searchedCounter = undefined;
     const state = await existing(stateDirectories.filter(mayHoldData), storage);
     const usual = await existing(known?.directory === undefined ? [] : [known.directory], storage);
     // Redis has no file open, and changes into the directory of its data.
@@ -86,7 +94,7 @@ export class DataFinder {
   async search(service: Service, storage: Storage): Promise<boolean> {
     const writes = this.#writes;
     if (writes === undefined) return false;
-    this.#searchedCounter = writes.counter;
+    [this.#searchedCounter, this.#hasSearched] = [writes.counter, true];
     const { names, hints, mirrored, logged } = service;
     if (isFront(names)) return false;
     const others = storage.mounts
@@ -112,9 +120,11 @@ export class DataFinder {
       users: writesForUsers(names) ? undefined : users.length > 0 ? users : writes.users,
       sinceMs: writes.sinceMs,
     });
+    const mailboxes = [...likely.filter((it) => it.endsWith('mail')), ...owned];
+    const mail = servesMailboxes(names) ? await oneFileOfEach(mailboxes.filter(isOpen)) : [];
     const mapped = await mappedFiles(sampleOf(service.pids));
     const before = this.#seen.join();
-    this.#note([...files, ...mapped], [...logged, ...mirrored], storage);
+    this.#note([...files, ...mail, ...mapped], [...logged, ...mirrored], storage);
     return this.#seen.join() !== before;
   }
 

@@ -62,6 +62,13 @@ export function ownedDirectories(
   return linesOf(['find', ...tops, '-maxdepth', '2', ...pruned, '-prune', '-o', ...wanted]);
 }
 
+/** A file of each directory that has any, however old it is. */
+export async function oneFileOfEach(directories: readonly string[]): Promise<readonly string[]> {
+  if (directories.length === 0) return [];
+  const script = 'for top; do find "$top" -xdev -type f -print -quit; done';
+  return (await linesOf(['sh', '-c', script, 'sh', ...directories])).filter(isDataFile);
+}
+
 /** The data files that processes have mapped for writing. Reading `maps` waits for a process that hangs in a page fault. */
 export async function mappedFiles(pids: readonly number[]): Promise<readonly string[]> {
   if (pids.length === 0) return [];

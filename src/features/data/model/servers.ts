@@ -29,3 +29,8 @@ export function likelyDirectories(names: readonly string[]): readonly string[] {
 export function homePatterns(names: readonly string[]): readonly string[] {
   return names.some((name) => mailServers.test(name)) ? ['/home/*/mail', '/home/*/Maildir'] : [];
 }
+
+/** Whether mail in a usual place is its data even if no new mail arrives. */
+export function servesMailboxes(names: readonly string[]): boolean {
+  return names.includes('dovecot');
+}
