@@ -1,5 +1,5 @@
 import type { FeatureCommands } from '../../cli/feature-commands.ts';
-import { wantedVolumes } from './model/wanted.ts';
+import { changeLines } from './cli/change-lines.ts';
 
 export const featureCommands: FeatureCommands = {
   noun: 'resource',
@@ -9,16 +9,7 @@ export const featureCommands: FeatureCommands = {
     if (text.includes('replicate'))
       await (await import('./cli/check-hosts.ts')).checkHosts(client, text);
   },
-  async doubts(before, after) {
-    const known = before === undefined ? [] : wantedVolumes(before).map(({ owner }) => owner.id);
-    const lines = wantedVolumes(after)
-      .filter(({ owner }) => !known.includes(owner.id))
-      .map(
-        ({ owner }) =>
-          `${owner.id}: replicated data crosses the network without encryption; use a private network, or a path through WireGuard`,
-      );
-    return { lines, agents: [] };
-  },
+  doubts: async (before, after) => ({ lines: changeLines(before, after), agents: [] }),
   waitBeforeResult: async (client, change) =>
     change.status.facts.volumes !== undefined &&
     (await import('./cli/wait-for-volumes.ts')).waitForVolumes(client, change),

@@ -167,6 +167,19 @@ groups: { shop: { members: [fs, db] } }`;
     );
   });
 
+  test('is not advised to replicate a directory that would be refused', () => {
+    const site = new Site(unit('mariadb'));
+    site.report(['/home']);
+    const [notice] = dataNotices(site.config, site.state.facts());
+    expect(notice?.remedies.map(({ command }) => command).join()).toMatch(
+      /^(?!.*replicate).*data=/,
+    );
+  });
+
+  test('gets no advice for a directory that `replicate` names with a final slash', () => {
+    expect(new Site(unit('mariadb', 'replicate: [/var/lib/mysql/]')).notices()).toEqual([]);
+  });
+
   test('does not follow another instance of the same server', () => {
     const site = new Site(unit('postgresql@15-a'));
     site.settle();

@@ -114,7 +114,10 @@ describe('the check of the hosts', () => {
     [{ accounts: { 'user mysql': 110 } }, /105 on alpha but 110 on bravo.*usermod -u 105 mysql/],
     [{ ...missing, accounts: {} }, /useradd -u 105 mysql/],
     [{ directories: [{ ...directory, kind: 'mount' }] }, /mount point on bravo/],
-    [{ directories: [{ ...directory, kind: 'link' }] }, /symbolic link/],
+    [
+      { directories: [{ ...directory, kind: 'link', realPath: '/srv/b' }] },
+      /link.*directory, \/srv\/b/,
+    ],
   ])('refuses %j', (facts, text) => {
     expect(refusal(facts)).toMatch(text);
   });

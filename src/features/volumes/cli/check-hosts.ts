@@ -42,7 +42,7 @@ async function checkVolume(client: ControlClient, wanted: Wanted, around: Around
   if (refusal !== undefined) {
     const [running = nodes[0]] = nodesRunning(membersOf(owner.id, around.config), around.status);
     const other =
-      nodes.length > 2
+      nodes.length > 2 && (refusal.node ?? running) !== running
         ? `; or name the two nodes with a copy, such as \`nodes: [${running}, NODE]\` in \`replicate\``
         : '';
     throw new UserError(

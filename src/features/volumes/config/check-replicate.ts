@@ -5,6 +5,7 @@ import type { Place } from '../../../model/config-file/findings.ts';
 import { shown } from '../../../model/config-file/shown.ts';
 import { resourceNeedsProof } from '../../../model/fencing/takeover-needs.ts';
 import { isName, resourceId } from '../../../model/ids.ts';
+import { whyNotReplicable } from '../../../model/local-data/replicable.ts';
 import { isWithin, plainPath, reservedText } from '../../../model/readiness/file-paths.ts';
 import { chainTo, settingsOf } from '../../../model/resources/resource-settings.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
@@ -19,28 +20,6 @@ type Fault = readonly [message: string, hint?: string];
 const SIZE_MIN_MB = 32;
 const kernelServers =
   /:(?:nfs-(?:kernel-)?server|nfsserver|exportfs|ksmbd|iSCSI\w+|nvmet[\w-]*|target|rtslib-fb-targetctl)(?:\.service)?$/;
-/** A host needs these whether the volume is there or not. Directories below them may be replicated. */
-const systemDirectories: readonly string[] = [
-  '/etc',
-  '/usr',
-  '/usr/local',
-  '/opt',
-  '/mnt',
-  '/media',
-  '/var/log',
-  '/var/cache',
-  '/var/spool',
-  '/var/tmp',
-];
-const hostDirectories: readonly string[] = [
-  '/var/lib/dpkg',
-  '/var/lib/rpm',
-  '/var/lib/systemd',
-  '/var/lib/drbd',
-  '/var/log/journal',
-  '/etc/ssh',
-  '/etc/systemd',
-];
 
 export function checkReplicate(config: ClusterConfig, root: Place): void {
   refuseElsewhere(config, root);
@@ -153,11 +132,7 @@ function pathFault(
   if (!/^\/[^:*?\\\p{Cc}]*$/u.test(path) || /\/\.\.?(?:\/|$)/.test(path) || path.length > 200)
     return [`'${shown(path)}' is not a plain absolute path`, 'such as /var/lib/mysql'];
   const stores = all.flatMap(({ storage }) => (storage?.startsWith('/') ? plainPath(storage) : []));
-  const isOfHost =
-    systemDirectories.includes(path) || hostDirectories.some((it) => isWithin(path, it));
-  const reserved = isOfHost
-    ? `${path} is needed by the host itself`
-    : reservedText(path, [volumeDirectory]);
+  const reserved = whyNotReplicable(path) ?? reservedText(path, [volumeDirectory]);
   if (reserved !== undefined)
     return [reserved, 'name only the directories with the data of the service'];
   const store = stores.find((it) => isWithin(it, path));

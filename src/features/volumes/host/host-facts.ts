@@ -21,7 +21,7 @@ const packages: Readonly<Record<string, string>> = {
 
 const directoryScript = `
 place=$1; until [ -e "$place" ] || [ -L "$place" ]; do place=$(dirname "$place"); done
-if [ "$(readlink -f "$place")" != "$place" ]; then echo link
+if [ "$(readlink -f "$place")" != "$place" ]; then echo link; readlink -m "$1"
 elif [ ! -e "$1" ]; then echo missing
 elif [ ! -d "$1" ]; then echo file
 elif findmnt -ln -o TARGET | awk -v path="$1/" 'index($0 "/", path) == 1 { found = 1 } END { exit !found }'; then echo mount
@@ -78,7 +78,9 @@ async function directoryAt(
   seconds: number,
   signal?: AbortSignal,
 ): Promise<Directory> {
-  const [kind, usedMb = 0, ...owners] = await sh(directoryScript, [path, String(seconds)], signal);
+  const [kind, ...rest] = await sh(directoryScript, [path, String(seconds)], signal);
+  if (kind === 'link') return { path, kind, realPath: rest[0], usedMb: 0, owners: [] };
+  const [usedMb = 0, ...owners] = rest;
   return { path, kind: kind as Directory['kind'], usedMb: Number(usedMb), owners };
 }
 

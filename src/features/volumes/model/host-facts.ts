@@ -27,6 +27,8 @@ export interface Directory {
   readonly path: string;
   /** `link`: also below one. `mount`: it is a mount point, or contains one. */
   readonly kind: 'directory' | 'missing' | 'link' | 'mount' | 'file';
+  /** Of a link. */
+  readonly realPath?: string | undefined;
   /** A large tree is not measured to its end. */
   readonly usedMb: number;
   /** As in `accounts`. */
@@ -39,6 +41,8 @@ export interface Checked {
 }
 
 export interface Refusal {
+  /** Another node might not have this fault. */
+  readonly node?: NodeId;
   readonly text: string;
   readonly hint: string;
 }
@@ -59,16 +63,19 @@ export function refusalOf(
       facts.directories.some((it) => it.path === path && it.kind === 'missing'),
     ),
   );
+  const usedMb = Math.max(...on.map(usedMbOf));
+  const at = ({ node }: Checked, refusal: Refusal | undefined): Refusal | undefined =>
+    refusal && { ...refusal, node };
   return [
-    ...on.map(softwareRefusal),
-    ...on.map(directoryRefusal),
+    ...on.map((host) => at(host, softwareRefusal(host))),
+    ...on.map((host) => at(host, directoryRefusal(host))),
     on.length > 0 &&
       absent !== undefined && {
         text: `${absent} exists on no node`,
         hint: `correct the path, or: mkdir -p ${absent}`,
       },
-    ...on.flatMap((host) => on.map((other) => accountRefusal(host, other))),
-    ...on.map((host) => roomRefusal(host, wanted, volume, Math.max(...on.map(usedMbOf)))),
+    ...on.flatMap((host) => on.map((other) => at(other, accountRefusal(host, other)))),
+    ...on.map((host) => at(host, roomRefusal(host, wanted, volume, usedMb))),
   ].find((it) => it !== undefined && it !== false);
 }
 
@@ -92,12 +99,12 @@ function softwareRefusal({ node, facts: { missing, module } }: Checked): Refusal
 }
 
 function directoryRefusal({ node, facts }: Checked): Refusal | undefined {
-  const { path, kind } =
+  const { path, kind, realPath } =
     facts.directories.find((it) => it.kind !== 'directory' && it.kind !== 'missing') ?? {};
   if (kind === 'link')
     return {
       text: `${path} leads through a symbolic link on ${node}`,
-      hint: `name the real directory: realpath ${path}`,
+      hint: `name the real directory, ${realPath}`,
     };
   if (kind === 'file')
     return {
