@@ -1,6 +1,8 @@
 /** `replicate` on whole nodes, with a simulated DRBD. In all of these the ledger checks each write, and what each start finds. */
 
 import { describe, expect, it } from 'vitest';
+import { volumeTable } from '../../../src/features/volumes/problems/volume-views.ts';
+import { reportsOf } from '../checkers/recovery-checker.ts';
 import { Observer } from '../observer.ts';
 import { MAIL, MYSQL, WWW } from '../volumes/volume-cluster.ts';
 import { started, Volumes } from '../volumes/volume-story.ts';
@@ -53,6 +55,16 @@ describe('a volume', () => {
     expect(site.process()).toBe(process);
     expect(site.said(`${a.id}: site-data connect`)).toBe(connects + 1);
     expect(site.copyOn(a).backing.fullSyncs).toBe(0);
+  });
+
+  it('is not shown as in sync by a node without a quorum', () => {
+    const [site, a, b, c] = started();
+    const shown = () =>
+      volumeTable(reportsOf(site.simulation)[c.index]).rows.map((row) => row[3].text);
+    expect(shown()).toEqual(['in sync', 'in sync']);
+    for (const node of [a, b]) site.off(node);
+    site.run(10_000);
+    expect(shown()).toEqual(['unknown', 'unknown']);
   });
 
   it('leaves a primary that is cut off', () => {

@@ -111,7 +111,7 @@ export function unready(
 }
 
 export function oneCopy(volume: Volume, copies: readonly Copy[]): StatusProblem | undefined {
-  const { owner, current, name, outdated } = volume;
+  const { owner, name, outdated } = volume;
   const good = copies.filter(({ isCurrent, isPresent }) => isCurrent && isPresent);
   const [only] = good;
   if (only === undefined || good.length > 1) return undefined;
@@ -121,15 +121,13 @@ export function oneCopy(volume: Volume, copies: readonly Copy[]): StatusProblem 
       'warning',
       'volume-one-copy',
       owner,
-      `${owner} cannot fail over, because ${cause}`,
+      `${owner} cannot fail over from ${only.node}, because ${cause}`,
       hint,
     );
-  if (other === undefined) return warn(`only ${only.node} can have a copy of its data`);
+  if (other === undefined) return warn('no other node can have a copy of its data');
   if (!other.isPresent)
-    return warn(
-      `${other.node} is not there, and ${current.length === 1 ? 'gets no writes' : 'has the other copy of its data'}`,
-    );
-  const head = `its current data is only on ${only.node}`;
+    return warn(`the other copy of its data is on ${other.node}, which is away`);
+  const head = 'only that node has its current data';
   if (other.state === 'syncing')
     return warn(`${head} until ${other.node} has caught up: ${other.percent ?? 0}%`);
   const troubled = [other, only].find(({ trouble }) => trouble !== undefined);

@@ -2,6 +2,7 @@
 
 import type { FeatureTable } from '../../../api/feature-status.ts';
 import type { StatusReport } from '../../../api/requests.ts';
+import { isOutdated } from '../../../api/seen-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { SectionMetric } from '../../../model/section-metric.ts';
 import { bytesText } from '../../../model/text/amount.ts';
@@ -32,8 +33,14 @@ export function copiesOf(volume: Volume, { facts }: StatusReport): readonly Copy
   });
 }
 
+/** A node without a quorum has only old reports. */
 function allCopies(status: StatusReport): readonly Copy[] {
-  return (status.facts.volumes ?? []).flatMap((it) => copiesOf(it, status));
+  const copies = (status.facts.volumes ?? []).flatMap((it) => copiesOf(it, status));
+  if (!isOutdated(status)) return copies;
+  return copies.map(({ volume, node, isCurrent, isMounted }) => ({
+    ...{ volume, node, isCurrent, isMounted },
+    isPresent: false,
+  }));
 }
 
 export function copyText({ state, percent, isPresent, isCurrent, volume }: Copy): string {
