@@ -2,9 +2,10 @@ import type { ApiResponse } from '../../api/requests.ts';
 import type { NodeQuestion } from '../../daemon/peer-questions.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { primitiveOf } from '../../model/ids.ts';
-import type { Operation } from '../../model/operation.ts';
+import type { Operation, OperationResult } from '../../model/operation.ts';
 import { mayHaveVolumes } from './model/parts.ts';
 import { type StepCall, volumeProtocol } from './model/protocol.ts';
+import type { Volume } from './model/volume.ts';
 import type { Volumes } from './port/volumes.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new VolumePort(around) };
@@ -23,18 +24,19 @@ class VolumePort implements Port<StepCall> {
     void this.#load().then((it) => it.perform(call));
   }
 
-  prepare(operation: Operation): Promise<unknown> | undefined {
-    const state = this.#around.state();
-    const { config } = state;
-    if (config === undefined || !mayHaveVolumes(config)) return undefined;
-    const resource = primitiveOf(operation.instance);
-    const { volumes = [] } = state.facts();
-    const own = volumes.find(({ id }) => id === operation.parameters.volume);
-    if (own?.name === resource) return this.#load().then((it) => it.prepare(operation, own));
-    const used = volumes.filter(
-      (it) => operation.action === 'start' && it.users.includes(resource),
-    );
+  prepare({ action, instance }: Operation): Promise<unknown> | undefined {
+    const resource = primitiveOf(instance);
+    const used = action === 'start' ? this.#all().filter((it) => it.users.includes(resource)) : [];
     return used.length === 0 ? undefined : this.#load().then((it) => it.whyUnusable(used));
+  }
+
+  carryOut(
+    operation: Operation,
+    perform: () => Promise<OperationResult>,
+  ): Promise<OperationResult> | undefined {
+    const own = this.#all().find(({ id }) => id === operation.parameters.volume);
+    if (own?.name !== primitiveOf(operation.instance)) return undefined;
+    return this.#load().then((it) => it.carryOut(operation, own, perform));
   }
 
   answer(request: NodeQuestion): Promise<ApiResponse> | undefined {
@@ -48,6 +50,12 @@ class VolumePort implements Port<StepCall> {
 
   async close(): Promise<void> {
     await (await this.#volumes)?.close();
+  }
+
+  #all(): readonly Volume[] {
+    const state = this.#around.state();
+    const { config } = state;
+    return (config !== undefined && mayHaveVolumes(config) && state.facts().volumes) || [];
   }
 
   #load(): Promise<Volumes> {

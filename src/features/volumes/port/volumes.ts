@@ -36,15 +36,25 @@ export class Volumes {
   }
 
   async perform({ layout, step }: StepCall): Promise<void> {
+    // The secret needs a moment to reach both nodes. After a failure, the first connect makes it.
+    if (step.kind === 'create') await this.#secret(layout.id).catch(() => {});
     const look = await this.#hostOf(layout.id).take(layout, step);
     this.#around.feed(volumeProtocol.answer({ volume: layout.id, look }));
   }
 
-  /** As `Port.prepare`, for an operation of the volume itself. */
-  async prepare(
+  /** As `Port.carryOut`, for an operation of the volume itself. */
+  async carryOut(
     operation: Operation,
     volume: Volume,
-  ): Promise<string | OperationResult | undefined> {
+    perform: () => Promise<OperationResult>,
+  ): Promise<OperationResult> {
+    const fromMs = performance.now();
+    const end = (await this.#prepare(operation, volume)) ?? (await perform());
+    return { ...end, durationMs: Math.round(performance.now() - fromMs) };
+  }
+
+  /** Undefined: the runner does the rest. */
+  async #prepare(operation: Operation, volume: Volume): Promise<OperationResult | undefined> {
     const { action } = operation;
     if (action === 'stop') {
       await this.#hosts.get(volume.id)?.host.interrupt();
@@ -56,7 +66,7 @@ export class Volumes {
     if (action !== 'start') return undefined;
     return await this.#start(operation, volume.id).then(
       () => undefined,
-      (error: Error) => error.message,
+      (error: Error) => result('done', ocf.error, error.message),
     );
   }
 
@@ -151,6 +161,10 @@ export class Volumes {
     return entry.host;
   }
 
+  #secret(id: string): Promise<string | undefined> {
+    return ownSecret(this.#around, SECRET, this.#volume(id)?.holder === this.#around.self);
+  }
+
   async #peers(id: string, route: LinkId | undefined): Promise<Peers> {
     const { self, state } = this.#around;
     const volume = this.#volume(id);
@@ -162,7 +176,7 @@ export class Volumes {
     const other = theirs.find(({ link }) => link === own?.link);
     if (own === undefined || other === undefined)
       throw new Error('the two nodes have no path in common');
-    const secret = await ownSecret(this.#around, SECRET, volume?.holder === self);
+    const secret = await this.#secret(id);
     if (secret === undefined) throw new Error(`this node does not have the secret ${SECRET} yet`);
     // DRBD takes at most 63 characters, and no quote.
     return {
