@@ -52,8 +52,19 @@ it('moves with its group, although a shell is in the directory', async () => {
 it('keeps the directory mounted while the service is stopped', async () => {
   const { primary } = await site.whole();
   await site.type('resource stop site --yes --wait=10min');
-  expect(await script(primary, `findmnt -no SOURCE ${recordsDirectory}`)).toMatch(/^\/dev\/drbd/);
+  expect(await script(primary, `df ${recordsDirectory}`)).toContain('/dev/drbd');
   await site.type('resource start site --wait=10min');
+});
+
+it('takes no write below a mount that a person has removed', async () => {
+  const { primary } = await site.whole();
+  await expect(
+    script(primary, `umount -l ${recordsDirectory}; touch ${recordsDirectory}/hidden`),
+  ).rejects.toThrow('Read-only file system');
+  await site.cluster.until('it is mounted again', async () =>
+    (await script(primary, `df ${recordsDirectory}`)).includes('/dev/drbd'),
+  );
+  await site.whole();
 });
 
 it('grows while it is in use', async () => {
@@ -143,5 +154,7 @@ it('leaves a plain directory with the current data', async () => {
   );
   expect((await site.serving()).name).toBe(primary.name);
   for (const host of site.pair)
-    expect(await script(host, 'cat /proc/drbd; losetup -l')).not.toMatch(/cs:|loop/);
+    expect(await script(host, 'cat /proc/drbd /proc/mounts; losetup -l')).not.toMatch(
+      /cs:|loop|site-data/,
+    );
 });

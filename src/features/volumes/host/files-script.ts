@@ -28,6 +28,7 @@ unmount() {
     if [ $n -lt 5 ]; then signal_users TERM; else signal_users KILL; fi
     sleep 0.3
   done
+  awk -v id="$ID" '$1 == id && $3 == "tmpfs" { print $2 }' /proc/self/mounts | while read -r target; do umount -l "$(printf %b "$target")"; done
   demote
 }
 
@@ -85,9 +86,12 @@ depart() {
   mv -T "$BASE/data/$2" "$(unused "$BASE/removed/$2")"; sync -f "$BASE"
 }
 
+# After an umount by hand, the service finds a read-only directory. The next mount would hide what it wrote to the plain one.
 bind() {
   mkdir -p "$1"
-  [ "$(stat -c %d "$1")" = "$(stat -c %d "$BASE")" ] || mount --bind "$BASE/data/$2" "$1"
+  [ "$(stat -c %d "$1")" != "$(stat -c %d "$BASE")" ] || return 0
+  mount -t tmpfs -o ro,size=4k,mode=755 "$ID" "$1"
+  mount --bind "$BASE/data/$2" "$1"
 }
 
 grow_files() { resize2fs "$DEVICE" >/dev/null; }
