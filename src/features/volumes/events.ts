@@ -34,5 +34,5 @@ export const eventTexts: EventTexts<VolumeHappening> = {
       .filter((text) => text !== false)
       .join('; '),
   'volume-retired': ({ resource, node, storage }) =>
-    `${node} no longer has a copy of ${resource}; ${storage} stays until you remove it`,
+    `${node} no longer uses ${storage}, which had a copy of ${resource}; it stays until you remove it`,
 };

@@ -5,6 +5,7 @@ import { mirroredDirectories } from '../feature-model.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import { DATA_LEVEL, HOST_DATA_LEVEL } from '../levels.ts';
+import { plainPath } from '../readiness/file-paths.ts';
 import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources/resources.ts';
 import { isWarm } from '../resources/warm-standby.ts';
@@ -169,14 +170,29 @@ function hostUser(context: Context, part: Part, shape: Shape): DataUser | undefi
   const isReplicated = unit.kind === 'clone' && unit.promotable !== undefined;
   const isExempt = !writesOnHost || isReplicated || (isEverywhere && !shape.isUnique);
   if (watchesCopies || !Number.isFinite(copies) || (isExempt && !pinned)) return undefined;
-  const { directories, isPresumed } = directoriesOf(context, part);
+  const { directories: own, isPresumed } = directoriesOf(context, part);
   const isDatabase = knownData(primitive)?.isDatabase === true;
   const isMovable = said === undefined && (isFromBefore || !isDatabase);
   const mayStay = said === 'local' || (said === undefined && !isMovable);
-  const stays = pinned || (mayStay && (isPresumed || directories.length > 0));
+  const awaited = awaitedDirectories(context, part);
+  const others = awaited.length > 0 && !mayStay && !isMovable ? [] : own;
+  const directories = [...others.filter((it) => !isWithinAny(it, awaited)), ...awaited];
+  const stays = pinned || awaited.length > 0 || (mayStay && (isPresumed || directories.length > 0));
   const mark = markOf(primitive);
   const tied = stays ? [...directories, mark] : [];
   return { ...shape, isMovable, written: directories, tied, read: [], mark };
+}
+
+/**
+ * The directories of `replicate`, until the first of them has reached its volume. Only one node has their data, so one member of the
+ * owner stays with it: a database, which may stay anyway, or else the first one that can write.
+ */
+function awaitedDirectories({ mirrored }: Context, { unit, primitive }: Part): readonly string[] {
+  const owner = chainTo([unit], primitive.id).find(({ meta }) => meta.replicate !== undefined);
+  if (owner?.meta.replicate === undefined || mirrored(primitive.id).length > 0) return [];
+  const writers = primitivesOf(owner).filter(({ agent }) => kindOf(agent).writesOnHost);
+  const chosen = writers.find((it) => knownData(it)?.isDatabase) ?? writers[0];
+  return chosen === primitive ? owner.meta.replicate.paths.map(plainPath) : [];
 }
 
 /** Until a node has looked, a known server is presumed to have data, unless the configuration gives it storage that moves. */

@@ -8,6 +8,8 @@ import { HOST_DATA_LEVEL } from '../../../src/model/levels.ts';
 import { dataNotices } from '../../../src/model/local-data/data-notices.ts';
 import { whyNotMoved } from '../../../src/model/local-data/data-refusals.ts';
 import type { DataSize } from '../../../src/model/local-data/data-status.ts';
+import { dataTies } from '../../../src/model/local-data/data-ties.ts';
+import { firstTies } from '../../../src/model/local-data/first-nodes.ts';
 import { withLocalData } from '../../../src/model/quorum/without-failover.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';
@@ -365,5 +367,20 @@ describe('a database from before the upgrade', () => {
       found: [],
       movable: [],
     });
+  });
+});
+
+describe('a service that is added with `replicate`', () => {
+  const text = unit('uploads', 'replicate: [/srv/uploads]');
+  const empty = { files: 0, bytes: 0 };
+  const tiedTo = (site: Site) =>
+    [...dataTies(site.config, site.state.facts()), ...firstTies(site.config, site.state.facts())]
+      .flatMap(({ places }) => places)
+      .map(({ node }) => node);
+
+  test('may start only on a node whose directories have data', () => {
+    const site = new Site(text);
+    site.probe({ alpha: empty, bravo: { files: 1, bytes: 20 }, charlie: empty });
+    expect([tiedTo(site), site.notices()]).toEqual([[bravo], []]);
   });
 });

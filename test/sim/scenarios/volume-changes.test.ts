@@ -34,6 +34,19 @@ describe('the owner', () => {
     site.whole();
     for (const path of paths) site.site.ledger.check(path, a.writers.findPlain(path));
   });
+
+  it('starts on the node of its data when it is deleted and added again', () => {
+    const mail = { replicate: [MAIL] };
+    const [site, , b, c] = started({ group: undefined, mail });
+    site.send('move', { resource: 'mail', to: b.id });
+    site.writesOn(b, 'mail');
+    site.configure({ mail: undefined });
+    site.until(() => site.volumes.length === 0);
+    site.configure({ mail, rules: [{ prefer: { resource: 'mail', node: c.id } }] });
+    site.until(() => site.ownerOf('mail') !== undefined);
+    expect(site.ownerOf('mail').id).toBe(b.id);
+    site.whole();
+  });
 });
 
 describe('a copy of the directories', () => {
@@ -87,12 +100,17 @@ describe('a copy of the directories', () => {
     expect(site.ownerOf('db')).toBe(b);
   });
 
-  it('into the volume begins again when its node is removed', () => {
+  it('into the volume begins again when its data is given up and its node removed', () => {
     const [site] = started({ group: undefined, mail: {} }, { nodes: 4 });
     const owner = site.ownerOf('mail');
     owner.copyMs = 60_000;
     site.configure({ mail: { replicate: [MAIL] } });
     site.until(() => site.volume?.pin !== undefined);
+    site.off(owner);
+    site.run(8000);
+    site.send('remove-node', { node: owner.id });
+    site.until(() => site.said('mail would lose data') > 0);
+    site.send('place-data', { resource: 'mail' });
     site.remove(owner);
     site.whole();
   });

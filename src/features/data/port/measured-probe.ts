@@ -1,12 +1,13 @@
 import type { PortAround } from '../../../daemon/port.ts';
 import { primitiveOf } from '../../../model/ids.ts';
+import type { DataSize } from '../../../model/local-data/data-status.ts';
 import { dataTieOf } from '../../../model/local-data/data-ties.ts';
 import { clusterMounts, dataUsers } from '../../../model/local-data/data-users.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { Storage } from '../host/storage.ts';
 import { sizeOf } from '../host/written-files.ts';
 
-/** Adds the size of the data directory to the probe of a database that has no node yet. Undefined for any other operation. */
+/** Adds the size of its directories to the probe of a resource that stays with its data, and has no node yet. Undefined for any other operation. */
 export function measuredProbe(
   { state }: PortAround,
   { action, meta, instance }: Operation,
@@ -15,10 +16,15 @@ export function measuredProbe(
   const { config, dataFacts: facts } = state();
   if (action !== 'monitor' || meta.interval !== '0' || config === undefined) return undefined;
   const user = dataUsers(config, facts).get(primitiveOf(instance));
-  const [directory] = user?.isOnHost && user.tied.length > 0 ? user.written : [];
-  if (directory === undefined || dataTieOf(config, facts, instance) !== undefined) return undefined;
-  if (!new Storage(clusterMounts(config)).isLocal(directory)) return undefined;
-  return Promise.all([perform(), sizeOf(directory)]).then(([result, size]) =>
-    size === undefined ? result : { ...result, data: { size } },
-  );
+  if (!user?.isOnHost || user.tied.length === 0) return undefined;
+  if (dataTieOf(config, facts, instance) !== undefined) return undefined;
+  const storage = new Storage(clusterMounts(config));
+  const directories = user.written.filter((it) => storage.isLocal(it));
+  if (directories.length === 0) return undefined;
+  return Promise.all([perform(), ...directories.map(sizeOf)]).then(([result, ...found]) => {
+    const sizes = found.filter((it) => it !== undefined);
+    const sum = (key: keyof DataSize): number => sizes.reduce((all, it) => all + it[key], 0);
+    const size = { files: sum('files'), bytes: sum('bytes') };
+    return sizes.length === 0 ? result : { ...result, data: { size } };
+  });
 }
