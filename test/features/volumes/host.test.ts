@@ -26,6 +26,8 @@ ${idle}
 ${counters('lo:0 pe:0 ua:0 ap:1')}
 904: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
 ${counters('lo:1 pe:0 ua:0 ap:1')}
+905: cs:WFReportParams ro:Primary/Unknown ds:UpToDate/Outdated C r-----
+${counters('lo:1 pe:0 ua:0 ap:1')}
 `;
 
 it('reads each device from its own lines', () => {
@@ -44,7 +46,8 @@ it('takes a request for lost only if it has long waited neither for the disk, th
     const times = Array.from({ length: 300 }, (_, at) => at * 200);
     return times.find((atMs) => requests.isStuck(devices, minor, atMs));
   };
-  expect([900, 901, 903, 904].map(stuckAtMs)).toEqual([undefined, undefined, 20_000, undefined]);
+  expect([900, 901, 904].map(stuckAtMs)).toEqual([undefined, undefined, undefined]);
+  expect([903, 905].map(stuckAtMs)).toEqual([20_000, 20_000]);
 });
 
 it('copies a file again that has changed without a new size or time', () => {

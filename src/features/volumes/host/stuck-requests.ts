@@ -13,15 +13,17 @@ export class StuckRequests {
 
   /** Whether some request has been open for long, and mostly waited neither for the disk nor for the peer. */
   isStuck(text: string, minor: number, atMs: number): boolean {
-    const pattern = `^ *${minor}: .* ds:\\S+ . r.*\\n.* lo:(\\d+) pe:(\\d+) ua:\\d+ ap:([1-9]\\d*)`;
-    const [, local, pending, open] = new RegExp(pattern, 'm').exec(text) ?? [];
+    const pattern = `^ *${minor}: cs:(\\w+) .* ds:\\S+ . r.*\\n.* lo:(\\d+) pe:(\\d+) ua:\\d+ ap:([1-9]\\d*)`;
+    const [, link, local, pending, open] = new RegExp(pattern, 'm').exec(text) ?? [];
     if (open === undefined) {
       [this.#sinceMs, this.#samples, this.#signs] = [undefined, 0, 0];
       return false;
     }
     this.#sinceMs ??= atMs;
     this.#samples += 1;
-    this.#signs += Number(local === '0' && pending === '0');
+    // A new connection waits for all open requests, and counts as a user of the disk meanwhile.
+    const idle = link === 'WFReportParams' ? '1' : '0';
+    this.#signs += Number(local === idle && pending === '0');
     return (
       atMs - this.#sinceMs >= LASTING_MS && this.#signs >= 20 && 2 * this.#signs > this.#samples
     );
