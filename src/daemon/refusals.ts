@@ -26,7 +26,9 @@ const datesAdvice = 'correct the clock of the refusing node, or upgrade holdfast
 
 /** Advice for the node that was refused. */
 const advice: Partial<Readonly<Record<StreamRefusal, string>>> = {
-  'not-a-member': 'to join again, move its directories away and use a new token',
+  // A peer also says this of a node that has just joined, until its own log has that entry.
+  'not-a-member':
+    'that is normal just after a join; if it lasts, move its directories away and use a new token',
   removed: 'to join again, move its directories away and use a new token',
   'certificate-replaced': 'to join again, move its directories away and use a new token',
   // Only nodes of older versions check dates.

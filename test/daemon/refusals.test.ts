@@ -29,7 +29,7 @@ describe('refused streams', () => {
     expect(refusals.refusedBy(gamma, 'not-a-member')).toContain('gamma refuses this node');
     refusals.refusedBy(beta, 'not-a-member');
     expect(refusals.trouble).toEqual([
-      'beta, gamma refuse this node: it is not, or no longer, a member of the cluster; to join again, move its directories away and use a new token',
+      'beta, gamma refuse this node: it is not, or no longer, a member of the cluster; that is normal just after a join; if it lasts, move its directories away and use a new token',
     ]);
     refusals.accepted(beta);
     refusals.accepted(gamma);
