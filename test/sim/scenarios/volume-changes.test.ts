@@ -100,6 +100,15 @@ describe('a copy of the directories', () => {
     expect(site.ownerOf('db')).toBe(b);
   });
 
+  it('out of the volume ends with a clean unmount, also if the service starts slowly', () => {
+    const [site, a] = started();
+    const host = site.hostOf(a);
+    host.quality = { ...host.quality, startMs: 5000 };
+    site.change({ replicate: undefined });
+    site.until(() => site.volumes.length === 0);
+    expect(site.said('a mounted volume loses its disk')).toBe(0);
+  });
+
   it('into the volume begins again when its data is given up and its node removed', () => {
     const [site] = started({ group: undefined, mail: {} }, { nodes: 4 });
     const owner = site.ownerOf('mail');

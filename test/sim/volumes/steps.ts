@@ -192,6 +192,7 @@ export class Steps {
   }
 
   *#cutOff(): Script {
+    if (this.#copy.mount !== undefined) this.#port.tell('a mounted volume loses its disk');
     this.#port.killUsers(this.#copy);
     yield;
     this.#device.disconnect();

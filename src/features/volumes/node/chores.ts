@@ -16,7 +16,7 @@ export interface Chore {
 /** For a node without a copy. Undefined: it has nothing to do with this volume. */
 export function outsideChore(view: View, look: Look | undefined): Chore | undefined {
   const { self, volume, status } = view;
-  if (volume.former.includes(self)) return lastChore(look);
+  if (volume.former.includes(self)) return lastChore(view, look);
   const wanted = wantedOf(view.config, volume);
   if (volume.nodes.length > 0 || wanted === undefined) return undefined;
   const { survey } = look ?? {};
@@ -36,8 +36,11 @@ export function outsideChore(view: View, look: Look | undefined): Chore | undefi
   return { change: { kind: 'place', seen: volume.index, partner: view.partner, sizeMb } };
 }
 
-/** The device may be frozen, because the other node has gone first. */
-function lastChore(look: Look | undefined): Chore {
+/** A primary waits for the stop of its resource, which unmounts cleanly, unless it is frozen because the other node has gone first. */
+function lastChore({ self, volume, status }: View, look: Look | undefined): Chore {
+  const isWorking = look?.device?.isPrimary && !look.device.isFrozen;
+  if (isWorking && nodesRunning([volume.name], status).includes(self))
+    return { step: { kind: 'look' } };
   if (look === undefined || look.device !== undefined) return { step: { kind: 'leave' } };
   return look.hasStorage ? { step: { kind: 'retire' } } : { change: { kind: 'retired' } };
 }
