@@ -44,8 +44,13 @@ const databaseFaults: readonly string[] = [
   'test/machines/database/faults.test.ts',
   'test/machines/database/trixie-faults.test.ts',
 ];
+const volumeFaults: readonly string[] = [
+  'test/kernels/volumes/faults.test.ts',
+  'test/kernels/volumes/memory.test.ts',
+];
 /** The minutes of test files that take much longer than the usual file of their part. */
 const longFiles: Readonly<Record<string, number>> = {
+  'test/kernels/volumes/meetings.test.ts': 30,
   'test/machines/adopt-keepalived.test.ts': 27,
   'test/machines/adopt-pacemaker.test.ts': 8,
   'test/machines/catalogue/bookworm.test.ts': 24,
@@ -126,6 +131,7 @@ function onHosts(): readonly Piece[] {
   const machines = find('test/machines/**/*.test.ts').filter(
     (file) => !machinesInCi.includes(file) && !databaseFaults.includes(file),
   );
+  const kernels = find('test/kernels/**/*.test.ts').filter((file) => !volumeFaults.includes(file));
   const pieces = [
     ...testFiles('lab', hosts, {
       part: 'hosts',
@@ -146,25 +152,27 @@ function onHosts(): readonly Piece[] {
       minutes: 4,
       runs: 'package',
     }),
-    ...databaseFaults.map(timedOnMachines),
-    ...testFiles('kernels', find('test/kernels/**/*.test.ts'), {
+    ...databaseFaults.map((name) => timed(name, 'machines', 'HOLDFAST_DATABASE_MINUTES')),
+    ...testFiles('kernels', kernels, {
       part: 'kernels',
       packages: debian.kernelPackages,
       minutes: 16,
       runs: 'package',
       isAlone: true,
     }),
+    ...volumeFaults.map((name) => timed(name, 'kernels', 'HOLDFAST_VOLUME_MINUTES')),
   ];
   // Before each piece that runs alone, one lane would wait for the other.
   return [...pieces.filter((it) => !it.isAlone), ...pieces.filter((it) => it.isAlone)];
 }
 
-function timedOnMachines(name: string): Piece {
+/** A test file that runs for as many minutes as `variable` says. */
+function timed(name: string, project: 'machines' | 'kernels', variable: string): Piece {
   return {
     name,
-    part: 'machines',
+    part: project,
     files: [name],
-    packages: debian.machinePackages,
+    packages: project === 'kernels' ? debian.kernelPackages : debian.machinePackages,
     minutes: 10,
     isTimed: true,
     isRandom: true,
@@ -172,10 +180,10 @@ function timedOnMachines(name: string): Piece {
     runs: 'package',
     command: ({ directory, seed, minutes }) => {
       const report = join(directory, `${fileNameOf(name)}.vitest.json`);
-      const env = { HOLDFAST_DATABASE_MINUTES: String(minutes), HOLDFAST_SEED: String(seed) };
+      const env = { [variable]: String(minutes), HOLDFAST_SEED: String(seed) };
       return vitestPart({
         name,
-        project: 'machines',
+        project,
         report,
         files: [name],
         env,

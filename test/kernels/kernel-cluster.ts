@@ -13,7 +13,7 @@ import { currentPackage } from './current-package.ts';
 /** All times here are those of the guests. */
 const patienceMs = 120_000;
 const answerMs = 10_000;
-/** Each question costs the emulated processor time. */
+/** Each question costs the emulated processor time, so the pauses grow to five times this. */
 const pollMs = 400;
 
 /** Lines for `options:` that suit machines with one slow processor, which a test resets again and again. */
@@ -52,7 +52,7 @@ export class KernelCluster {
   /** `HOLDFAST_LAB_SLOW` replaces the factor of the clocks, for a slow or busy machine. */
   static async up(options: KernelClusterOptions): Promise<KernelCluster> {
     const { nodes, learners, clusterLinks, prepare, ...labOptions } = options;
-    const deb = await currentPackage();
+    const deb = options.kernels?.deb ?? (await currentPackage());
     const { HOLDFAST_LAB_SLOW: factor } = process.env;
     const slow = factor === undefined ? options.kernels?.slow : Number(factor);
     const kernels = { ...options.kernels, deb, slow };
@@ -175,7 +175,7 @@ export class KernelCluster {
     guestMs: number = patienceMs,
   ): Promise<void> {
     const end = performance.now() + guestMs * this.lab.slow;
-    for (;;) {
+    for (let round = 1; ; round += 1) {
       let cause: unknown;
       try {
         if (await holds()) return;
@@ -183,7 +183,7 @@ export class KernelCluster {
         cause = error;
       }
       if (performance.now() > end) throw new Error(`not within ${guestMs} ms: ${what}`, { cause });
-      await pause(pollMs * this.lab.slow);
+      await pause(Math.min(round, 5) * pollMs * this.lab.slow);
     }
   }
 }

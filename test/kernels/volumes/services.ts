@@ -65,6 +65,9 @@ export async function installMariadb(host: Host): Promise<void> {
 
 export async function storedRows(host: Host): Promise<ReadonlySet<number>> {
   return new Set(
-    (await script(host, "mariadb -N -e 'select id from shop.entries'")).split('\n').map(Number),
+    (await script(host, "mariadb -N -e 'select id from shop.entries'"))
+      .trim()
+      .split('\n')
+      .map(Number),
   );
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Volume } from '../../../src/features/volumes/model/volume.ts';
 import type { Host } from '../../lab/host.ts';
+import type { DebianRelease } from '../../lab/machine-image.ts';
 import { clientName } from '../../lab/topology.ts';
 import { KernelCluster, type KernelClusterOptions, slowOptions } from '../kernel-cluster.ts';
 import { script } from '../script.ts';
@@ -22,7 +23,14 @@ export interface Roles {
   readonly secondary: Host;
 }
 
-const address = '10.77.0.120';
+export interface SiteOptions extends Pick<KernelClusterOptions, 'kernels' | 'hosts'> {
+  readonly hasMariadb?: boolean;
+}
+
+export const siteAddress = '10.77.0.120';
+export const volumeRelease: DebianRelease =
+  process.env.HOLDFAST_VOLUME_RELEASE === 'trixie' ? 'trixie' : 'bookworm';
+const withWitness = `options:\n${slowOptions}nodes: { gamma: { role: witness } }`;
 /** In the time of the guests: a boot, the start of holdfast and a resync. */
 const RECOVERY_MS = 300_000;
 
@@ -39,14 +47,13 @@ export class Site {
     this.rows = hasMariadb ? [] : undefined;
   }
 
-  static async up(
-    options: Pick<KernelClusterOptions, 'kernels'> & { readonly hasMariadb?: boolean },
-  ): Promise<Site> {
-    const { hasMariadb = false, kernels } = options;
+  static async up(options: SiteOptions): Promise<Site> {
+    const { hasMariadb = false, ...rest } = options;
     const cluster = await KernelCluster.up({
       name: `vol-${process.pid % 100_000}`,
-      release: process.env.HOLDFAST_VOLUME_RELEASE === 'trixie' ? 'trixie' : 'bookworm',
-      ...{ hosts: ['alpha', 'bravo', 'gamma'], kernels },
+      release: volumeRelease,
+      hosts: ['alpha', 'bravo', 'gamma'],
+      ...rest,
       async prepare(host) {
         if (hasMariadb) await installMariadb(host);
         await installRecords(host);
@@ -64,20 +71,29 @@ export class Site {
     return this.cluster.nodes.slice(0, 2);
   }
 
-  /** Applies the group without `replicate`, and starts the clients. `more`: further resources. */
-  async open(more: string = ''): Promise<void> {
+  /** Cuts a node off from the others. The clients still reach it. */
+  isolate(host: Host): Promise<void> {
+    const { lab, nodes } = this.cluster;
+    return lab.partition([[host.name], nodes.filter((it) => it !== host).map(({ name }) => name)]);
+  }
+
+  /** Applies the group without `replicate`, and starts the clients. `head`: the options and nodes. `more`: further resources. */
+  async open({ head = withWitness, more = '' } = {}): Promise<void> {
     await this.cluster.apply(`cluster: kernels
-options:
-${slowOptions}nodes: { gamma: { role: witness } }
+${head}
 resources:
-  ip: { agent: address, with: { ip: ${address}/24 }, drain: 0s }
+  ip: { agent: address, with: { ip: ${siteAddress}/24 }, drain: 0s }
   records: { agent: 'systemd:records', restarts: unlimited }
 ${this.rows ? "  db: { agent: 'systemd:mariadb', restarts: unlimited }\n" : ''}${more}groups:
   site: { members: [ip, records${this.rows ? ', db' : ''}] }
 `);
+    this.startClients();
+    await this.serving();
+  }
+
+  startClients(): void {
     this.#startClient('records', this.records);
     if (this.rows) this.#startClient('mariadb', this.rows);
-    await this.serving();
   }
 
   #startClient(kind: string, confirmed: Confirmed[]): void {
@@ -86,7 +102,7 @@ ${this.rows ? "  db: { agent: 'systemd:mariadb', restarts: unlimited }\n" : ''}$
       process.execPath,
       join(import.meta.dirname, 'client.ts'),
       kind,
-      address,
+      siteAddress,
       String(lab.slow),
     ];
     const { argv, env } = lab.outsideCommand(clientName, program, 'exec:client');
