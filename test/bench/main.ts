@@ -4,6 +4,7 @@ import {
   containerPackages,
   type DebianPackage,
   demoPackages,
+  kernelPackages,
   machinePackages,
   prepareAsRoot,
   routerPackages,
@@ -42,6 +43,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   database: async () => (await import('./database.ts')).database,
   'database-power': async () => (await import('./database-power.ts')).databasePower,
   postgresql: async () => (await import('./postgresql.ts')).postgresql,
+  volumes: async () => (await import('./volumes.ts')).volumes,
   containers: async () => (await import('./containers.ts')).containers,
   commands: async () => (await import('./commands.ts')).commands,
   repository: async () => (await import('./repository.ts')).repository,
@@ -84,6 +86,7 @@ const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
   peers: machinePackages,
   'side-by-side': machinePackages,
   postgresql: machinePackages,
+  volumes: kernelPackages,
   many: machinePackages,
   pair: [...demoPackages, 'keepalived'],
   partial: [...machinePackages, ...containerPackages, 'keepalived'],
@@ -131,6 +134,7 @@ agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
 --set-up NAME,NAME and --event NAME[:SECONDS],NAME: for hiccups
 --set-up holdfast,patroni and --event switchover,kill,replica,power-off,power-off-no-patience: for postgresql
 --set-up floor,plain,health, --event apply,idle,hiccup,standby,power-off,boot, --count N,N and --journals DIR: for many
+--event takeover,commits,power-off,secondary,hiccup: for volumes
 --profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 
