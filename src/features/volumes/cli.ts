@@ -1,5 +1,4 @@
 import type { FeatureCommands } from '../../cli/feature-commands.ts';
-import { changeLines } from './cli/change-lines.ts';
 
 export const featureCommands: FeatureCommands = {
   noun: 'resource',
@@ -9,7 +8,10 @@ export const featureCommands: FeatureCommands = {
     if (text.includes('replicate'))
       await (await import('./cli/check-hosts.ts')).checkHosts(client, text);
   },
-  doubts: async (before, after) => ({ lines: changeLines(before, after), agents: [] }),
+  async doubts(before, after) {
+    const { changeLines } = await import('./cli/change-lines.ts');
+    return { lines: changeLines(before, after), agents: [] };
+  },
   waitBeforeResult: async (client, change) =>
     change.status.facts.volumes !== undefined &&
     (await import('./cli/wait-for-volumes.ts')).waitForVolumes(client, change),
