@@ -62,7 +62,10 @@ export const quotes: readonly { readonly file: RegExp; readonly text: RegExp }[]
     file: /^docs\/\w+\/(?:coming-from-pacemaker|glossary|conformance)\.md$/,
     text: /`[^`]*stonith[^`]*`/,
   },
-  { file: /^test\/bench\/(?:scheduler\/cibs|peers)\.ts$/, text: /'stonith-enabled(?:=false)?'/ },
+  {
+    file: /^test\/bench\/(?:scheduler\/cibs|peers|volumes\/baselines)\.ts$/,
+    text: /'stonith-enabled(?:=false)?'/,
+  },
   // keepalived: a state, and settings.
   { file: /^test\/e2e\/ipv6\/link-local/, text: /'MASTER/ },
   { file: /^docs\/\w+\/glossary\.md$/, text: /`MASTER`|`garp_master_/ },

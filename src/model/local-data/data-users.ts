@@ -236,7 +236,7 @@ function isPinned(context: Context, unit: ResourceConfig, primitive: PrimitiveCo
   return primitive.meta.data === 'local' || canWrite(primitive) || !members.some(canWrite);
 }
 
-/** A command may contain a password, and everybody can read the status. */
+/** A command may contain a password, and every user can read the status. */
 function markOf({ id, agent, parameters }: PrimitiveConfig): string {
   const { service, command, writesOnHost } = kindOf(agent);
   const line = command?.(parameters);

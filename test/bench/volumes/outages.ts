@@ -53,13 +53,13 @@ export async function takeOver(
   await script(
     await site.serving(),
     `cd ${recordsDirectory}; perl -e '${fill}' </dev/urandom; sync
-    echo '${change}' >/root/change.pl`,
+    echo '${change}' >/srv/change.pl`,
   );
   await site.serving();
   const restartMs = await site.gapMs(() => site.type('resource restart records --wait=10min'));
   await script(
     await site.serving(),
-    'systemd-run -q -p PartOf=records.service perl /root/change.pl',
+    'systemd-run -q -p PartOf=records.service perl /srv/change.pl',
   );
   return { restartMs, takeoverMs: await site.gapMs(() => site.type(words)) };
 }

@@ -148,11 +148,11 @@ it('gives a server that replaces a node both copies', async () => {
     `systemctl stop holdfast; for it in /run/holdfast-volumes/*.sh; do sh $it down; done; lvremove -qy vg0
     rm -r /var/lib/holdfast /var/lib/holdfast-volumes /etc/holdfast/node.* /etc/holdfast/authority.*`,
   );
-  await primary.copyIn(sshKeyFile(site.cluster.lab.directory), '/root/.ssh/id_ed25519');
+  await primary.copyIn(sshKeyFile(site.cluster.lab.directory), '/srv/ssh-key');
   const { name } = secondary;
   await script(
     primary,
-    `chmod 600 /root/.ssh/id_ed25519; holdfast node replace ${name} root@${name} --accept-new-host-keys`,
+    `install -m 600 /srv/ssh-key ~root/.ssh/id_ed25519; holdfast node replace ${name} root@${name} --accept-new-host-keys`,
   );
   await site.whole();
   await site.type(`node standby ${primary.name} --wait=20min`);

@@ -32,13 +32,13 @@ afterAll(() => site?.down());
 
 /** The programs of the system stay in memory, because the emulator needs minutes to translate them again. */
 async function press(host: Host): Promise<void> {
-  await host.writeFile('/root/hog.pl', hog);
-  await host.writeFile('/root/writer.sh', writer);
+  await host.writeFile('/srv/hog.pl', hog);
+  await host.writeFile('/srv/writer.sh', writer);
   const run = 'systemd-run -q --slice load -p Restart=always -p StartLimitIntervalSec=0';
   await script(
     host,
     `systemctl set-property --runtime system.slice MemoryMin=infinity
-    ${run} -u hog -p OOMScoreAdjust=1000 perl /root/hog.pl; ${run} -u writer sh /root/writer.sh`,
+    ${run} -u hog -p OOMScoreAdjust=1000 perl /srv/hog.pl; ${run} -u writer sh /srv/writer.sh`,
   );
 }
 

@@ -62,7 +62,7 @@ export function ownedDirectories(
   return linesOf(['find', ...tops, '-maxdepth', '2', ...pruned, '-prune', '-o', ...wanted]);
 }
 
-/** A file of each directory that has any, however old it is. */
+/** One file of each directory that contains files, however old it is. */
 export async function oneFileOfEach(directories: readonly string[]): Promise<readonly string[]> {
   if (directories.length === 0) return [];
   const script = 'for top; do find "$top" -xdev -type f -print -quit; done';
