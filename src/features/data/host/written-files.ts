@@ -1,14 +1,14 @@
 /** Finds files that a service has written and closed. Child processes do the work, because any of these reads may hang. */
 
 import type { DataSize } from '../../../model/local-data/data-status.ts';
-import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
+import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { isDataFile, passingDirectories, passingNames } from '../model/data-paths.ts';
 
 const SEARCH_SECONDS = 3;
 const SEARCH_DEPTH = 8;
 const LINES_MAX = 2000;
 const SIZE_MS = 5000;
-/** A directory that cannot be listed in time is larger than any empty database. */
+/** A directory that cannot be listed completely may hold anything, so it counts as larger than any empty database. */
 const vast: DataSize = { files: 2 ** 31, bytes: 2 ** 50 };
 
 export interface Search {
@@ -94,17 +94,14 @@ export async function sizeOf(directory: string): Promise<DataSize | undefined> {
     ...['-exec', 'stat', '-c', '%s', '{}', '+'],
   ];
   const limits = ['-ignore_readdir_race', '-xdev', '-mindepth', '1', '-maxdepth', '6'];
+  const paths = new UserPaths(SIZE_MS);
   try {
-    const text = await new UserPaths(SIZE_MS).run(directory, [
-      'find',
-      `${directory}/`,
-      ...limits,
-      ...counted,
-    ]);
+    if ((await paths.stat(directory)) === undefined) return undefined;
+    const text = await paths.run(directory, ['find', `${directory}/`, ...limits, ...counted]);
     const sizes = String(text).split('\n').slice(0, -1).map(Number);
     return { files: sizes.length, bytes: sizes.reduce((sum, bytes) => sum + bytes, 0) };
-  } catch (error) {
-    return error instanceof HangingPathError ? vast : undefined;
+  } catch {
+    return vast;
   }
 }
 
