@@ -40,14 +40,26 @@ it('reads each device from its own lines', () => {
   expect(deviceIn(devices, 902)).toMatchObject({ link: 'none', disk: 'unproven', isFrozen: false });
 });
 
-it('takes a request for lost only if it has long waited neither for the disk, the peer nor a thaw', () => {
-  const stuckAtMs = (minor: number) => {
+const flushWith = (local: string) =>
+  `0x5\t0\t0\tW\t21040\t-\t21040\t-\t-\t-\t0x00000002\tmaster: pending\tlocal: ${local}\tnet: -\n`;
+
+function stuckAtMs(minors: readonly number[], oldest: string | undefined) {
+  const times = Array.from({ length: 300 }, (_, at) => at * 200);
+  return minors.map((minor) => {
     const requests = new StuckRequests();
-    const times = Array.from({ length: 300 }, (_, at) => at * 200);
-    return times.find((atMs) => requests.isStuck(devices, minor, atMs));
-  };
-  expect([900, 901, 904].map(stuckAtMs)).toEqual([undefined, undefined, undefined]);
-  expect([903, 905].map(stuckAtMs)).toEqual([20_000, 20_000]);
+    return times.find((atMs) => requests.isStuck(devices, minor, atMs, () => oldest));
+  });
+}
+
+it('takes a request for lost only if it has long waited neither for the disk, the peer nor a thaw', () => {
+  const lost = flushWith('suspended completed|ok');
+  expect(stuckAtMs([900, 901, 904], lost)).toEqual([undefined, undefined, undefined]);
+  expect(stuckAtMs([903, 905], lost)).toEqual([20_000, 20_000]);
+});
+
+it('does not take a flush that a slow disk still works on for a lost one', () => {
+  expect(stuckAtMs([903, 905], flushWith('pending'))).toEqual([undefined, undefined]);
+  expect(stuckAtMs([903, 905], undefined)).toEqual([20_000, undefined]);
 });
 
 it('copies a file again that has changed without a new size or time', () => {

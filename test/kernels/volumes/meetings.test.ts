@@ -125,13 +125,27 @@ it('shuts down while its volumes are frozen', async () => {
   await writeRow(secondary);
 });
 
+/** The third device of dm-delay takes the flushes. */
+function flushDelay(id: string, ms: number): string {
+  const name = `vg0-${id.replaceAll('-', '--')}`;
+  return `set -- $(dmsetup table ${name})
+    dmsetup load ${name} --table "0 $2 delay $4 $5 0 $4 $5 0 $4 $5 ${ms}"; dmsetup resume --nolockfs ${name}`;
+}
+
+it('does not reset a host whose disk takes 25 s for a flush', async () => {
+  const { secondary: host } = await spread();
+  const { id, slot } = await site.volume('db');
+  const boot = await bootOf(host);
+  const slowFlush = `${flushDelay(id, 25_000)}; sync /dev/drbd${900 + slot}; ${flushDelay(id, 0)}`;
+  await host.execOrThrow(['sh', '-ec', slowFlush], { timeoutMs: 900_000 });
+  await writeRow(host);
+  expect(await bootOf(host)).toBe(boot);
+});
+
 it('resets a host whose kernel has lost a flush, and explains that', async () => {
   const { secondary: host } = await spread();
   const { id, slot } = await site.volume('db');
-  const name = `vg0-${id.replaceAll('-', '--')}`;
-  // The third device of dm-delay takes the flushes.
-  const delayFlushes = `set -- $(dmsetup table ${name})
-    dmsetup load ${name} --table "0 $2 delay $4 $5 0 $4 $5 0 $4 $5 3000"; dmsetup resume --nolockfs ${name}
+  const delayFlushes = `${flushDelay(id, 3000)}
     systemd-run -q --no-block sync /dev/drbd${900 + slot}; sleep 1
     drbdadm -c /run/holdfast-volumes/${id}.conf -- --force disconnect ${id}`;
   await awaitReset(host, () => host.exec(['sh', '-ec', delayFlushes], { timeoutMs: 600_000 }));

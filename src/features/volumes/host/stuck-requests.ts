@@ -3,16 +3,25 @@
  * be killed, and the next resync stops all writes.
  */
 
-const LASTING_MS = 20_000;
+import { readText } from '../../../runtime/gate/proc.ts';
 
-/** Finds such a request by the counters in /proc/drbd. */
+const LASTING_MS = 20_000;
+/** A write without a size that the disk has completed, and that DRBD still holds back. */
+const lostFlush = /^0x\w+\t\d+\t0\tW\t.*\tlocal:[^\t]*suspended[^\t]*completed/m;
+
+/** The oldest open requests of a volume. Undefined: debugfs is not mounted, or the kernel is locked down. */
+export function readOldestRequests(id: string): string | undefined {
+  return readText(`/sys/kernel/debug/drbd/resources/${id}/volumes/0/oldest_requests`);
+}
+
+/** Suspects such a request by the counters in /proc/drbd, and then looks for it in debugfs. */
 export class StuckRequests {
   #sinceMs: number | undefined;
   #samples = 0;
   #signs = 0;
 
   /** Whether some request has been open for long, and mostly waited neither for the disk nor for the peer. */
-  isStuck(text: string, minor: number, atMs: number): boolean {
+  isStuck(text: string, minor: number, atMs: number, oldest: () => string | undefined): boolean {
     const pattern = `^ *${minor}: cs:(\\w+) .* ds:\\S+ . r.*\\n.* lo:(\\d+) pe:(\\d+) ua:\\d+ ap:([1-9]\\d*)`;
     const [, link, local, pending, open] = new RegExp(pattern, 'm').exec(text) ?? [];
     if (open === undefined) {
@@ -24,8 +33,10 @@ export class StuckRequests {
     // A new connection waits for all open requests, and counts as a user of the disk meanwhile.
     const idle = link === 'WFReportParams' ? '1' : '0';
     this.#signs += Number(local === idle && pending === '0');
-    return (
-      atMs - this.#sinceMs >= LASTING_MS && this.#signs >= 20 && 2 * this.#signs > this.#samples
-    );
+    if (atMs - this.#sinceMs < LASTING_MS || this.#signs < 20 || 2 * this.#signs <= this.#samples)
+      return false;
+    const requests = oldest();
+    // Without debugfs, only counters that rule out a slow disk are enough.
+    return requests === undefined ? local === '0' : lostFlush.test(requests);
   }
 }
