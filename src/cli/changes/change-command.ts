@@ -45,7 +45,7 @@ export abstract class ChangeCommand extends ClusterCommand {
     if (dryRun) {
       this.log(changed ? `would change: ${safeText(sentence)}` : 'unchanged');
       for (const line of plan) this.log(`  ${safeText(line)}`);
-      if (changed && plan.length === 0) this.log('  nothing would be started or stopped');
+      if (changed && plan.length === 0) this.log('  nothing would be started or stopped now');
       for (const line of notRunning) this.log(this.paint('bad', `  ${safeText(line)}`));
     } else this.log(changed ? safeText(sentence) : `unchanged: ${safeText(before)}`);
     const settled = status === undefined ? undefined : true;

@@ -23,7 +23,7 @@ export function changeLines(
     const restart = resourceById(after, owner.id) ? `, and ${owner.id} will restart once` : '';
     return removed.length === 0
       ? []
-      : `${listText(removed)} will no longer be replicated: the data will be only on the present node of ${owner.id}${restart}`;
+      : `${listText(removed)} will no longer be replicated: the data will be only on the present node of ${owner.id}${restart}${removed.length === paths.length ? '; the storage of its volume stays on both nodes until you remove it' : ''}`;
   });
   return [...entering, ...leaving];
 }
