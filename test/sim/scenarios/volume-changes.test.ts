@@ -175,11 +175,22 @@ describe('the nodes of a volume', () => {
     site.writesOn(fresh);
   });
 
+  it('follow `nodes` after a directory has left the volume that ties no service to its node', () => {
+    const [site, , b, c] = started();
+    site.change({ replicate: [MYSQL] });
+    site.whole();
+    site.change({ replicate: { paths: [MYSQL], nodes: [b.id, c.id] } });
+    expect(site.whole().slice(0, 2)).toEqual(expect.arrayContaining([b, c]));
+  });
+
   it('keep a node that `nodes` drops while a database has plain data there', () => {
     const [site, a, ...others] = started({ site: { replicate: [WWW] } });
     const process = site.process();
     site.change({ replicate: { paths: [WWW], nodes: others.map(({ id }) => id) } });
     site.run(15_000);
+    expect(site.problems.map(({ text }) => text)).toContainEqual(
+      expect.stringContaining(`still has its data on ${a.id}`),
+    );
     expect(site.whole()[0]).toBe(a);
     expect(site.process()).toBe(process);
   });

@@ -3,7 +3,7 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { isWithinAny } from '../../../model/local-data/directories.ts';
+import { allowsNode, dataTies } from '../../../model/local-data/data-ties.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
@@ -55,12 +55,9 @@ function whyNotOn(node: NodeId, volume: Volume, around: Around): Reason | undefi
 }
 
 /** Whether the data that the owner keeps outside the volume lets it run on this node. */
-function hasOtherData(node: NodeId, { users, paths }: Volume, { status }: Around): boolean {
-  return !status.data?.places.some(
-    (place) =>
-      place.node !== node &&
-      users.includes(primitiveOf(place.owner)) &&
-      place.names.some((name) => name.startsWith('/') && !isWithinAny(name, paths)),
+function hasOtherData(node: NodeId, { users }: Volume, { config, status }: Around): boolean {
+  return dataTies(config, status).every(
+    (tie) => !users.includes(tie.user.id) || allowsNode(tie, node),
   );
 }
 

@@ -15,7 +15,10 @@ export function volumeProblems(volume: Volume, status: StatusReport): readonly S
   if (volume.isEnded) return [];
   const copies = copiesOf(volume, status);
   const first =
-    oldData(volume, copies) ?? unready(volume, copies, status) ?? oneCopy(volume, copies);
+    oldData(volume, copies) ??
+    unready(volume, copies, status) ??
+    oneCopy(volume, copies) ??
+    misplaced(volume, status);
   return [first ?? [], copies.flatMap(frozen), copies.flatMap(full)].flat();
 }
 
@@ -143,6 +146,15 @@ export function oneCopy(volume: Volume, copies: readonly Copy[]): StatusProblem 
         `if this lasts, open TCP port ${portOf(volume)} between them`,
       )
     : warn(`${head}, and the copy on ${other.node} is ${copyText(other)}`);
+}
+
+function misplaced(volume: Volume, status: StatusReport): StatusProblem | undefined {
+  const { owner, nodes } = volume;
+  const named = wantedOf(status, volume)?.nodes ?? nodes;
+  const unnamed = nodes.filter((node) => !named.includes(node));
+  const text = `${owner} still has its data on ${listText(unnamed)}, although \`nodes\` names ${listText(named)}`;
+  const hint = `if this lasts, data outside the volume keeps it there: holdfast resource data ${owner}`;
+  return unnamed.length === 0 ? undefined : problem('warning', 'volume-unready', owner, text, hint);
 }
 
 function troubleText(copy: Copy | undefined): string {
