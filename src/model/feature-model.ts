@@ -42,7 +42,7 @@ export interface FeatureModel extends Ranked {
   /** The copies that must not be promoted on their nodes. */
   unpromotable?(snapshot: Snapshot): readonly Unpromotable[];
   /** The nodes on which its resources must not run at present. */
-  bans?(snapshot: Snapshot): readonly Unpromotable[];
+  bans?(snapshot: Snapshot, isTiedAway: TieTest): readonly Unpromotable[];
   /** Attributes of a node that only the scheduler sees, such as promotion scores. */
   attributes?(snapshot: Snapshot, node: NodeId): Readonly<Record<string, string>>;
   /** Whether an attribute only describes the present, so that it is not restored from a backup. */
@@ -68,6 +68,9 @@ export interface FeatureModel extends Ranked {
   /** Whether the cluster can ask this resource how far it is behind its primary. */
   reportsLag?(primitive: PrimitiveConfig): boolean;
 }
+
+/** Whether a resource cannot run on a node, because another one has its local data. */
+export type TieTest = (resource: ResourceId, node: NodeId) => boolean;
 
 export interface Unpromotable {
   readonly resource: ResourceId;

@@ -1,3 +1,4 @@
+import type { TieTest } from '../feature-model.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import type { ClusterStatus } from '../status.ts';
 import type { DataConfig, DataFacts } from './data-facts.ts';
@@ -28,7 +29,14 @@ export function dataTies(config: DataConfig, facts: DataFacts): readonly DataTie
   });
 }
 
-/** The same for one instance; undefined: it may start on any node. */
+export function tieTestOf(config: DataConfig, facts: DataFacts): TieTest {
+  return (resource, node) => {
+    const tie = dataTieOf(config, facts, instanceId(resource));
+    return tie !== undefined && !allowsNode(tie, node);
+  };
+}
+
+/** As `dataTies` for one instance; undefined: it may start on any node. */
 export function dataTieOf(
   config: DataConfig,
   facts: DataFacts,

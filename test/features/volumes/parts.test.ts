@@ -6,7 +6,7 @@ import { DB, siteOf, VolumeWorld, WWW } from './volume-world.ts';
 
 const orders = ({ state }) => state.config.rules.flatMap((it) => it.then ?? []);
 const bans = ({ state }, resource) =>
-  volumeBans({ config: state.config, status: state.facts() })
+  volumeBans({ config: state.config, status: state.facts() }, () => false)
     .filter((it) => it.resource === resource)
     .map(({ node, reason }) => `${node} ${reason.rule}`);
 

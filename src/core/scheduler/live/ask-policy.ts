@@ -1,6 +1,7 @@
 import { featureModels } from '../../../model/feature-model.ts';
 import { devicesToUnfence } from '../../../model/fencing/unfencing.ts';
 import { type NodeId, nodeId } from '../../../model/ids.ts';
+import { tieTestOf } from '../../../model/local-data/data-ties.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { type ConfigInput, configInput } from '../config-input/config-input.ts';
 import type { DesiredCopies } from '../desired-copies.ts';
@@ -155,7 +156,9 @@ function inputFor(
     bans: [
       ...copyBans(situation),
       ...dataBans(situation),
-      ...featureModels.flatMap((feature) => feature.bans?.(snapshot) ?? []),
+      ...featureModels.flatMap(
+        (feature) => feature.bans?.(snapshot, tieTestOf(snapshot.config, snapshot.status)) ?? [],
+      ),
       ...unfencingBans(situation),
       ...(wanted.isUnmarked === true ? [] : behindBans(situation, names)),
       ...(wanted.stays ?? []),

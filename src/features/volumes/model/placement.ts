@@ -1,9 +1,8 @@
 /* What the volumes mean for the scheduler. */
 
 import type { ClusterConfig } from '../../../model/config.ts';
-import type { Unpromotable } from '../../../model/feature-model.ts';
+import type { TieTest, Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
-import { allowsNode, dataTies } from '../../../model/local-data/data-ties.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
@@ -16,13 +15,21 @@ export interface Around {
   readonly status: ClusterStatus;
 }
 
-export function volumeBans(around: Around): readonly Unpromotable[] {
+export interface Tied extends Around {
+  readonly isTiedAway: TieTest;
+}
+
+export function volumeBans(
+  { config, status }: Around,
+  isTiedAway: TieTest,
+): readonly Unpromotable[] {
+  const around = { config, status, isTiedAway };
   return (around.status.volumes ?? []).flatMap((volume) =>
     hostsOf(around).flatMap((node) => bansOn(node, volume, around)),
   );
 }
 
-function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromotable[] {
+function bansOn(node: NodeId, volume: Volume, around: Tied): readonly Unpromotable[] {
   const { owner: resource, name, nodes, pin, isEnded } = volume;
   if (isEnded) return [];
   const members = [...new Set([...membersOf(resource, around.config), ...volume.users])];
@@ -42,7 +49,7 @@ function bansOn(node: NodeId, volume: Volume, around: Around): readonly Unpromot
   return [...ban([name], reason), ...ban(members, isInUse(volume) ? reason : pinned)];
 }
 
-function whyNotOn(node: NodeId, volume: Volume, around: Around): Reason | undefined {
+function whyNotOn(node: NodeId, volume: Volume, around: Tied): Reason | undefined {
   const { owner: resource, nodes, current, pin } = volume;
   const named = wantedOf(around.config, volume)?.nodes ?? nodes;
   // A node that `nodes` no longer names keeps the volume until another one can take it.
@@ -55,10 +62,8 @@ function whyNotOn(node: NodeId, volume: Volume, around: Around): Reason | undefi
 }
 
 /** Whether the data that the owner keeps outside the volume lets it run on this node. */
-function hasOtherData(node: NodeId, { users }: Volume, { config, status }: Around): boolean {
-  return dataTies(config, status).every(
-    (tie) => !users.includes(tie.user.id) || allowsNode(tie, node),
-  );
+function hasOtherData(node: NodeId, { users }: Volume, { isTiedAway }: Tied): boolean {
+  return !users.some((id) => isTiedAway(id, node));
 }
 
 /** An earlier volume has two copies, so one node may be missing. */
@@ -84,7 +89,7 @@ export function nodesRunning(
 }
 
 /** The node that should have the second copy, as seen from the one with the first. */
-export function partnerOf(node: NodeId, volume: Volume, around: Around): NodeId | undefined {
+export function partnerOf(node: NodeId, volume: Volume, around: Tied): NodeId | undefined {
   const { status, config } = around;
   const named = wantedOf(config, volume)?.nodes;
   const others = hostsOf(around).filter((it) => it !== node && !volume.former.includes(it));

@@ -1,5 +1,6 @@
 import { type NodeContext, peerView } from '../../../core/node/context.ts';
 import { type InstanceId, type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { tieTestOf } from '../../../model/local-data/data-ties.ts';
 import { isIntact } from '../../../model/status.ts';
 import { type Around, nodesRunning, partnerOf } from '../model/placement.ts';
 import { areSamePaths, otherOf, type Volume } from '../model/volume.ts';
@@ -58,7 +59,7 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
     invitedRoute: routes.find(
       (it) => it === invites?.route && invites.incarnation === member?.incarnation,
     ),
-    partner: partnerOf(self, volume, around),
+    partner: partnerOf(self, volume, { ...around, isTiedAway: tieTestOf(around.config, status) }),
     isOrdered: orders.some(({ action }) => action === 'start') && !isEarly(),
     isRunning: orders.length === 0 && status.instances.some((it) => isOwn(it) && isIntact(it)),
     hasRival: nodesRunning([volume.name], status).some((node) => node !== self),
