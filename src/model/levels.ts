@@ -281,9 +281,13 @@ export const UNKNOWN_COST_LEVEL = 28;
 
 /** The log knows which WAL of a database is not archived yet. */
 export const ARCHIVE_LEVEL = 29;
+/** A failed health check can restart the members behind its server. */
+export const CHAIN_LEVEL = 29;
 /** The rule for local data also holds for units, processes and agents, and nodes report the directories of their data. */
 export const HOST_DATA_LEVEL = 29;
 /** Copies of a database are replaced in turns, and the log has the facts of their fitness. */
 export const REPLACEMENT_LEVEL = 29;
+/** A task can belong to a service. */
+export const TASK_SERVICE_LEVEL = 29;
 /** The log has the volumes of `replicate`. */
 export const VOLUME_LEVEL = 29;

@@ -37,6 +37,11 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, a failed health check can restart [other members of its group](../concepts/health.md#members-behind-the-server)',
+        remedy: 'set `patience` on a member that needs more time',
+      },
+      {
+        change:
           'After `--finish`, every copy of a PostgreSQL database with `archive_mode` keeps the WAL that is not archived yet, and may run `archive_command` after a promotion',
         remedy: 'make sure that the command works on every node',
       },

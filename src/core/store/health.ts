@@ -12,13 +12,14 @@ import {
   mustBeOpen,
   ofMembers,
   type StandbyPort,
+  type StoppedMember,
 } from '../../model/health/health-status.ts';
 import { instanceId, type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { runNumberOf } from '../../model/lease/released.ts';
-import { CLOSED_PORTS_LEVEL, NEVER_OPEN_LEVEL } from '../../model/levels.ts';
+import { CHAIN_LEVEL, CLOSED_PORTS_LEVEL, NEVER_OPEN_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
-import { settingsOf } from '../../model/resources/resource-settings.ts';
-import { resourceContains } from '../../model/resources/resources.ts';
+import { chainTo, settingsOf } from '../../model/resources/resource-settings.ts';
+import { primitivesOf, resourceContains } from '../../model/resources/resources.ts';
 import { type Failure, type InstanceStatus, works } from '../../model/status.ts';
 import { record } from './event-log.ts';
 import { instanceKey } from './instance-key.ts';
@@ -130,6 +131,7 @@ function afterVerdict(
     sinceMs,
     restartedOn: [...(before?.restartedOn ?? []), ...(stop === undefined ? [] : [node])],
     isMoveTried: before?.isMoveTried === true || step === 'move',
+    ...((before?.isChainTried || news.isChainTried) && { isChainTried: true }),
     isBraked: before?.isBraked === true || step === 'brake',
     index: state.index,
   };
@@ -154,11 +156,21 @@ function afterVerdict(
     // It is not among `failures`: their limits would move it again, and leave it stopped in the end.
     state.instances.set(instanceKey(instance, node), { ...server, failed });
     record(state, atMs, { kind: 'failed', ...what, text, uncheckedMs: agoMs });
+    for (const other of news.others ?? []) failWith(state, other, failed);
   }
   const isClosed = state.level >= CLOSED_PORTS_LEVEL && news.isClosed;
   const left = { node, incarnation, sinceMs: atMs, text, ...(isClosed && { isClosed }) };
   const avoided = step === 'move' ? [...without(status, node), left] : status.avoided;
   return { ...status, incidents: [...status.incidents, incident], avoided };
+}
+
+/** Marks another member of the server's group as failed, unless it has changed since the verdict. */
+function failWith(state: State, member: StoppedMember, { node, ...rest }: Failure): void {
+  const { instance, assignment, withinMs: stopWithinMs } = member;
+  const row = state.instances.get(instanceKey(instance, node));
+  if (row === undefined || runNumberOf(row) !== assignment || !works(row)) return;
+  const failed = { ...rest, instance, node, stopWithinMs };
+  state.instances.set(instanceKey(instance, node), { ...row, failed });
 }
 
 function afterAnswer(
@@ -192,10 +204,23 @@ export function noteReprieve(state: State, server: InstanceStatus | undefined, a
   state.health &&= state.health.map((status) => {
     const before = status.incidents.find((it) => it.node === node && isStopping(it));
     if (status.server !== primitiveOf(instance) || before === undefined) return status;
+    if (state.level >= CHAIN_LEVEL) reprieveMembers(state, server);
     const rest = { ...status, incidents: status.incidents.filter((it) => it !== before) };
     const restartedOn = before.restartedOn.filter((it) => it !== node);
-    return afterAnswer(state, rest, { ...before, restartedOn }, { node, atMs });
+    const { isChainTried: _, ...untried } = before;
+    return afterAnswer(state, rest, { ...untried, restartedOn }, { node, atMs });
   });
+}
+
+/** The members that one verdict has marked share its time. */
+function reprieveMembers(state: State, { instance, node, failed }: InstanceStatus): void {
+  const group = chainTo(state.config?.resources ?? [], primitiveOf(instance))[1];
+  const members = group === undefined ? [] : primitivesOf(group).map(({ id }) => id);
+  for (const row of [...state.instances.values()]) {
+    const isMarked = row.failed?.check === 'health' && row.failed.atMs === failed?.atMs;
+    if (isMarked && row.node === node && members.includes(primitiveOf(row.instance)))
+      state.instances.set(instanceKey(row.instance, node), { ...row, failed: undefined });
+  }
 }
 
 function without({ avoided }: HealthStatus, node: NodeId): HealthStatus['avoided'] {
@@ -261,7 +286,8 @@ export function releaseBrakes(state: State, asked: Asked): boolean {
     if (!isHere(incident)) return [incident];
     const untried = { restartedOn: [], isMoveTried: false, isBraked: false };
     const firstNode = (incident.isCopy ? undefined : holderOf(state, status)) ?? incident.node;
-    return incident.isDown ? [{ ...incident, ...untried, firstNode, index: state.index }] : [];
+    const { isChainTried: _, ...rest } = incident;
+    return incident.isDown ? [{ ...rest, ...untried, firstNode, index: state.index }] : [];
   };
   state.health = state.health.map((status) => {
     if (!isTouched(status)) return status;

@@ -1,4 +1,5 @@
 import type { ClusterEvent, Happening } from '../../model/event.ts';
+import type { Patience } from '../../model/patience/patience.ts';
 import type { Reason } from '../../model/reason.ts';
 import type { State } from './state.ts';
 
@@ -6,7 +7,9 @@ import type { State } from './state.ts';
  * The kinds of events and reasons that each level has added. The previous release ignores a new field, but cannot print a new kind.
  * A level has a row only after its events have been compared with those of the level before.
  */
-const addedBy: Readonly<Record<number, readonly (Happening['kind'] | Reason['rule'])[]>> = {
+const addedBy: Readonly<
+  Record<number, readonly (Happening['kind'] | Reason['rule'] | Patience['why'])[]>
+> = {
   28: [
     'stopped-by-hand',
     'started-by-hand',
@@ -24,6 +27,7 @@ const addedBy: Readonly<Record<number, readonly (Happening['kind'] | Reason['rul
     'no-copy',
     'data-moving',
     'commits-unguarded',
+    'busy',
   ],
 };
 
@@ -42,7 +46,9 @@ export function keepReadableEvents(state: State, level: number): void {
 function mentions(value: unknown, words: ReadonlySet<unknown>): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return Object.entries(value).some(([key, inner]) =>
-    key === 'kind' || key === 'rule' ? words.has(inner) : mentions(inner, words),
+    ['kind', 'rule', 'why'].includes(key) && typeof inner === 'string'
+      ? words.has(inner)
+      : mentions(inner, words),
   );
 }
 

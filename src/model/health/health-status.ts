@@ -84,6 +84,24 @@ export type HealthHold =
   | 'fails-everywhere'
   | 'no-other-node';
 
+/**
+ * What the processes of a member do while the check of its group fails. `stopped`: by a signal. `stuck`: clients wait, and none of
+ * them runs. `busy`: they work, or clients wait for them.
+ */
+export type Sign = 'stopped' | 'stuck' | 'busy' | 'idle';
+
+export interface BackEnd {
+  readonly resource: ResourceId;
+  readonly sign: Sign;
+}
+
+/** A member that is stopped as a failed one. With a time: it is killed after it. */
+export interface StoppedMember {
+  readonly instance: InstanceId;
+  readonly assignment: number;
+  readonly withinMs?: number | undefined;
+}
+
 export interface HealthVerdict {
   readonly step: HealthStep;
   readonly hold?: HealthHold | undefined;
@@ -97,6 +115,10 @@ export interface HealthVerdict {
   readonly askedBy: readonly NodeId[];
   /** The node of the server still gets answers. */
   readonly isOutside: boolean;
+  /** Another member of the server's group that explains the failure. Since feature level 29, like `restarted`. */
+  readonly backEnd?: BackEnd | undefined;
+  /** The members that a restart stops, unless that is only the server. */
+  readonly restarted?: readonly ResourceId[] | undefined;
 }
 
 /**
@@ -113,6 +135,8 @@ export interface Incident extends HealthVerdict {
   readonly sinceMs: number;
   readonly restartedOn: readonly NodeId[];
   readonly isMoveTried: boolean;
+  /** A restart has reached all members behind the server. */
+  readonly isChainTried?: true | undefined;
   readonly isBraked: boolean;
   /** Index of the last log entry that has changed it. */
   readonly index: number;
@@ -138,6 +162,10 @@ export type IncidentNews = { readonly isCopy: boolean; readonly follows: number 
       readonly isClosed?: true | undefined;
       /** The server is stopped as a failed one. With a time: it hangs, and is killed after it. */
       readonly stop?: { readonly withinMs?: number | undefined } | undefined;
+      /** Other members of its group that are stopped with it. Since feature level 29. */
+      readonly others?: readonly StoppedMember[] | undefined;
+      /** As in `Incident`. */
+      readonly isChainTried?: true | undefined;
     }
   | { readonly kind: 'up' | 'over' }
 );

@@ -1,7 +1,8 @@
 import type { NodeId } from '../ids.ts';
 import { patienceCause, secondsText } from '../patience/patience-text.ts';
+import { listText } from '../reason-text.ts';
 import { spanText } from '../text/duration.ts';
-import type { HealthHappening, HealthHold, HealthVerdict } from './health-status.ts';
+import type { HealthHappening, HealthHold, HealthVerdict, Sign } from './health-status.ts';
 
 /** Each is a clause that follows "because". */
 const holdTexts: Readonly<Record<HealthHold, string>> = {
@@ -16,6 +17,11 @@ const holdTexts: Readonly<Record<HealthHold, string>> = {
   'no-other-node': 'a restart did not help, and no other node can take it',
 };
 
+const hangTexts: Readonly<Partial<Record<Sign, string>>> = {
+  stopped: 'its processes are stopped',
+  stuck: 'it does not accept the connections that wait for it',
+};
+
 interface Place {
   readonly resource: string;
   readonly node: NodeId;
@@ -28,15 +34,18 @@ export function subjectText({ resource, isCopy }: Omit<Place, 'node'>): string {
 
 /** What does not answer, and what the cluster does about it. */
 export function verdictText(what: Place & HealthVerdict): string {
-  const { node, text, askedBy, isOutside } = what;
+  const { node, text, askedBy, isOutside, backEnd } = what;
+  const hang = backEnd && hangTexts[backEnd.sign];
+  const cause = hang === undefined ? '' : `, because ${backEnd?.resource} hangs (${hang})`;
   const whom = isOutside ? ` other nodes (${askedBy.join(', ')})` : '';
-  return `${subjectText(what)} on ${node} does not answer${whom}: ${text}. ${stepText(what)}`;
+  return `${subjectText(what)} on ${node} does not answer${whom}: ${text}${cause}. ${stepText(what)}`;
 }
 
-function stepText({ step, hold, patience, refusal }: HealthVerdict): string {
+function stepText({ step, hold, patience, refusal, restarted }: HealthVerdict): string {
   if (refusal !== undefined) return `It is not restarted: ${refusal}`;
   if (patience !== undefined)
     return `It gets ${secondsText(patience.ms)} to answer, because ${patienceCause(patience)}`;
+  if (restarted !== undefined) return `The cluster restarts ${listText(restarted)}`;
   if (hold === undefined) return step === 'move' ? 'It moves' : 'It is restarted';
   const more =
     step === 'brake' ? '. Look for an overload, or a fault in something that it needs' : '';

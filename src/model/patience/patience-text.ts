@@ -21,6 +21,7 @@ export function patienceCause({ resource, why, restartMs = 0 }: Patience): strin
     database: `${resource} is a database`,
     machine: `${resource} is a virtual machine`,
     memory: `${resource} holds much memory`,
+    busy: `${resource} is busy`,
     measured: `a restart of ${resource} takes ${secondsText(restartMs)}`,
     unknown: `the cluster has not yet seen how long ${resource} takes to start`,
   }[why];

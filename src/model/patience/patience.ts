@@ -28,7 +28,15 @@ export interface Patience {
   readonly ms: number;
   /** A primitive, or the group whose members add up to the cost. */
   readonly resource: ResourceId;
-  readonly why: 'written' | 'promoted' | 'database' | 'machine' | 'memory' | 'measured' | 'unknown';
+  readonly why:
+    | 'written'
+    | 'promoted'
+    | 'database'
+    | 'machine'
+    | 'memory'
+    | 'measured'
+    | 'unknown'
+    | 'busy';
   /** For `measured`: the time from a stop to the first answer. */
   readonly restartMs?: number;
 }
@@ -75,6 +83,16 @@ export function patienceWithServer(
   return longest(all, ANSWER.minMs, hasOwnTimes ? 0 : ANSWER.maxMs);
 }
 
+/** The wait for an answer to a check, before these members of a group are restarted together. The others do not add to their cost. */
+export function patienceWithMembers(
+  input: PatienceInput,
+  members: readonly ResourceId[],
+  isPromoted: boolean,
+): Patience | undefined {
+  const all = members.map((id) => worthOf(input, id, isPromoted, members));
+  return longest(all, ANSWER.minMs, ANSWER.maxMs);
+}
+
 /** The wait for a lost connection, before a floating address moves. */
 export function patienceWithConnection(
   input: PatienceInput,
@@ -117,12 +135,14 @@ function worthOf(
   input: PatienceInput,
   resource: ResourceId,
   isPromoted: boolean,
+  among?: readonly ResourceId[],
 ): Patience | undefined {
   const { config, costs, level = 1 } = input;
   const traits = config && level >= PATIENCE_LEVEL ? traitsIn(config).get(resource) : undefined;
   if (traits === undefined) return undefined;
   if (traits.writtenMs !== undefined) return { ms: traits.writtenMs, resource, why: 'written' };
-  const { measured, top, known } = traits;
+  const { top, known } = traits;
+  const measured = traits.measured.filter((id) => among?.includes(id) ?? true);
   if (!measured.includes(resource)) return undefined;
   const ms = measured.reduce((sum, id) => sum + restartMs(costOf(costs, id)), 0);
   const why = isPromoted ? 'promoted' : (known ?? (costOf(costs, resource).isLarge && 'memory'));

@@ -59,6 +59,11 @@ export function restartMs(cost: RestartCost): number {
   return phases.reduce((sum, phase) => sum + lowerMedian(cost[phase] ?? []), 0);
 }
 
+/** The usual time from the end of a start to the first answer. Undefined: it has not been measured. */
+export function firstAnswerMs({ answer }: RestartCost): number | undefined {
+  return answer && lowerMedian(answer);
+}
+
 function lowerMedian(times: readonly number[]): number {
   return times.toSorted((a, b) => a - b)[Math.floor((times.length - 1) / 2)] ?? 0;
 }

@@ -158,7 +158,7 @@ function decodeSocket(protocol: Socket['protocol'], body: Buffer): Socket {
 
 /** For each of the sockets that one of these processes has open, the first such process, by inode. */
 export function holdersOf(
-  sockets: readonly Socket[],
+  sockets: readonly Pick<Socket, 'inode'>[],
   pids: Iterable<number>,
 ): ReadonlyMap<number, number> {
   const wanted = new Set(sockets.map(({ inode }) => inode));

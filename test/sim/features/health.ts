@@ -12,6 +12,7 @@ import { Repeats } from '../../../src/features/health/model/repeats.ts';
 import type { ResourceConfig } from '../../../src/model/config.ts';
 import type { Happening } from '../../../src/model/event.ts';
 import { type HealthConfig, healthChecks } from '../../../src/model/health/health-checks.ts';
+import type { Sign } from '../../../src/model/health/health-status.ts';
 import type { FailureCause } from '../../../src/model/health/question.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { familyOf } from '../definitions.ts';
@@ -66,6 +67,8 @@ export interface HealthFaults {
   /** It refuses connections for this time after its start. */
   startMs?: number;
   isSaturated?: boolean;
+  /** This member behind it is overloaded, also after a restart. */
+  busy?: string;
   /** It listens on the floating address alone. */
   isBound?: boolean;
   /** Its own packets are dropped, which the controls find; or its route is wrong; or the controls find nothing. */
@@ -94,7 +97,8 @@ export class HealthHost implements SimulatedPort<HealthCall> {
   readonly #prng: Prng;
   readonly #askings = new Map<string, Asking>();
   readonly #repeats = new Repeats();
-  #hanging: object | undefined;
+  #hanging: RunningThing | undefined;
+  #sign: Sign = 'stopped';
   #restartedMs: number | undefined;
   /** When each run of the server was first asked. */
   readonly #firstAskedMs = new WeakMap<object, number>();
@@ -108,8 +112,9 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     hostsOf.set(around.world, hosts);
   }
 
-  hang(): void {
-    this.#hanging = this.#server();
+  /** Until its restart. `sign`: what the kernel shows of it. */
+  hang(member = 'web', sign: Sign = 'stopped'): void {
+    [this.#hanging, this.#sign] = [this.#server(member), sign];
   }
 
   resume(): void {
@@ -154,20 +159,32 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     after(asking.delayMs, ask);
   }
 
-  #report(key: string, { id, instance }: Asking, result: Result): void {
+  #report(key: string, { id, instance, members = [] }: Asking, result: Result): void {
     const { agent } = this.#host;
     const isPassed = result.finding.kind === 'passed';
     if (instance && isPassed) this.#restartedMs = undefined;
     const restartedAgoMs =
       instance && this.#restartedMs && this.#around.queue.now - this.#restartedMs;
     const isAfterGap = this.#repeats.takeGap(key);
-    agent?.deliver(healthProtocol.answer({ key, id, ...result, restartedAgoMs, isAfterGap }));
+    const signs = isPassed
+      ? undefined
+      : Object.fromEntries(members.map((it) => [it, this.#signOf(it)]));
+    agent?.deliver(
+      healthProtocol.answer({ key, id, ...result, signs, restartedAgoMs, isAfterGap }),
+    );
     if (instance === undefined || result.finding.kind === 'unasked') return;
     const sign = {
       resource: primitiveOf(instance),
       isOverloaded: this.faults.isSaturated === true,
     };
     agent?.deliver(costProtocol.answer({ ...sign, kind: isPassed ? 'answers' : 'silent' }));
+  }
+
+  #signOf(member: string): Sign | undefined {
+    const thing = this.#server(member);
+    if (thing === undefined) return undefined;
+    if (thing === this.#hanging) return this.#sign;
+    return member === this.faults.busy ? 'busy' : 'idle';
   }
 
   #ask({ question, peer, lateMs = 0 }: Asking): Result & { readonly lateAfterMs?: number } {
@@ -218,14 +235,15 @@ export class HealthHost implements SimulatedPort<HealthCall> {
     const firstMs = this.#firstAskedMs.get(server) ?? now;
     this.#firstAskedMs.set(server, firstMs);
     if (now < firstMs + startMs) return 'refused';
-    if (server === this.#hanging || server.isPaused) return 'no-answer';
+    const hangs = this.#hanging && this.#server(familyOf(this.#hanging.instance)) === this.#hanging;
+    if (hangs || this.faults.busy !== undefined || server.isPaused) return 'no-answer';
     return hasErrors || flawOf(server.version) === 'mute' ? 'status' : undefined;
   }
 
   /** The same object until the server is restarted. */
-  #server(): RunningThing | undefined {
+  #server(member = 'web'): RunningThing | undefined {
     const { things } = this.#around.world.kernel(this.#host.index);
-    return [...things.values()].find(({ instance }) => familyOf(instance) === 'web');
+    return [...things.values()].find(({ instance }) => familyOf(instance) === member);
   }
 }
 

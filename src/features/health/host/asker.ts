@@ -11,14 +11,18 @@ import {
   type HealthAnswer,
   type HealthCall,
   healthProtocol,
+  type Signs,
 } from '../model/protocol.ts';
 import { Repeats } from '../model/repeats.ts';
 import { controlled } from './controls.ts';
+import { MemberSigns } from './member-signs.ts';
 
 interface Running {
   readonly key: string;
   /** The beginning of the last check with this key that has passed. */
   passedAtMs: number;
+  /** Since the first of the checks in a row that have failed. */
+  members: MemberSigns | undefined;
   readonly stop: AbortController;
   timer?: NodeJS.Timeout | undefined;
 }
@@ -26,11 +30,14 @@ interface Running {
 /** Puts the questions of the machine, and repeats them while they pass. */
 export class Asker {
   readonly #feed: (answer: PortAnswer) => void;
-  readonly #resources: Pick<Resources, 'restartedAtMs'>;
+  readonly #resources: Pick<Resources, 'restartedAtMs' | 'processesOf'>;
   readonly #running = new Map<string, Running>();
   readonly #repeats = new Repeats();
 
-  constructor(feed: (answer: PortAnswer) => void, resources: Pick<Resources, 'restartedAtMs'>) {
+  constructor(
+    feed: (answer: PortAnswer) => void,
+    resources: Pick<Resources, 'restartedAtMs' | 'processesOf'>,
+  ) {
     this.#feed = feed;
     this.#resources = resources;
   }
@@ -45,6 +52,7 @@ export class Asker {
     const running: Running = {
       key,
       passedAtMs: before?.passedAtMs ?? 0,
+      members: before?.members,
       stop: new AbortController(),
     };
     this.#running.set(key, running);
@@ -73,23 +81,30 @@ export class Asker {
     };
     const finding = await ask(question, signal, lateMs ? { withinMs: lateMs, take } : undefined);
     if (signal.aborted) return;
-    if (finding.kind === 'passed') running.passedAtMs = began;
+    if (finding.kind === 'passed') [running.passedAtMs, running.members] = [began, undefined];
     const now = performance.now();
     const waitedMs = now - began - (busyMs() - busyBefore);
     if (finding.kind === 'passed' && repeat !== undefined && waitedMs <= repeat.withinMs)
       return this.#askAfter(this.#repeats.next(key, now + EARLY_MS) - now, asking, running);
     const result =
       finding.kind === 'failed' ? await controlled(question, finding, peer, signal) : { finding };
+    const signs = finding.kind === 'failed' ? await this.#signs(asking, running) : undefined;
     if (signal.aborted) return;
     const restartedAtMs = (instance && this.#resources.restartedAtMs(instance)) ?? 0;
     const endMs = performance.now();
     const restartedAgoMs = restartedAtMs > running.passedAtMs ? endMs - restartedAtMs : undefined;
-    answer({ ...result, restartedAgoMs, isAfterGap: this.#repeats.takeGap(key) });
+    answer({ ...result, signs, restartedAgoMs, isAfterGap: this.#repeats.takeGap(key) });
     if (instance === undefined || result.finding.kind === 'unasked') return;
     const kind = finding.kind === 'passed' ? 'answers' : 'silent';
     this.#feed(
       costProtocol.answer({ kind, resource: primitiveOf(instance), isOverloaded: isOverloaded() }),
     );
+  }
+
+  #signs({ members = [] }: Asking, running: Running): Promise<Signs> | undefined {
+    if (members.length === 0) return undefined;
+    running.members ??= new MemberSigns((instance) => this.#resources.processesOf(instance));
+    return running.members.read(members);
   }
 }
 

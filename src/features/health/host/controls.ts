@@ -1,7 +1,7 @@
 /** A failed check says something about the service only if the node that asks can see. These controls run after failures alone. */
 
 import { isIPv6 } from 'node:net';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, networkInterfaces } from 'node:os';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
 import { ask } from '../../../runtime/checks/ask.ts';
@@ -62,12 +62,14 @@ async function staysSaturated(): Promise<boolean> {
   return false;
 }
 
-/** How the firewall of this node keeps the question or the answer back. Undefined: nothing is found. */
+/** How this node keeps the question or the answer back. Undefined: nothing is found. */
 async function ownFault(
   probe: Question,
   to: Endpoint,
   isRemote: boolean,
 ): Promise<string | undefined> {
+  const own = isRemote ? Object.values(networkInterfaces()).flat() : [];
+  if (own.some((it) => it?.address === to.host)) return `it has ${to.host} itself`;
   const droppedBefore = droppedPackets();
   const probes: Promise<Finding>[] = [];
   while (probes.length < PROBES) {

@@ -1,3 +1,4 @@
+import type { Sign } from '../../../model/health/health-status.ts';
 import type { Endpoint, Finding, Question } from '../../../model/health/question.ts';
 import type { InstanceId, ResourceId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
@@ -18,6 +19,8 @@ export interface Asking {
   readonly lateMs?: number | undefined;
   /** For a server on this node. */
   readonly instance?: InstanceId | undefined;
+  /** The members of its group, whose signs a failed check reports. */
+  readonly members?: readonly InstanceId[] | undefined;
   /** For a server on another node: the addresses of that node, which show whether the way to it works. */
   readonly peer?: readonly Endpoint[] | undefined;
 }
@@ -47,7 +50,10 @@ export interface HealthAnswer {
   readonly isSaturated?: boolean | undefined;
   /** Nothing shows that packets for the address reach its node. */
   readonly isVague?: boolean | undefined;
+  readonly signs?: Signs | undefined;
 }
+
+export type Signs = Readonly<Partial<Record<InstanceId, Sign>>>;
 
 export const healthProtocol: PortProtocol<HealthCall, HealthAnswer> = new PortProtocol('health');
 

@@ -17,16 +17,23 @@ import {
   workingCopies,
 } from '../../../model/health/health-status.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
-import { type Patience, patienceWithServer } from '../../../model/patience/patience.ts';
+import {
+  type Patience,
+  patienceWithMembers,
+  patienceWithServer,
+} from '../../../model/patience/patience.ts';
 import { isPlainStop } from '../../../model/status.ts';
 import { awaitsAnswer } from '../../../model/updates/update-status.ts';
 import type { Account } from '../model/idle-budget.ts';
 import { type HealthAnswer, healthProtocol } from '../model/protocol.ts';
+import { Chain, type Link, linksOf } from './chain.ts';
 import { CheckSeries, resultOf, STRAIN_FACTOR } from './check-series.ts';
-import { Judge, roundMs } from './judge.ts';
+import { configuredHold, Judge, roundMs } from './judge.ts';
 import { outageOf } from './outage.ts';
+import { RecentSigns } from './recent-signs.ts';
 import { RestartGuard } from './restart-guard.ts';
 import { StandbyCheck } from './standby-check.ts';
+import { startPeriodOf } from './start-period.ts';
 import { type Placement, placementOf, type Target, workersOf } from './targets.ts';
 
 /** Something that belongs in the log; `agoMs` as in `HealthCommand`. */
@@ -60,6 +67,7 @@ export class CheckWork {
   readonly #guard = new RestartGuard();
   readonly #watches = new Map<Side, Watch>();
   readonly #standby: StandbyCheck;
+  readonly #signs = new RecentSigns();
   #check: HealthCheck;
   #placement: Placement = { servers: [], holder: undefined, observers: [] };
   /** The own server, also after it has failed. */
@@ -153,6 +161,7 @@ export class CheckWork {
         answer.agoMs <= msBetween(series.begunAt, context.now);
       if (asking === undefined || (asking.id !== answer.id && !isSignOfLife)) continue;
       series.take(answer, this.#check, context.now);
+      if (side === 'own') this.#signs.take(answer.signs, context.now);
       if (answer.finding.kind === 'passed') {
         watch.confirmed = asking.doubt;
         if (side === 'own') this.#answeredUnder = watch.target.server.assignment;
@@ -245,7 +254,11 @@ export class CheckWork {
       target.isCopy ? node : undefined,
     );
     if (incident === undefined || !isStopping(incident) || incident.isOutside) return undefined;
-    return this.#patience(state, target, false) && target;
+    const members = incident.restarted ?? [];
+    const patience =
+      this.#patience(state, target, incident.step === 'move') ??
+      patienceWithMembers(state, members, false);
+    return patience && target;
   }
 
   #patience(state: ClusterState, { server }: Target, isMoved: boolean): Patience | undefined {
@@ -330,8 +343,10 @@ export class CheckWork {
     const account = timing.repeat && this.#account(side, watch, state);
     watch.asking = { id, doubt, account };
     const instance = side === 'own' ? target.server.instance : undefined;
-    const lateMs = this.#lateMs(state, target);
-    const asking = { id, question, ...timing, account, peer, instance, lateMs };
+    const links = linksOf(this.#check, state, target.server.node);
+    const lateMs = this.#lateMs(state, target, links.length > 0);
+    const members = instance && links.map((it) => it.instance);
+    const asking = { id, question, ...timing, account, peer, instance, members, lateMs };
     context.emit(healthProtocol.call({ key: this.#key(side), asking }));
   }
 
@@ -349,10 +364,10 @@ export class CheckWork {
   }
 
   /** How long after its timeout an answer is still a sign of life. A written timeout is final. */
-  #lateMs(state: ClusterState, target: Target): number | undefined {
+  #lateMs(state: ClusterState, target: Target, hasChain: boolean): number | undefined {
     const { written, timeoutMs } = this.#check;
     if (written.timeoutMs !== undefined) return undefined;
-    return Math.max(STRAIN_FACTOR * timeoutMs, this.#patience(state, target, false)?.ms ?? 0);
+    return Math.max(STRAIN_FACTOR * timeoutMs, this.#patience(state, target, hasChain)?.ms ?? 0);
   }
 
   /** Undefined: the log has what this node gets. */
@@ -386,17 +401,41 @@ export class CheckWork {
   }
 
   /** Whether the own server is within its `start-period`, and has not answered yet. */
-  #isStarting({ wallMs, now }: NodeContext): boolean {
+  #isStarting({ wallMs, now, state }: NodeContext): boolean {
     const server = this.#watches.get('own')?.target.server;
     if (server === undefined || this.#answeredUnder === server.assignment) return false;
     // Only the checks after that time count for `fall`.
     const { startPeriodMs, fall } = this.#check;
     const restartedMs =
       this.#restartedAt === undefined ? Infinity : msBetween(this.#restartedAt, now);
-    const ageMs = Math.min(wallMs - server.sinceMs, restartedMs);
-    const leftMs = startPeriodMs + fall * roundMs(this.#check) - ageMs;
+    const periodMs = startPeriodOf(this.#check, this.#status, server, state);
+    const graceMs = Math.max(periodMs - (wallMs - server.sinceMs), startPeriodMs - restartedMs);
+    const leftMs = graceMs + fall * roundMs(this.#check);
     if (leftMs > 0) this.#deadline = earliest(this.#deadline, addMs(now, Math.ceil(leftMs)));
     return leftMs > 0;
+  }
+
+  #chain(
+    { target }: Watch,
+    state: ClusterState,
+    { self: node, wallMs }: NodeContext,
+  ): Chain | undefined {
+    const config = state.actingConfig;
+    const signs = this.#signs.present;
+    if (signs === undefined || config === undefined) return undefined;
+    const links = linksOf(this.#check, state, node).map((link) => ({
+      ...link,
+      sign: signs[link.instance],
+      isHeld: configuredHold(config, { ...link, node }, wallMs) !== undefined,
+    }));
+    const isPromoted = target.server.role === 'promoted';
+    const worth = (members: readonly Link[]): Patience | undefined =>
+      patienceWithMembers(
+        state,
+        members.map((it) => it.resource),
+        isPromoted,
+      );
+    return links.length === 0 ? undefined : new Chain(links, this.#check.server, worth);
   }
 
   #rule(state: ClusterState, context: NodeContext): Wanted | undefined {
@@ -421,7 +460,8 @@ export class CheckWork {
       hasAnswered: this.#answeredUnder === target.server.assignment,
       isStarting: this.#isStarting(context),
       patience: (isMoved) => this.#patience(state, target, isMoved),
-      refusal: () => this.#guard.refusal(this.#check, state, context),
+      chain: this.#chain(watch, state, context),
+      refusal: (members) => this.#guard.refusal(members, state, context),
       hasOtherNode: workersOf(state).some(
         (node) => node !== self && state.config?.nodes[node]?.standby !== true,
       ),

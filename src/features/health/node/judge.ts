@@ -11,14 +11,16 @@ import {
   type Sighting,
   standbyPortOf,
 } from '../../../model/health/health-status.ts';
-import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Patience } from '../../../model/patience/patience.ts';
 import { onFailOf } from '../../../model/resources/on-fail.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { isSpared } from './alike-copies.ts';
+import type { Chain } from './chain.ts';
 import type { CheckSeries } from './check-series.ts';
+import { type Repair, repairOf } from './repair.ts';
 import type { Placement, Target } from './targets.ts';
-import { diagnose, type Evidence, type Fault, type Means, type Remedy, remedy } from './verdict.ts';
+import { diagnose, type Evidence, type Fault, type Means, remedy } from './verdict.ts';
 
 /** Time for a report to pass through the log. */
 const REPORT_MS = 300;
@@ -55,8 +57,10 @@ export interface Case {
   readonly hasOtherNode: boolean;
   /** The wait before a restart of the server, or before a move that stops it. */
   readonly patience: (isMoved: boolean) => Patience | undefined;
-  /** Why the guard does not let the server be stopped. */
-  readonly refusal: () => string | undefined;
+  /** Undefined: the last check has not failed, or the server has no group with other services. */
+  readonly chain: Chain | undefined;
+  /** Why the guard does not let these members be stopped. */
+  readonly refusal: (members: readonly ResourceId[]) => string | undefined;
 }
 
 export interface Ruling {
@@ -186,9 +190,12 @@ export class Judge {
     const { instance, assignment } = target.server;
     const onFail = onFailOf(config, { instance, action: 'monitor' });
     const isProven = fault.isOutside || known.status?.passed.includes(target.vantage) === true;
-    const hold: HealthHold | undefined = isProven
-      ? configuredHold(config, target.server, known.wallMs)
-      : 'never-passed';
+    const chain = fault.isOutside ? undefined : known.chain;
+    const holdOf = (
+      member: Pick<Target['server'], 'instance'> | undefined,
+    ): HealthHold | undefined =>
+      member && configuredHold(config, { ...member, node: self }, known.wallMs);
+    const hold = isProven ? (holdOf(target.server) ?? holdOf(chain?.suspect)) : 'never-passed';
     const means = {
       self,
       hold,
@@ -196,21 +203,21 @@ export class Judge {
       isSpared: isSpared(known, fault),
       movesFirst: onFail === 'move',
       hasAnswered: known.hasAnswered,
-    };
+      hasBackEnds: chain?.hasBackEnds,
+    } as const;
     const agoMs = fault.isOutside ? outsideMs(known) : msBetween(series.seen?.since ?? now, now);
     // The times of other nodes depend on wall clocks, so they count from the arrival of their report.
     const knownAt = (fault.isOutside ? known.doubtedAt : undefined) ?? series.begunAt;
     const since = latest(addMs(now, -Math.ceil(agoMs)), knownAt);
-    const next = this.#delayed(remedy(fault, incident, means), refuge, since, known);
-    if (isSame && next.hold !== undefined && next.hold === incident.hold) return undefined;
+    const wanted = remedy(fault, incident, means);
+    const repair = repairOf(wanted, fault, refuge, { ...known, chain });
+    const delay = repair && this.#delay(repair, since, known);
+    const next = delay ?? { step: wanted.step, hold: wanted.hold, restarted: repair?.restarted };
     const { cause, ...found } = fault;
-    const isSilent = !fault.isOutside && (cause === 'no-answer' || cause === 'no-connection');
-    const isStopped =
-      next.step === 'restart' || (next.step === 'move' && refuge === 'cold' && !fault.isOutside);
-    const stop = isStopped ? { withinMs: isSilent ? 2 * check.timeoutMs : undefined } : undefined;
+    const verdict: HealthVerdict = { ...found, ...next, backEnd: chain?.backEnd };
+    if (isSame && isRepeated(verdict, incident)) return undefined;
     // A copy that keeps running finds a firewall for all packets by its own check.
     const isClosed = fault.isOutside || (cause === 'no-connection' && check.runs === 'once');
-    const verdict = { ...found, ...next };
     const news = {
       kind: 'down',
       isCopy,
@@ -218,26 +225,22 @@ export class Judge {
       verdict,
       instance,
       assignment,
-      stop,
+      ...(delay === undefined && repair?.stops),
       isClosed: isClosed || undefined,
     } as const;
     return { news, agoMs };
   }
 
   /** A step that stops the server waits until the fault has outlasted the patience, and for the guard. */
-  #delayed(
-    next: Remedy,
-    refuge: Means['refuge'],
+  #delay(
+    { patience, members }: Repair,
     since: Instant,
     known: Case,
-  ): Pick<HealthVerdict, 'step' | 'hold' | 'patience' | 'refusal'> {
-    const isMoved = next.step === 'move' && refuge === 'cold';
-    if (!isMoved && next.step !== 'restart') return next;
-    const patience = known.patience(isMoved);
+  ): Pick<HealthVerdict, 'step' | 'hold' | 'patience' | 'refusal'> | undefined {
     if (patience !== undefined && !this.#hasLasted(since, patience.ms, known.now))
       return { step: 'watch', hold: 'patience', patience };
-    const refusal = known.refusal();
-    return refusal === undefined ? next : { step: 'watch', hold: 'last-copy', refusal };
+    const refusal = known.refusal(members);
+    return refusal === undefined ? undefined : { step: 'watch', hold: 'last-copy', refusal };
   }
 
   /** Undefined: a standby still has time to report. */
@@ -274,6 +277,17 @@ export class Judge {
   }
 }
 
+/** Whether the log has this reason for doing nothing already. */
+function isRepeated({ hold, patience, backEnd }: HealthVerdict, before: Incident): boolean {
+  const isSameWait =
+    patience?.why === before.patience?.why && backEnd?.resource === before.backEnd?.resource;
+  return (
+    hold !== undefined &&
+    hold === before.hold &&
+    (hold !== 'patience' || backEnd === undefined || isSameWait)
+  );
+}
+
 /** The time from the beginning of a failed check to that of the next. */
 export function roundMs({ everyMs, timeoutMs }: HealthCheck): number {
   return Math.max(everyMs, timeoutMs);
@@ -295,7 +309,7 @@ export function seriesMs(check: HealthCheck): number {
 /** Why the configuration forbids every repair of a server. */
 export function configuredHold(
   config: ClusterConfig,
-  { instance, node }: Target['server'],
+  { instance, node }: Pick<Target['server'], 'instance' | 'node'>,
   wallMs: number,
 ): HealthHold | undefined {
   const { managed, maintenance } = settingsOf(config, primitiveOf(instance), wallMs);

@@ -7,8 +7,8 @@
  * | no answer | no answer, or cannot ask | down |
  * | answers, or cannot ask | no answer | down, `isOutside` |
  *
- * Then `remedy` picks the first step that the incident has not had yet: one restart on each node, and one move. The judge
- * delays a step that stops a costly server.
+ * Then `remedy` picks the first step that the incident has not had yet: one restart on each node, and one move. Without a
+ * move, the members behind the server get a restart of their own. The judge delays a step that stops a costly server.
  */
 
 import type {
@@ -83,11 +83,15 @@ export interface Means {
   readonly movesFirst: boolean;
   /** The server has answered since its start. */
   readonly hasAnswered: boolean;
+  /** As in `Chain`. */
+  readonly hasBackEnds?: boolean | undefined;
 }
 
 export interface Remedy {
   readonly step: HealthStep;
   readonly hold?: HealthHold | undefined;
+  /** The restart is for all members behind the server. */
+  readonly isWide?: true;
 }
 
 export function remedy(fault: Fault, incident: Incident | undefined, means: Means): Remedy {
@@ -104,6 +108,8 @@ export function remedy(fault: Fault, incident: Incident | undefined, means: Mean
   const mayRestart = !incident?.restartedOn.includes(self) && !isRestartUseless;
   if (mayMove && (isMoveBetter || !mayRestart)) return { step: 'move' };
   if (mayRestart) return { step: 'restart' };
+  if (means.hasBackEnds && !hasMoved && !incident?.isChainTried)
+    return { step: 'restart', isWide: true };
   if (hasMoved) return { step: 'brake', hold: 'move-did-not-help' };
   if (refuge === 'none') return { step: 'brake', hold: 'restart-did-not-help' };
   return {
