@@ -9,7 +9,7 @@ import type { Assignment } from '../model/plan.ts';
 import type { PortAnswer, PortCall } from '../model/port-protocol.ts';
 import type { RunRecord } from '../model/runs/run-record.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
-import type { MemberStatus } from '../model/status.ts';
+import type { ClusterStatus, MemberStatus } from '../model/status.ts';
 import type { SectionCommandLine } from './section-command-line.ts';
 import type { SectionRequest } from './section-request.ts';
 
@@ -152,6 +152,7 @@ export interface LeaderAround {
   /** Where the scheduler would start further resources now; the present ones stay where they are. */
   place(resources: readonly PrimitiveConfig[], rules: readonly Rule[]): readonly Assignment[];
   members(): readonly MemberStatus[];
+  facts(): ClusterStatus;
   voters(): readonly NodeId[];
   /** Kept events above a number, oldest first. */
   eventsAfter(after: number): readonly ClusterEvent[];

@@ -14,6 +14,7 @@ import { complete, usualValues, type Written } from '../../model/settings/settin
 import { doubtfulCommands } from './config/doubtful-commands.ts';
 import { oversizedTasks } from './config/oversized-tasks.ts';
 import { taskSettings } from './config/settings.ts';
+import { unboundTasks } from './config/unbound-tasks.ts';
 import { localTasksOf } from './model/local-run.ts';
 import { hasLongStep, parseSchedule } from './model/task-schedule.ts';
 import { HOME_DIRECTORY, type TaskConfig, unitOfTask } from './model.ts';
@@ -41,6 +42,7 @@ export const featureConfig: FeatureConfig = {
     const tasks = readTasks(file.tasks, root);
     const { rules, taskRules } = splitRules(around.rules, around.names, root);
     checkLocalRules(tasks ?? [], around.rules, root);
+    checkServices(tasks ?? [], around.names, root);
     return { rules, ...(tasks && { tasks }), ...(taskRules.length > 0 && { taskRules }) };
   },
   write: ({ tasks }) => some('tasks', tasksBody(tasks)),
@@ -48,6 +50,7 @@ export const featureConfig: FeatureConfig = {
     const remarks = [...oversizedTasks(config), ...doubtfulCommands(config)];
     for (const { path, message, hint } of remarks) findings.add(path, message, hint);
   },
+  hazards: unboundTasks,
   newerValues,
   timeZones: ({ tasks = [] }) =>
     tasks.map(({ id, timeZone }) => ({ path: ['tasks', id, 'time-zone'], timeZone })),
@@ -80,9 +83,10 @@ function checkUnit(run: string, written: Fields, place: Place): void {
 }
 
 /** A node without a quorum knows neither the parts of other nodes, nor which due times they have made up for. */
-function checkWithoutQuorum({ schedule, instances, missed }: Fields, place: Place): void {
+function checkWithoutQuorum({ schedule, instances, missed, service }: Fields, place: Place): void {
   if (schedule === undefined) place.addKey('has no effect without a schedule');
   if (instances !== undefined) place.addKey('is not possible with instances');
+  if (service !== undefined) place.addKey('is not possible with service');
   if (missed === 'all') place.addKey('is not possible with `missed: all`');
 }
 
@@ -135,6 +139,15 @@ function splitRules(all: readonly Rule[], names: ResourceNames, root: Place): Sp
     }
   }
   return { rules, taskRules };
+}
+
+function checkServices(tasks: readonly TaskConfig[], names: ResourceNames, root: Place): void {
+  for (const { id, service } of tasks) {
+    if (service === undefined || ['resource', 'group', 'clone'].includes(names.get(service) ?? ''))
+      continue;
+    const hint = `name the service whose data ${id} uses, or remove the task or its \`service\``;
+    root.in('tasks', id, 'service').add(`there is no resource, group or clone '${service}'`, hint);
+  }
 }
 
 function checkLocalRules(tasks: readonly TaskConfig[], rules: readonly Rule[], root: Place): void {

@@ -18,8 +18,9 @@ import {
 } from './model.ts';
 import type { LoggedRuns } from './node/local-due.ts';
 import { LocalWork } from './node/local-work.ts';
-import { PartWork } from './node/part-work.ts';
+import { type PartSituation, PartWork } from './node/part-work.ts';
 import { taskReport } from './node/report.ts';
+import { hasServices, isAbandoned, judgedEnd } from './node/service-runs.ts';
 import { whyTask } from './node/why-task.ts';
 import type { TaskCommand } from './state/task-command.ts';
 import { tasks } from './state.ts';
@@ -89,7 +90,8 @@ class TaskWork implements NodePart, LoggedRuns {
     if (changed === 0 || incarnation === 0) return;
     const isOpen = this.#mayStart(incarnation);
     const isLeaving = state.leaving.includes(self);
-    const seen = [state, changed, incarnation, isOpen, isLeaving, this.#local().runs];
+    const facts = state.config !== undefined && hasServices(state.config) && state.changed;
+    const seen = [state, changed, incarnation, isOpen, isLeaving, facts, this.#local().runs];
     const isSame = seen.every((item, at) => item === this.#seen[at]);
     if (isSame && !this.#parts.isDue(context.now)) return;
     this.#seen = seen;
@@ -104,9 +106,10 @@ class TaskWork implements NodePart, LoggedRuns {
     const runs = own.filter(({ isLocal }) => !isLocal);
     const arrays = active.filter((run): run is ArrayRun => run.spread !== undefined);
     this.#reportOpen([...runs, ...arrays], context);
-    this.#follow(runs, isOpen, isLeaving, context);
+    const mustEnd = (task: ResourceId): boolean => isLeaving || isAbandoned(task, context);
+    this.#follow(runs, { isOpen, mustEnd }, context);
     for (const run of own) if (run.isLocal) this.#checkAdopted(run, context);
-    this.#parts.advance(arrays, { isOpen, isLeaving }, context);
+    this.#parts.advance(arrays, { isOpen, mustEnd }, context);
   }
 
   /** A run that this node began without a quorum would block its task for ever if the host had lost its list. */
@@ -130,12 +133,11 @@ class TaskWork implements NodePart, LoggedRuns {
 
   #follow(
     runs: readonly TaskRun[],
-    isOpen: boolean,
-    isLeaving: boolean,
+    { isOpen, mustEnd }: PartSituation,
     context: NodeContext,
   ): void {
     for (const run of runs) {
-      const isUnwanted = run.stop !== undefined || isLeaving;
+      const isUnwanted = run.stop !== undefined || mustEnd(run.task);
       const known = this.#begun.get(run.number);
       if (known === undefined && !isOpen) continue;
       if (known === undefined && !isUnwanted && this.#local().isBusy(run.task, context)) continue;
@@ -168,7 +170,7 @@ class TaskWork implements NodePart, LoggedRuns {
     const book = state.sections.of(tasks);
     const task = book.active().find((status) => status.run?.number === run)?.task;
     if (task === undefined) return;
-    const command = { kind: 'ended', task, run, ...end } as const;
+    const command = { kind: 'ended', task, run, ...judgedEnd(task, end, context) } as const;
     this.#proposals.add(
       `task ${run}`,
       { kind: 'section', section: tasks.name, command, by: self, atMs },

@@ -70,6 +70,7 @@ export class SectionController implements NodePart {
         return snapshot === undefined ? [] : placeBeside(snapshot, resources, rules);
       },
       members: () => state.members(),
+      facts: () => state.facts(),
       voters: () => context.raft.configurationStatus().configuration.voters,
       eventsAfter,
     };

@@ -65,7 +65,9 @@ export default class ImportCrontab extends ClusterCommand {
     const owner = flags.owner ?? userCrontab.exec(name)?.[1];
     const hasUsers =
       flags.users ?? (owner === undefined ? systemCrontab.test(name) || undefined : false);
-    const result = importCrontab(text, { hasUsers, timeZone, owner });
+    // The command also works on a host without a cluster.
+    const { config } = (await this.client.config().catch(() => undefined)) ?? {};
+    const result = importCrontab(text, { hasUsers, timeZone, owner, config });
     if (result.tasks === 0) {
       const leftOut = result.notes
         .slice(0, REASONS_SHOWN)

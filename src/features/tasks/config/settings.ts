@@ -1,3 +1,5 @@
+import { TASK_SERVICE_LEVEL } from '../../../model/levels.ts';
+
 /** Settings of a task: a command that the cluster runs at given times. */
 export const taskSettings = {
   run: {
@@ -18,6 +20,13 @@ export const taskSettings = {
     type: 'text',
     default: 'UTC',
     means: 'of the schedule, such as `Europe/Berlin`',
+  },
+  service: {
+    type: 'text',
+    otherwise: 'any node',
+    since: TASK_SERVICE_LEVEL as number,
+    means:
+      'a resource or group: the task runs on its node, and waits while it does not run ([more](../applications/tasks.md#tasks-of-a-service))',
   },
   missed: {
     choice: ['once', 'skip', 'all'],

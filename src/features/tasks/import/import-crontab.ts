@@ -1,7 +1,10 @@
 import { Document, isMap, isScalar, visit } from 'yaml';
 import { linesText, type Note, Notes, type Place } from '../../../import/notes.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
+import { pathsIn } from '../../../model/text/named-paths.ts';
 import { runsJobsOfHost } from '../../../model/text/shell-line.ts';
 import { parseSchedule } from '../model/task-schedule.ts';
+import { usedData } from '../model/used-data.ts';
 import { HOME_DIRECTORY } from '../model.ts';
 import { jobCommand } from './job-command.ts';
 import { jobProgram } from './job-program.ts';
@@ -14,6 +17,8 @@ export interface CrontabOptions {
   readonly timeZone: string;
   /** The user of a crontab without such a column; undefined: root. */
   readonly owner?: string | undefined;
+  /** That of the cluster; undefined: there is none yet. */
+  readonly config?: Pick<ClusterConfig, 'resources'> | undefined;
 }
 
 export interface ImportedCrontab {
@@ -66,6 +71,7 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
       const name = freeName(item.command, tasks);
       const ofTask = notes.at(item, 'tasks', name);
       tasks[name] = taskBody(item, schedule.text, environment, options, ofTask);
+      proposeService(item.command, options, ofTask);
       if (item.comment !== undefined) comments.set(name, item.comment);
       if (schedule.text !== item.schedule && !item.schedule.startsWith('@')) {
         ofTask.adapted(`the schedule was ${item.schedule}`);
@@ -77,6 +83,22 @@ export function importCrontab(text: string, options: CrontabOptions): ImportedCr
     tasks: Object.keys(tasks).length,
     notes: notes.list(),
   };
+}
+
+/** Directories in which services usually keep their data. */
+const usualData = /^\/(?:srv|var\/(?:www|mail|lib\/[^/]+))(?=\/|$)/;
+
+function proposeService(command: string, { config }: CrontabOptions, place: Place): void {
+  const used = config && usedData(command, config);
+  const [usual] = pathsIn(command).flatMap((path) => usualData.exec(path) ?? []);
+  if (used !== undefined)
+    place.adapted(
+      `add \`service: ${used.service}\`, so that it runs where ${used.directory} is mounted`,
+    );
+  else if (usual !== undefined)
+    place.adapted(
+      `if ${usual} has the data of a service, add \`service: NAME\`, so that it runs on the node of that service`,
+    );
 }
 
 type ReadSchedule =

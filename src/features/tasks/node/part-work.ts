@@ -51,7 +51,8 @@ interface Work {
 export interface PartSituation {
   /** The node's gate is open. */
   readonly isOpen: boolean;
-  readonly isLeaving: boolean;
+  /** The node is leaving, or the service of the task is. */
+  readonly mustEnd: (task: ResourceId) => boolean;
 }
 
 /**
@@ -83,7 +84,7 @@ export class PartWork {
 
   advance(
     runs: readonly ArrayRun[],
-    { isOpen, isLeaving }: PartSituation,
+    { isOpen, mustEnd }: PartSituation,
     context: NodeContext,
   ): void {
     const { self, incarnation } = context;
@@ -99,7 +100,7 @@ export class PartWork {
       );
       if (own === undefined) continue;
       const work = this.#workOf(run, own, context.now);
-      const isWanted = run.stop === undefined && !isLeaving;
+      const isWanted = run.stop === undefined && !mustEnd(run.task);
       const slots = isWanted && isOpen ? this.#slotsOf(work, run, own, room, context) : 0;
       if (!isWanted) endAll(work, run, context);
       else if (isOpen) this.#begin(work, run, slots, context);

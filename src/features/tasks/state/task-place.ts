@@ -1,7 +1,8 @@
-import type { PrimitiveConfig, Rule } from '../../../model/config.ts';
+import type { ClusterConfig, PrimitiveConfig, Rule } from '../../../model/config.ts';
 import { type NodeId, type ResourceId, resourceId } from '../../../model/ids.ts';
 import { hasCapacity } from '../../../model/rules/capacity.ts';
 import type { LeaderAround } from '../../../sections/section.ts';
+import { type ServiceFacts, servingNodes } from '../model/task-service.ts';
 import { type SpreadNode, type TaskConfig, type TaskStatus, tasksById } from '../model.ts';
 import { type NodeUse, usesOfRuns } from './task-uses.ts';
 
@@ -15,12 +16,15 @@ const PRIORITY = -1_000_000;
 export function placeTasks(
   tasks: readonly TaskConfig[],
   active: readonly TaskStatus[],
-  { config, place }: LeaderAround,
+  { config, place, facts }: LeaderAround,
 ): readonly { readonly task: ResourceId; readonly node: NodeId }[] {
   // In maintenance the cluster starts nothing.
   if (config.options.maintenance) return [];
   const names = new Set(tasks.map(({ id }) => id));
-  const rules = (config.taskRules ?? []).filter((rule) => names.has(taskOf(rule)));
+  const rules = [
+    ...(config.taskRules ?? []).filter((rule) => names.has(taskOf(rule))),
+    ...tasks.flatMap((task) => serviceRules(task, config, facts)),
+  ];
   const hasUses = tasks.some(({ uses }) => uses !== undefined);
   const present = runsAsResources(hasUses ? usesOfRuns(active, config) : []);
   const placed = place(
@@ -30,6 +34,17 @@ export function placeTasks(
   return placed.flatMap(({ resource, node }) =>
     node === undefined || !names.has(resource) ? [] : [{ task: resource, node }],
   );
+}
+
+/** The rule that keeps a task on the nodes of its service. */
+export function serviceRules(
+  { id, service }: TaskConfig,
+  config: ClusterConfig,
+  facts: () => ServiceFacts,
+): readonly (Rule & { readonly kind: 'only' })[] {
+  if (service === undefined) return [];
+  const nodes = servingNodes(resourceId(service), config, facts());
+  return [{ kind: 'only', id: `${id}.service`, resource: id, nodes }];
 }
 
 /** The runs that are under way as the scheduler counts them: like resources that may run on their node alone. */
@@ -52,15 +67,20 @@ export function runsAsResources(uses: readonly NodeUse[]): {
  */
 export function openNodes(
   tasks: readonly ResourceId[],
-  { config, place, members }: LeaderAround,
+  { config, place, members, facts }: LeaderAround,
 ): ReadonlyMap<ResourceId, readonly Pick<SpreadNode, 'node' | 'incarnation'>[]> {
   const joined = members().filter(({ presence }) => presence === 'joined');
+  const isServed = (task: ResourceId, node: NodeId): boolean => {
+    const own = tasksById(config).get(task);
+    return !own || serviceRules(own, config, facts).every(({ nodes }) => nodes.includes(node));
+  };
   // The scheduler chooses one node for each resource: so it is asked for one that may run on that node alone.
   const asked = config.options.maintenance
     ? []
     : tasks.flatMap((task) =>
         joined
           .filter(({ node }) => hasCapacity(config, tasksById(config).get(task)?.uses, node))
+          .filter(({ node }) => isServed(task, node))
           .map(({ node, incarnation }) => {
             return { task, node, incarnation, id: resourceId(`${task}.${node}`) };
           }),
