@@ -8,6 +8,7 @@ export { featureConfig as farms } from './farms/config.ts';
 export { featureConfig as files } from './files/config.ts';
 export { featureConfig as fit } from './fit/config.ts';
 export { featureConfig as gateways } from './gateways/config.ts';
+export { featureConfig as libvirt } from './libvirt/config.ts';
 export { featureConfig as mirrors } from './mirrors/config.ts';
 export { featureConfig as notify } from './notify/config.ts';
 export { featureConfig as pgsql } from './pgsql/config.ts';

@@ -66,8 +66,12 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly seesOnlyOwn?: true;
   /** Its operations take a moment and start no process, so they wait for no turn. */
   readonly isInstant?: true;
+  /** Its start may succeed before the program has read its configuration. */
+  readonly startsUnproven?: true;
   /** It can be promoted and demoted. */
   readonly hasRoles?: true;
+  /** It gets `meta` and the notifications of a clone, and may be able to `migrate`. */
+  readonly takesOcfSettings?: true;
   /** Its feature asks each copy for its state all the time, so it needs no `fit`, no `health`, and no promotion scores from a start. */
   readonly watchesCopies?: true;
   /** Why `run-here` must not run it, as the end of a sentence that begins with its name. */

@@ -34,6 +34,7 @@ export const ocf: ResourceKind<Ocf> = {
     return !isAddress && beyondLease(parameters, agent) !== undefined;
   },
   hasRoles: true,
+  takesOcfSettings: true,
   setsAttributesAtStart: true,
   word: ({ type }) => type,
   mountPoint(parameters, { type }) {

@@ -44,4 +44,5 @@ export const process: ResourceKind<AgentSpecs['process']> = {
   hasLightMonitor: () => true,
   command: ({ command }) => command,
   writesOnHost: true,
+  startsUnproven: true,
 };

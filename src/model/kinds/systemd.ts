@@ -26,6 +26,7 @@ export const systemd: ResourceKind<AgentSpecs['systemd']> = {
       ? `/${unit.slice(0, -'.mount'.length).replaceAll('-', '/').replaceAll('\\x2d', '-')}/`
       : undefined,
   writesOnHost: true,
+  startsUnproven: true,
   inPacemaker: ({ unit }) => ({ class: 'systemd', type: unit }),
 };
 
