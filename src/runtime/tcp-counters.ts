@@ -14,9 +14,13 @@ export function tcpCounters(): TcpCounters {
   return { opened: counter('PassiveOpens'), established: counter('CurrEstab') };
 }
 
+export function tracksConnections(): boolean {
+  return Number(textOf('sys/net/netfilter/nf_conntrack_count')) > 0;
+}
+
 /** Packets that this host has forwarded since the boot, such as those of containers. 0 while it tracks no connection, and so has no NAT. */
 export function trackedForwards(): number {
-  if (!(Number(textOf('sys/net/netfilter/nf_conntrack_count')) > 0)) return 0;
+  if (!tracksConnections()) return 0;
   const [, ofIpv6 = 0] = /^Ip6OutForwDatagrams\s+(\d+)/m.exec(textOf('net/snmp6')) ?? [];
   return countersOf('Ip')('ForwDatagrams') + Number(ofIpv6);
 }

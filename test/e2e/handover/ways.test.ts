@@ -38,6 +38,25 @@ describe('an address outside the network of the nodes', () => {
   });
 });
 
+describe('a pair with a rule that takes a port to the address of the node', () => {
+  const site = new HandoverCluster(
+    2,
+    siteConfig('warm-standby: true, drain: 2min'),
+    async (host) => {
+      const rules = `add table ip own; add chain ip own in { type nat hook prerouting priority -100; }
+      add rule ip own in ip daddr ${floatingIp} tcp dport 8082 dnat to ${host.address()}:80`;
+      await host.execOrThrow(['nft', rules]);
+    },
+  );
+
+  it('finishes a download', async () => {
+    const [, second] = await site.hosts();
+    const program = await download(site, `${floatingIp}:8082`);
+    await site.move(second);
+    expect(await endOf(program)).toBe('0 2000000');
+  });
+});
+
 describe('a pair with a published port of another program', () => {
   // A network namespace behind DNAT, as Docker makes one.
   const publish = `set -e; ip netns add box; ip link add box0 type veth peer name eth0 netns box

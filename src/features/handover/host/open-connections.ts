@@ -11,7 +11,11 @@ export function openConnections(
   addresses: readonly string[],
   isMeant?: (socket: Socket) => boolean,
 ): Promise<Connections | undefined> {
-  return listConnections(addresses, { moreStates, ...(isMeant && { isMeant }) });
+  return listConnections(addresses, {
+    moreStates,
+    withLocalNat: true,
+    ...(isMeant && { isMeant }),
+  });
 }
 
 /** Whether it has a request in progress. */

@@ -9,7 +9,7 @@ import {
   redirectedConnections,
 } from '../../../runtime/kernel/redirected-connections.ts';
 import { listSockets, type Socket, type SocketState } from '../../../runtime/kernel/sockets.ts';
-import { trackedForwards } from '../../../runtime/tcp-counters.ts';
+import { trackedForwards, tracksConnections } from '../../../runtime/tcp-counters.ts';
 import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
 
 /** The states in which the other end may still wait for data. */
@@ -17,6 +17,8 @@ const waitingStates: readonly SocketState[] = ['established', 'close-wait', 'fin
 
 export interface Selection {
   readonly moreStates?: readonly SocketState[];
+  /** Also those that NAT takes to another address of this host. That reads connection tracking on each host with a firewall. */
+  readonly withLocalNat?: boolean;
   /** Gets each socket with its times. */
   readonly isMeant?: (socket: Socket) => boolean;
 }
@@ -27,7 +29,7 @@ export interface Selection {
  */
 export async function listConnections(
   addresses: readonly string[],
-  { moreStates = [], isMeant }: Selection = {},
+  { moreStates = [], withLocalNat, isMeant }: Selection = {},
 ): Promise<Connections | undefined> {
   const [sockets, tracked] = await Promise.all([
     listSockets({
@@ -36,7 +38,9 @@ export async function listConnections(
       addresses: addresses.map((it) => placeOfIdentity(it).address),
       withTimes: isMeant !== undefined,
     }).catch(() => undefined),
-    trackedForwards() > 0 ? redirectedConnections().catch(() => []) : [],
+    (withLocalNat ? tracksConnections() : trackedForwards() > 0)
+      ? redirectedConnections().catch(() => [])
+      : [],
   ]);
   if (sockets === undefined) return undefined;
   return readConnections(addresses, isMeant ? sockets.filter(isMeant) : sockets, tracked);
