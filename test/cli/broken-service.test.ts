@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
 import { resourceId } from '../../src/model/ids.ts';
@@ -129,6 +129,24 @@ describe('the dry run of the end of a maintenance', () => {
     await run('resource maintenance db');
     expect(await run('resource maintenance db --off --dry-run')).not.toContain('web');
   });
+});
+
+test('resource move --wait reports a server that dies just after its start', async () => {
+  await apply(site + group);
+  const { cluster } = served;
+  const { world } = cluster.simulation;
+  const target = cluster.otherThan(cluster.ownerOf('web'));
+  const start = world.start.bind(world);
+  vi.spyOn(world, 'start').mockImplementation((host, instance, ...more) => {
+    if (host === target.index && instance === 'web')
+      world.onHost(host, 500, () => world.kill(host, instance, true));
+    return start(host, instance, ...more);
+  });
+  const { exitCode, error } = await served.run('resource', 'move', 'site', target.id, '--wait');
+  expect([exitCode, error]).toEqual([
+    113,
+    expect.stringMatching(`web (?:died|failed) on ${target.id}`),
+  ]);
 });
 
 describe('rebalance', () => {

@@ -25,7 +25,7 @@ export type Shortfall =
   | { readonly kind: 'not-promoted'; readonly resource: string; readonly text: string };
 
 /** systemd calls a simple unit started before its program has run. So after a failure, a start counts only when it has lasted this long. */
-const PROVEN_MS = 1000;
+export const PROVEN_MS = 1000;
 
 /**
  * Separates the effects of a change from trouble that the cluster had before. A change concerns the resources that it

@@ -16,6 +16,8 @@ export interface ChangeOptions {
   readonly around?: (text: string, write: () => Promise<Done>) => Promise<Done>;
   /** With --wait: a resource that must run afterwards, also if it was broken before. */
   readonly mustRun?: string;
+  /** That resource starts on another node. */
+  readonly isMove?: boolean;
   /** The change applies a whole file. */
   readonly isFile?: boolean;
   /** The names in that file, if it is only a part of the configuration. */
@@ -129,14 +131,14 @@ export async function generatedText(config: ClusterConfig): Promise<string> {
 export async function makeChange(
   client: ControlClient,
   write: () => Promise<Done>,
-  { waitMs, dryRun, mustRun, isFile, names }: ChangeOptions,
+  { waitMs, dryRun, mustRun, isMove, isFile, names }: ChangeOptions,
 ): Promise<ChangeResult> {
   const before = waitMs === undefined || dryRun ? undefined : await client.status();
   const { changed, index = 0, steps: plan = [], notRunning = [] } = await write();
   const result = { changed, dryRun, index, plan, notRunning };
   if (before === undefined || waitMs === undefined) return { ...result, status: undefined };
   const { waitForResult } = await import('../waiting/wait-for-result.ts');
-  const written = { before, index, changed, waitMs, mustRun, isFile, names };
+  const written = { before, index, changed, waitMs, mustRun, isMove, isFile, names };
   return { ...result, status: await waitForResult(client, written) };
 }
 

@@ -3,7 +3,6 @@ import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
 import { switchoverNodes } from '../../model/resources/switchover.ts';
 import { warmGroupOf } from '../../model/resources/warm-standby.ts';
-import { shownFailure } from '../../model/stored-texts.ts';
 import { partsOf, type ResourceView, resourceViews } from '../../screen/resource-view.ts';
 import {
   type ChangeOptions,
@@ -14,6 +13,7 @@ import {
 } from '../changes/change.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { UserError } from '../user-error.ts';
+import { failureText } from './failure-text.ts';
 
 /** Where the resource is to be afterwards: on a node, or on another one than before. */
 export type WantedPlace = { readonly node: string } | 'another-node' | undefined;
@@ -35,7 +35,11 @@ export async function askResource(
   const isThere =
     typeof place === 'object' && view?.state === 'running' && view.nodes.join() === place.node;
   if (isThere) return finish(client, { changed: false }, options);
-  const result = await makeChange(client, ask, { ...options, mustRun: resource });
+  const result = await makeChange(client, ask, {
+    ...options,
+    mustRun: resource,
+    isMove: place !== undefined,
+  });
   if (result.status !== undefined && place !== undefined) {
     checkPlace(result.status, before, resource, place);
   }
@@ -63,16 +67,14 @@ function checkPlace(
   const parts = partsOf(status, resource);
   const failure = status.facts.failures.findLast(
     ({ instance, node, atMs }) =>
-      atMs >= before.wallMs &&
+      !before.facts.failures.some((it) => it.instance === instance && it.atMs === atMs) &&
       parts.includes(primitiveOf(instance)) &&
       (place === 'another-node' ? !former.includes(node) : node === place.node),
   );
   const is = switchoverNodes(status, status.facts, resourceId(resource)) ? 'is promoted' : 'runs';
   const now = `${resource} ${is} on ${view.nodes.join(', ') || 'no node'}`;
   const message =
-    failure === undefined
-      ? `${resource} was not moved: ${now}`
-      : `${primitiveOf(failure.instance)} failed to ${failure.action} on ${failure.node}: ${shownFailure(failure.reason)}; ${now}`;
+    failure === undefined ? `${resource} was not moved: ${now}` : `${failureText(failure)}; ${now}`;
   const hint =
     failure === undefined
       ? `holdfast why ${resource}`

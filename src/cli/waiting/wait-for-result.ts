@@ -3,13 +3,16 @@ import type { StatusReport } from '../../api/requests.ts';
 import { withAssumed } from '../../api/seen-status.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
 import { listText } from '../../model/reason-text.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
+import { primitivesOf } from '../../model/resources/resources.ts';
 import type { Failure } from '../../model/status.ts';
-import { shownFailure } from '../../model/stored-texts.ts';
 import { partsOf } from '../../screen/resource-view.ts';
-import { ChangeEffects, type Shortfall } from '../changes/change-effects.ts';
+import { ChangeEffects, PROVEN_MS, type Shortfall } from '../changes/change-effects.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import type { RelationBranch } from '../render/relation-lines.ts';
+import { failureText } from '../resources/failure-text.ts';
 import { withCauses } from '../resources/missing-resources.ts';
 import { UserError } from '../user-error.ts';
 import { checkUpdates, UpdateWatch } from './update-watch.ts';
@@ -26,6 +29,7 @@ export interface Written {
   readonly waitMs: number;
   /** The resource that the command is to start. */
   readonly mustRun?: string | undefined;
+  readonly isMove?: boolean | undefined;
   /** The change applies a whole file, so it also waits for services that an earlier command has only just switched on. */
   readonly isFile?: boolean | undefined;
   /** The names in that file, if it is only a part of the configuration. */
@@ -51,6 +55,16 @@ export async function waitForResult(
   const effectsIn = (status: StatusReport) =>
     new ChangeEffects(withAssumed(before), withAssumed(status), mustRun);
   let { settled, endsAt } = await untilSettled(client, written, effectsIn);
+  const provingEndsAt = written.isMove ? endsAt : 0;
+  for (
+    let last = before;
+    performance.now() < provingEndsAt && hasNewServer(last, settled, mustRun);
+  ) {
+    last = settled;
+    const provenMs = last.wallMs + PROVEN_MS;
+    await poll(client, waitMs + PROVEN_MS, (now) => (now && now.wallMs >= provenMs) || undefined);
+    ({ settled, endsAt } = await untilSettled(client, written, effectsIn));
+  }
   for (const feature of commandFeatures) {
     const change = { before, status: settled, isFile: isFile && !written.names, endsAt, waitMs };
     if (await feature.waitBeforeResult?.(client, change))
@@ -74,6 +88,18 @@ export async function waitForResult(
   const isNamed = mustRun !== undefined && partsOf(status, mustRun).includes(first.resource);
   const head = written.changed && !isNamed ? 'the change was made, but ' : '';
   throw new UserError('unsatisfied', `${head}${text}${othersText(shortfalls)}`, hint);
+}
+
+/** Whether a server has been started that may still die of its configuration on that node. */
+function hasNewServer(before: StatusReport, now: StatusReport, moved = ''): boolean {
+  const known = new Set(before.facts.instances.map(({ assignment }) => assignment));
+  const servers = chainTo(now.resources, resourceId(moved))
+    .flatMap(primitivesOf)
+    .flatMap(({ id, agent }) => (kindOf(agent).startsUnproven ? id : []));
+  return now.facts.instances.some(
+    ({ instance, assignment }) =>
+      assignment !== undefined && !known.has(assignment) && servers.includes(primitiveOf(instance)),
+  );
 }
 
 /** The time begins again with each copy of an update, because a large clone needs any time. `endsAt`: of `performance.now`. */
@@ -159,7 +185,6 @@ async function needsOf(
   status: StatusReport,
 ): Promise<(resource: string) => readonly string[]> {
   const { relationTree } = await import('../render/relation-lines.ts');
-  const { chainTo } = await import('../../model/resources/resource-settings.ts');
   const { config } = await client.config();
   const namesIn = ({ resource: name, branches }: RelationBranch): readonly string[] => [
     name,
@@ -196,14 +221,6 @@ async function explained(
       return { text, hint: explanation?.command ?? `holdfast why ${resource}` };
     }
   }
-}
-
-function failureText(
-  { instance, action, node, reason }: Failure,
-  subject: string = primitiveOf(instance),
-): string {
-  const verb = action === 'exit' ? 'died' : action === 'monitor' ? 'failed' : `failed to ${action}`;
-  return `${subject} ${verb} on ${node}: ${shownFailure(reason)}`;
 }
 
 function othersText(shortfalls: readonly Shortfall[]): string {
