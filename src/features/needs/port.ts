@@ -11,6 +11,7 @@ import { HostKeeper } from './host/host-keeper.ts';
 import { type Declared, declaredOn } from './model/declared-needs.ts';
 import { needsProtocol } from './model.ts';
 import { lostSinceStart } from './port/lost-since-start.ts';
+import { strayAddresses } from './port/stray-addresses.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NeedsWatch(around) };
 
@@ -99,9 +100,11 @@ class NeedsWatch implements Port {
       isWatching: disarmed?.manager !== undefined,
       bindsZones: level >= HOST_NEEDS_LEVEL,
     };
-    const unmet = await this.#keeper.keep(declared, rights).finally(() => {
+    const kept = await this.#keeper.keep(declared, rights).finally(() => {
       this.#examined = new Map(declared.map((it) => [it.primitive.id, keyOf(it)]));
     });
+    const { self, resources } = this.#around;
+    const unmet = [...kept, ...(await strayAddresses(state, self, () => resources.devices()))];
     this.#report([...unmet, ...this.#lost]);
     if (!areFilesDue) return;
     this.#dueMs.files = nowMs + this.#scale * FILES_MS;

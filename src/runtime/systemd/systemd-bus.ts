@@ -102,6 +102,19 @@ export class SystemdBus {
     return Number((await this.#someProperties(path, unitInterface, [name], patience))?.[name]);
   }
 
+  /** The conditions that have kept the last start of a unit from running, as its file has them. */
+  async failedConditions(unit: string, patience: Patience): Promise<readonly string[]> {
+    const path = await this.loadUnit(unit, patience);
+    const found = await this.#someProperties(path, unitInterface, ['Conditions'], patience);
+    return listIn(found?.Conditions)
+      .map(listIn)
+      .filter((fields) => Number(fields[4]) < 0)
+      .map(
+        ([name, isTrigger, isNegated, value]) =>
+          `${name}=${isTrigger ? '|' : ''}${isNegated ? '!' : ''}${value}`,
+      );
+  }
+
   async unitState(path: string, patience: Patience): Promise<UnitState> {
     const isService = path.endsWith('_2eservice');
     const [[unit, job], service] = await Promise.all([

@@ -144,7 +144,7 @@ export class UnitOperation {
   }
 
   async #start(): Promise<Answer> {
-    const { table, jobs, runs, footprints, places, ties } = this.#parts;
+    const { bus, table, jobs, runs, footprints, places, ties } = this.#parts;
     const name = this.#name;
     const known = await table.read(name, this.#time.patience, freshMs);
     const unusable = whyUnusable(known, places);
@@ -170,6 +170,13 @@ export class UnitOperation {
     if (end === 'timed-out') return this.#givenUp(after.main);
     if (end === 'assert') return [ocf.error, leaseEnded, 'refused'];
     const footprint = await footprints.fresh(after);
+    const isSkipped = end === 'done' && !isWorking(after.main);
+    const unmet = isSkipped ? await bus.failedConditions(name, patienceOf(lastLookMs)) : [];
+    if (unmet.length > 0)
+      return [
+        ocf.error,
+        `systemd does not start ${name}, because ${unmet.join(' and ')} is not met`,
+      ];
     if (!isWorking(after.main))
       return [ocf.error, await failedStartText(name, end, [before.main, after.main], startedMs)];
     const fault = runs.faultOf(footprint);
