@@ -24,7 +24,7 @@ export async function downloadPackage(
 /** Makes `archives` in a directory an apt repository with all that a system needs to install a package. `status` is dpkg's file of that system. */
 export async function downloadRepository(
   release: DebianRelease,
-  name: string,
+  names: string | readonly string[],
   directory: string,
   status: string,
 ): Promise<void> {
@@ -34,7 +34,7 @@ export async function downloadRepository(
     '-y',
     '--download-only',
     '--no-install-recommends',
-    name,
+    ...[names].flat(),
   ]);
   const index = `cd "$0"/archives; for file in *.deb; do
     sum=$(sha256sum <"$file" | cut -c -64); mv "$file" $sum.deb; dpkg-deb --field $sum.deb

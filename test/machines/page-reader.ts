@@ -82,7 +82,9 @@ export class PageReader {
   async type(place: string, command: string, exitCode = 0): Promise<string> {
     const line = renamed(command, this.cast).replaceAll(pageNetwork, labNetwork);
     // Each command has its own shell, so one in the background is waited for. It may last several tests.
-    const [script, timeoutMs] = line.endsWith('&') ? [`${line} wait`, 2_400_000] : [line, 400_000];
+    const [script, timeoutMs] = line.endsWith('&')
+      ? [`${line} wait`, 2_400_000]
+      : [line, 400_000 * this.#lab.slow];
     const result = await (place === 'client'
       ? this.#lab.execOutside(
           [

@@ -22,6 +22,12 @@ export const terms: Readonly<Record<string, Term>> = {
     page: 'guides/two-nodes.md',
   },
   'anti-affinity': { means: 'two resources run on different nodes: rule `apart`.' },
+  application: {
+    means:
+      'several servers with their data, such as nginx, PHP, MariaDB and the uploads of a site. With `replicate` on their group, the data follows them to a second node.',
+    also: ['data', 'MariaDB', 'MySQL', 'uploads', 'DRBD'],
+    page: 'start/application.md',
+  },
   arbiter: {
     means:
       'a small process at a third place. It votes on which of two clusters holds a ticket, and runs no resources. Within one cluster, a witness has that job.',

@@ -70,7 +70,8 @@ function versionSuffix(version: string | undefined): string {
 }
 
 /** Succeeds if dpkg was interrupted, and what an administrator types then. */
-export const interruptedDpkg = {
+export const interruptedDpkg: Readonly<Record<'test' | 'hint' | 'repair', string>> = {
   test: 'command -v dpkg >/dev/null && [ -n "$(dpkg --audit 2>/dev/null)" ]',
   hint: 'dpkg --configure -a',
-} as const;
+  repair: `dpkg --configure -a --force-confdef --force-confold; ${aptGet} install --fix-broken --no-remove --no-install-recommends`,
+};

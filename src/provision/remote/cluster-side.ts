@@ -127,8 +127,17 @@ export class RemoteCluster implements ClusterSide {
     throw new Error(words);
   }
 
-  async #ask<T>(command: string, way: 'sh' | 'read' = 'sh'): Promise<T> {
-    const result = await this.#remote[way](command, commandMs);
+  /** Replaces the files of a resource on all other nodes. */
+  async pushFiles(resource: string, from: string): Promise<void> {
+    await this.#ask(
+      `holdfast files push ${quoted(resource)} --from ${quoted(from)} --overwrite --json`,
+      'sh',
+      applyMs,
+    );
+  }
+
+  async #ask<T>(command: string, way: 'sh' | 'read' = 'sh', timeoutMs = commandMs): Promise<T> {
+    const result = await this.#remote[way](command, timeoutMs);
     if (result.exitCode === 0) return JSON.parse(result.stdout) as T;
     throw new Error(errorWords(result.stdout) ?? (result.stderr.trim() || command));
   }

@@ -18,6 +18,8 @@ import { floatingFaults } from './floating-addresses.ts';
 import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress, until } from './host-work.ts';
 import { type InstallationPlan, installationSteps, planInstallation } from './installation-plan.ts';
+import { findOrigin, type Origin } from './origin/origin.ts';
+import { takeOver } from './origin/take-over.ts';
 import { type PackageSource, sourceFor } from './package-source.ts';
 import { preflight, type SurveyedHost, stateAside } from './preflight.ts';
 import { neededBy, type ProbeQuestion } from './probe-script.ts';
@@ -104,7 +106,7 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
       (a, b) => inOrder.indexOf(a.host) - inOrder.indexOf(b.host),
     );
     const { networks } = looked;
-    const hosts = looked.surveyed.map((host) => planned(host, looked.surveyed, options));
+    const hosts = looked.surveyed.map((host) => planned(host, looked, options));
     const none = { cluster: options.cluster, changed: false, faults, networks } as const;
     const untouched = hosts.map((host) => ({ ...host, failure: undefined }));
     if (faults.some(({ severity }) => severity === 'fault')) {
@@ -118,7 +120,7 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
       return { ...none, ...planned, configFailure: undefined };
     }
     const work = looked.surveyed.map((about) => workOn(about, open, options));
-    const { configChanged, configFailure, voters } = await build(work, options);
+    const { configChanged, configFailure, voters } = await build(work, looked, options);
     const isWhole = configFailure === undefined && work.every(({ failure }) => !failure);
     return {
       ...none,
@@ -159,6 +161,7 @@ interface Looked {
   readonly surveyed: readonly SurveyedHost[];
   readonly networks: readonly WantedLink[];
   readonly faults: readonly Fault[];
+  readonly origin: Origin | undefined;
 }
 
 /** All that can be known before anything is changed. */
@@ -181,21 +184,24 @@ async function look(open: readonly OpenHost[], options: CreateOptions): Promise<
   }));
   const reaches = reachesOf(surveyed);
   const reached = reachFaults(reaches, await tryReaches(open, surveyed, reaches));
-  const { cluster, port } = options;
+  const { cluster, port, installs, watching, config } = options;
+  const origin = installs && !watching ? await findOrigin(surveys, config.parsed) : undefined;
   const known = preflight(surveyed, {
     cluster,
     port,
-    planFor: (about) => installationOn(about, surveyed, options),
+    planFor: (about) => installationOn(about, { surveyed, origin }, options),
     isStateless: isAllStateless(options.config.parsed),
   });
   return {
     surveyed,
+    origin,
     networks: chosen.networks,
     faults: [
       ...known,
       ...chosen.faults,
       ...reached,
       ...floatingFaults(options.config.parsed, surveyed),
+      ...(origin?.faults ?? []),
     ],
   };
 }
@@ -224,10 +230,11 @@ function probeQuestion(
 
 function planned(
   { host, node, links, facts }: SurveyedHost,
-  hosts: readonly SurveyedHost[],
+  looked: Looked,
   options: CreateOptions,
 ): PlannedHost {
-  const steps = [...installationSteps(installationOn(facts, hosts, options))];
+  const hosts = looked.surveyed;
+  const steps = [...installationSteps(installationOn(facts, looked, options))];
   if (facts.member === undefined) {
     const isBegun = hosts.some(({ facts: it }) => it.member !== undefined);
     const isFirst = hosts[0]?.host === host;
@@ -241,12 +248,13 @@ function planned(
 /** A run that continues an earlier one installs the same version, also if the repository has a newer one by now. */
 function installationOn(
   facts: HostFacts,
-  hosts: readonly { readonly facts: HostFacts }[],
+  { surveyed: hosts, origin }: Pick<Looked, 'surveyed' | 'origin'>,
   options: CreateOptions,
 ): InstallationPlan {
   const running = hosts.find((host) => host.facts.member !== undefined)?.facts.installed;
   const source = sourceFor(facts, options.package, running && withoutRevision(running));
-  return planInstallation(facts, source, options.installs === true ? 'all' : 'none');
+  const likeness = origin?.followers.get(hosts.find((it) => it.facts === facts)?.host ?? '');
+  return planInstallation(facts, source, options.installs === true ? 'all' : 'none', likeness);
 }
 
 function workOn(
@@ -266,7 +274,11 @@ interface Built {
   readonly voters?: readonly string[];
 }
 
-async function build(work: readonly HostWork[], options: CreateOptions): Promise<Built> {
+async function build(
+  work: readonly HostWork[],
+  looked: Looked,
+  options: CreateOptions,
+): Promise<Built> {
   const attempt = async (host: HostWork, step: () => Promise<void>): Promise<boolean> => {
     if (host.failure !== undefined) return false;
     try {
@@ -281,7 +293,8 @@ async function build(work: readonly HostWork[], options: CreateOptions): Promise
   await Promise.all(
     work.map((host) =>
       attempt(host, async () => {
-        const plan = installationOn(host.facts, work, options);
+        const plan = installationOn(host.facts, looked, options);
+        await host.follow(plan);
         await host.installHoldfast(plan);
         await host.installServices(plan);
         if (host.facts.member !== undefined && !host.facts.isActive) await host.start();
@@ -303,7 +316,7 @@ async function build(work: readonly HostWork[], options: CreateOptions): Promise
       }),
     ),
   );
-  const result = await applied(side, work, options);
+  const result = await applied(side, work, looked.origin, options);
   await Promise.all(work.map((host) => host.cleanUp()));
   return result;
 }
@@ -357,6 +370,7 @@ async function removeGhosts(work: readonly HostWork[], side: ClusterSide): Promi
 async function applied(
   side: RemoteCluster,
   work: readonly HostWork[],
+  origin: Origin | undefined,
   { config, say }: CreateOptions,
 ): Promise<Built> {
   const unwanted = work.filter(({ failure }) => failure !== undefined);
@@ -367,6 +381,7 @@ async function applied(
       voters = (await side.status()).raft.voters;
       return voters.length >= wanted;
     });
+    if (origin !== undefined) await takeOver(origin, side, work, config, say);
     const isNeeded = config.isWritten && (await side.differs(config.text));
     if (isNeeded) {
       say({ host: side.host, state: 'doing', text: 'applying the configuration' });
@@ -378,7 +393,7 @@ async function applied(
       say({ host: side.host, state: 'done', text });
     }
     await side.setByCommand(config.byFlags);
-    return { configChanged: isNeeded, configFailure: undefined, voters };
+    return { configChanged: isNeeded || origin !== undefined, configFailure: undefined, voters };
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
     const also = unwanted.length > 0 ? ' (hosts are missing)' : '';

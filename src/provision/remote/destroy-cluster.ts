@@ -1,10 +1,14 @@
+import type { StatusReport } from '../../api/requests.ts';
 import { sharedWitnessesIn } from '../../model/quorum/shared-witness.ts';
 import type { SshOptions } from '../ssh/ssh-session.ts';
 import { errorWords, RemoteCluster } from './cluster-side.ts';
 import type { Fault } from './fault.ts';
 import { type HostFacts, parseHostFacts } from './host-facts.ts';
 import { type Progress, stateRemoval, until } from './host-work.ts';
+import { followerMark } from './origin/server-facts.ts';
+import { endReplication, type PlainData, volumeWarnings } from './plain-data.ts';
 import { probeScript } from './probe-script.ts';
+import type { RemoteHost } from './remote-host.ts';
 import { type OpenHost, openHosts, type WantedHost } from './survey.ts';
 
 export interface DestroyOptions {
@@ -22,6 +26,8 @@ export interface DestroyReport {
   readonly changed: boolean;
   readonly faults: readonly Fault[];
   readonly hosts: readonly { readonly host: string; readonly failure: string | undefined }[];
+  /** Where the data of the former volumes is now; absent: there were none. */
+  readonly data?: readonly PlainData[];
 }
 
 /** A node of the cluster, or a host with the remains of a node, which no longer name their cluster. */
@@ -36,7 +42,7 @@ const haltMs = 300_000;
  * Without its node file the unit does not start again. The heart, when it is stopped, stops the exclusive resources of this
  * host, or resets it.
  */
-const endNode = `rm -f /etc/holdfast/node.json
+const endNode = `rm -f /etc/holdfast/node.json ${followerMark}
 systemctl kill --kill-who=main --signal=TERM holdfast 2>/dev/null
 true`;
 const isOver = '! systemctl is-active --quiet holdfast';
@@ -72,10 +78,24 @@ export async function destroyCluster(options: DestroyOptions): Promise<DestroyRe
     await options.confirm(
       doomed.map(({ host, facts }) => facts.member?.node ?? `${host} (remains of a former node)`),
     );
-    const warnings = await stopResources(doomed, options);
+    const side = await wholeCluster(doomed);
+    const data =
+      'status' in side ? await endReplication(side.remote, side.status, options.say) : [];
+    if ('severity' in data)
+      return { ...none, outcome: 'incomplete', changed: true, faults: [data] };
+    const warnings =
+      'status' in side
+        ? await stopResources(side.remote, options)
+        : [...side.warnings, ...(await volumeWarnings(doomed))];
     const ended = await Promise.all(doomed.map((host) => end(host, options)));
     const outcome = ended.every(({ failure }) => failure === undefined) ? 'done' : 'incomplete';
-    return { outcome, changed: true, faults: warnings, hosts: ended };
+    return {
+      outcome,
+      changed: true,
+      faults: warnings,
+      hosts: ended,
+      ...(data.length > 0 && { data }),
+    };
   } finally {
     for (const { remote } of open) remote.close();
   }
@@ -106,27 +126,18 @@ function strangers(hosts: readonly Doomed[], name: string): readonly Fault[] {
     });
 }
 
-/**
- * Has the cluster stop its resources in order and by their agents, which also ends mounts and virtual machines. Returns a
- * warning if that is not possible.
- */
-async function stopResources(
-  hosts: readonly Doomed[],
-  { say }: DestroyOptions,
-): Promise<readonly Fault[]> {
-  let warning: Fault | undefined;
+type Side =
+  | { readonly remote: RemoteHost; readonly status: StatusReport }
+  | { readonly warnings: readonly Fault[] };
+
+/** A node with a quorum, if all working nodes are named. The nodes that are left out must keep their resources. */
+async function wholeCluster(hosts: readonly Doomed[]): Promise<Side> {
+  let warnings: readonly Fault[] = [];
   for (const { host, remote, facts } of hosts) {
     if (facts.member === undefined || !facts.isActive) continue;
-    const warn = (why: string): Fault => ({
-      host,
-      severity: 'warning',
-      topic: 'leftover',
-      text: `the resources were not stopped in order: ${why}`,
-      fix: 'end mounts and virtual machines of the cluster by hand',
-    });
     const status = await new RemoteCluster(remote).status().catch(() => undefined);
     if (status?.raft.quorate !== true) {
-      warning = warn('the cluster has no quorum');
+      warnings = [disorder(host, 'the cluster has no quorum')];
       continue;
     }
     const { members } = status.facts;
@@ -134,16 +145,30 @@ async function stopResources(
     const others = members.filter(
       ({ node, presence }) => presence === 'joined' && !named.has(node),
     );
-    // The nodes that are left out must keep their resources.
-    if (others.length > 0) {
-      return [warn(`--nodes leaves out ${others.map(({ node }) => node).join(', ')}`)];
-    }
-    say({ host, state: 'doing', text: 'stopping all resources' });
-    const command = `holdfast cluster stop --yes --wait=${haltMs / 1000}s --json`;
-    const { exitCode, stdout, stderr } = await remote.sh(command, haltMs + endMs);
-    return exitCode === 0 ? [] : [warn(errorWords(stdout) ?? stderr.trim())];
+    if (others.length === 0) return { remote, status };
+    return {
+      warnings: [disorder(host, `--nodes leaves out ${others.map(({ node }) => node).join(', ')}`)],
+    };
   }
-  return warning === undefined ? [] : [warning];
+  return { warnings };
+}
+
+/** Has the cluster stop its resources in order and by their agents, which also ends mounts and virtual machines. */
+async function stopResources(
+  remote: RemoteHost,
+  { say }: DestroyOptions,
+): Promise<readonly Fault[]> {
+  const { host } = remote;
+  say({ host, state: 'doing', text: 'stopping all resources' });
+  const command = `holdfast cluster stop --yes --wait=${haltMs / 1000}s --json`;
+  const { exitCode, stdout, stderr } = await remote.sh(command, haltMs + endMs);
+  return exitCode === 0 ? [] : [disorder(host, errorWords(stdout) ?? stderr.trim())];
+}
+
+function disorder(host: string, why: string): Fault {
+  const text = `the resources were not stopped in order: ${why}`;
+  const fix = 'end mounts and virtual machines of the cluster by hand';
+  return { host, severity: 'warning', topic: 'leftover', text, fix };
 }
 
 function nodeOf({ facts }: Doomed): string | undefined {

@@ -26,7 +26,8 @@ export type FaultTopic =
   | 'disk'
   | 'leftover'
   | 'package'
-  | 'agent';
+  | 'agent'
+  | 'application';
 
 /** One line: host, fault, fix. */
 export function faultText({ host, severity, text, fix }: Fault): string {

@@ -1,11 +1,19 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { interruptedDpkg } from '../../model/package-manager/apt.ts';
 import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
 import { quoted } from '../../model/text/shell-words.ts';
 import { unpackTarball } from '../../runtime/unpack-tarball.ts';
 import type { LocalLink } from '../local-types.ts';
 import { type ClusterSide, errorWords } from './cluster-side.ts';
 import type { HostFacts } from './host-facts.ts';
-import { type InstallationPlan, sourceName } from './installation-plan.ts';
+import {
+  accountsText,
+  type InstallationPlan,
+  packagesText,
+  sourceName,
+} from './installation-plan.ts';
+import { accountCreation, accountRemoval } from './origin/accounts.ts';
+import { followerMark, quotedWords } from './origin/server-facts.ts';
 import type { PackageSource } from './package-source.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
 
@@ -16,6 +24,7 @@ export interface Progress {
 }
 
 const installMs = 300_000;
+const applicationMs = 1_800_000;
 const joinMs = 90_000;
 const pollMs = 250;
 
@@ -55,6 +64,46 @@ export class HostWork {
 
   get failure(): string | undefined {
     return this.#failure;
+  }
+
+  /** Gives it the accounts and packages of the server that runs the services. This comes first, because holdfast has accounts too. */
+  async follow({ manager, likeness }: InstallationPlan): Promise<void> {
+    if (likeness === undefined) return;
+    const { accounts, packages, units } = likeness;
+    const mark = `[ -e ${followerMark} ] || { : >${followerMark} && sync && echo new; }`;
+    if (await this.remote.shOrThrow('it cannot be marked', mark))
+      this.#undo.push(`rm -f ${followerMark}`);
+    if (likeness.isContinued && this.facts.isDpkgBroken)
+      await this.remote.shOrThrow(
+        'the interrupted installation failed',
+        interruptedDpkg.repair,
+        applicationMs,
+      );
+    if (accounts.length > 0)
+      await this.#step('adding accounts', `added ${accountsText(likeness)}`, async () => {
+        this.#undo.push(...accounts.map(accountRemoval));
+        await this.remote.shOrThrow(
+          'the accounts could not be added',
+          accounts.map(accountCreation).join(' &&\n'),
+        );
+      });
+    if (packages.length > 0)
+      await this.#step(
+        `installing the packages of ${likeness.origin}`,
+        `installed ${packagesText(likeness)}`,
+        async () => {
+          this.#undo.push(removalOf(packages, manager));
+          const script = `${this.#prepare(manager)}\n${manager.install(packages, true)}`;
+          await this.remote.shOrThrow('the packages could not be installed', script, applicationMs);
+        },
+      );
+    // A member has only the units that the cluster has started.
+    if (units.length > 0 && this.facts.member === undefined)
+      await this.remote.shOrThrow(
+        'its units could not be stopped',
+        `systemctl disable --now ${quotedWords(units.map(({ unit }) => unit))}`,
+        installMs,
+      );
   }
 
   /** Installs holdfast, with its repository. */

@@ -2,7 +2,9 @@ import { apt } from '../../model/package-manager/apt.ts';
 import { managerOf } from '../../model/package-manager/managers.ts';
 import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
 import { packageOf, rivalOf } from '../../model/readiness/packages.ts';
+import { counted, listText } from '../../model/reason-text.ts';
 import type { HostFacts } from './host-facts.ts';
+import type { Likeness } from './origin/origin.ts';
 import { mustInstall, type PackageSource } from './package-source.ts';
 import { programPrefix } from './probe-script.ts';
 
@@ -25,12 +27,15 @@ export interface InstallationPlan {
   readonly unitsToDisable: readonly string[];
   /** The missing things of the host that these packages bring. */
   readonly brought: readonly string[];
+  /** It is made like a server that runs the services already. */
+  readonly likeness?: Likeness | undefined;
 }
 
 export function planInstallation(
   facts: HostFacts,
   source: PackageSource | undefined,
   choice: ServiceChoice,
+  likeness?: Likeness,
 ): InstallationPlan {
   const manager = managerOf(facts.distribution);
   const holdfast = mustInstall(facts, source) ? source : undefined;
@@ -39,7 +44,10 @@ export function planInstallation(
     choice === 'none'
       ? comesWithHoldfast && isForAgents(thing)
       : packagesOf(thing, facts.distribution, choice === 'all').length > 0;
-  const brought = manager === undefined ? [] : facts.missing.filter(isWanted);
+  const { units = [], unpackaged = [] } = likeness ?? {};
+  const copied = units.map(({ thing }) => thing);
+  const others = facts.missing.filter((it) => !copied.includes(it) && !unpackaged.includes(it));
+  const brought = manager === undefined ? [] : others.filter(isWanted);
   const packages = (things: readonly string[]): readonly string[] => [
     ...new Set(things.flatMap((thing) => packagesOf(thing, facts.distribution, true))),
   ];
@@ -53,20 +61,31 @@ export function planInstallation(
     services: packages(brought.filter((thing) => !isForAgents(thing))),
     // Other distributions do not start what they install.
     unitsToDisable: manager === apt ? brought.flatMap(unitOf) : [],
-    brought,
+    brought: [...brought, ...copied],
+    likeness,
   };
 }
 
 /** The steps of a plan, for a dry run. */
 export function installationSteps(plan: InstallationPlan): readonly string[] {
-  const { manager, repository, holdfast, agents, services } = plan;
+  const { manager, repository, holdfast, agents, services, likeness } = plan;
   return [
+    ...(likeness?.accounts.length ? [`add ${accountsText(likeness)}`] : []),
+    ...(likeness?.packages.length ? [`install ${packagesText(likeness)}`] : []),
     ...(repository === undefined ? [] : [`add the repository ${repository.url}`]),
     ...(holdfast === undefined ? [] : [`install ${sourceName(holdfast)}`]),
     ...[agents, services]
       .filter((packages) => packages.length > 0)
       .map((packages) => `install ${packages.map(manager.nameOf).join(', ')}`),
   ];
+}
+
+export function accountsText({ accounts, origin }: Likeness): string {
+  return `${listText([...new Set(accounts.map(({ name }) => name))])} with the ids of ${origin}`;
+}
+
+export function packagesText({ packages, origin }: Likeness): string {
+  return `${counted(packages.length, 'package', 'packages')} of ${origin} (${packages.join(' ')})`;
 }
 
 export function sourceName({ version }: PackageSource): string {

@@ -302,18 +302,30 @@ function stackRemedy(unit: string, { hasOthers, watched }: PreflightQuestion): s
 
 function packageFaults(host: SurveyedHost, question: PreflightQuestion): readonly Fault[] {
   const { installed, isDpkgBroken, missing, distribution } = host.facts;
-  const { holdfast, brought, manager } = question.planFor(host.facts);
+  const { holdfast, brought, manager, likeness } = question.planFor(host.facts);
   const faults: Fault[] = [];
   if (installed === undefined && holdfast === undefined) {
     const fix = '--package FILE, or --repository URL --repository-key FILE';
     faults.push(fault(host, 'package', 'holdfast is not installed', fix));
   }
   const usesManager = brought.length > 0 || (holdfast !== undefined && holdfast.kind !== 'tarball');
-  if (isDpkgBroken && manager === apt && usesManager) {
+  if (isDpkgBroken && manager === apt && usesManager && !likeness?.isContinued) {
     const text = 'dpkg was interrupted in the middle of an installation';
     faults.push(fault(host, 'package', text, interruptedDpkg.hint));
   }
   for (const agent of missing.filter((thing) => !brought.includes(thing))) {
+    if (likeness?.unpackaged.includes(agent)) {
+      const text = `lacks ${agent}, which ${likeness.origin} has from no package`;
+      faults.push(
+        fault(
+          host,
+          'agent',
+          text,
+          'copy its unit file and its program, then: systemctl daemon-reload',
+        ),
+      );
+      continue;
+    }
     const names = managerOf(distribution) ? packagesOf(agent, distribution, true) : [];
     const fix =
       names.length === 0

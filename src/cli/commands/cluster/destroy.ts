@@ -1,7 +1,9 @@
 import { string } from '@oclif/core/args';
 import { string as text } from '@oclif/core/flags';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
+import { listText } from '../../../model/reason-text.ts';
 import type { DestroyReport } from '../../../provision/remote/destroy-cluster.ts';
+import type { PlainData } from '../../../provision/remote/plain-data.ts';
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, yesFlag } from '../../flags.ts';
 import { ProgressLines } from '../../render/progress-lines.ts';
@@ -53,17 +55,27 @@ export default class ClusterDestroy extends SshCommand {
   }
 }
 
-function endLines(name: string, { outcome, changed, hosts }: DestroyReport): readonly string[] {
+function endLines(
+  name: string,
+  { outcome, changed, hosts, data = [] }: DestroyReport,
+): readonly string[] {
   switch (outcome) {
     case 'unfit':
       return [];
     case 'planned':
       return [`would destroy ${name} on ${hosts.map(({ host }) => host).join(', ')}`];
     case 'done':
-      return [changed ? `cluster ${name} is destroyed` : 'unchanged'];
+      return [changed ? `cluster ${name} is destroyed` : 'unchanged', ...data.map(dataLine)];
     case 'incomplete':
-      return hosts.flatMap(({ host, failure }) =>
-        failure === undefined ? [] : [`${host}: ${failure}`],
-      );
+      return [
+        ...hosts.flatMap(({ host, failure }) =>
+          failure === undefined ? [] : [`${host}: ${failure}`],
+        ),
+        ...data.map(dataLine),
+      ];
   }
+}
+
+function dataLine({ resource, node, paths }: PlainData): string {
+  return `only ${node} has the current data of ${resource}, in ${listText(paths)}: enable and start its units there, and disable them on the other servers`;
 }

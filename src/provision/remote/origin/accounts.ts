@@ -1,0 +1,61 @@
+/** A volume keeps the numbers of its files' owners, so the second server gets these accounts before a package chooses other numbers. */
+
+import { quoted } from '../../../model/text/shell-words.ts';
+import type { Fault } from '../fault.ts';
+import type { Account } from './server-facts.ts';
+
+/** The accounts with these ids, and the groups of those users. `owners`: as in `Inventory`. */
+export function accountsOf(owners: readonly string[], all: readonly Account[]): readonly Account[] {
+  const own = all.filter(({ kind, id }) => owners.includes(`${kind} ${id}`));
+  const isLoginGroup = ({ kind, id }: Account): boolean =>
+    kind === 'group' && own.some(({ login }) => login?.group === id);
+  return all.filter((it) => own.includes(it) || isLoginGroup(it));
+}
+
+export function isAmong(accounts: readonly Account[], { kind, name }: Account): boolean {
+  return accounts.some((it) => it.kind === kind && it.name === name);
+}
+
+/** The accounts of a server that have a wanted name or id, but not both. */
+export function accountFaults(
+  wanted: readonly Account[],
+  present: readonly Account[],
+  host: string,
+  origin: string,
+): readonly Fault[] {
+  let freeId = 900;
+  const nextFree = (): number => {
+    do freeId -= 1;
+    while ([...wanted, ...present].some(({ id }) => id === freeId));
+    return freeId;
+  };
+  return wanted.flatMap(({ kind, name, id }): readonly Fault[] => {
+    const own = present.filter((it) => it.kind === kind);
+    if (own.some((it) => it.name === name && it.id === id)) return [];
+    const [holder, namesake] = [own.find((it) => it.id === id), own.find((it) => it.name === name)];
+    const steps = [
+      holder && renumbering(holder, nextFree()),
+      namesake && renumbering(namesake, id),
+    ].filter(Boolean);
+    const here = holder ? `its ${kind} ${holder.name} has that id` : `here it has ${namesake?.id}`;
+    const text = `needs the id ${id} for the ${kind} ${name}, which has replicated files on ${origin}, but ${here}`;
+    const fix = `stop the services of that ${kind}, then: ${steps.join('; ')}`;
+    return steps.length === 0 ? [] : [{ host, severity: 'fault', topic: 'application', text, fix }];
+  });
+}
+
+function renumbering({ kind, name, id }: Account, to: number): string {
+  return kind === 'user'
+    ? `usermod -u ${to} ${name}; chown -hR --from=${id} ${name} /etc /var /run`
+    : `groupmod -g ${to} ${name}; chown -hR --from=:${id} :${name} /etc /var /run /usr`;
+}
+
+export function accountCreation({ name, id, login }: Account): string {
+  if (login === undefined) return `groupadd -r -g ${id} ${quoted(name)}`;
+  return `useradd -r -M -u ${id} -g ${login.group} -d ${quoted(login.home)} -s ${quoted(login.shell)} ${quoted(name)}`;
+}
+
+/** The purge of a package may have removed the account already. */
+export function accountRemoval({ kind, name }: Account): string {
+  return `! getent ${kind === 'user' ? 'passwd' : 'group'} ${quoted(name)} >/dev/null || ${kind}del ${quoted(name)}`;
+}

@@ -1,0 +1,64 @@
+/** The first question to each server, which shows whether one of them runs the application already. */
+
+import { quoted } from '../../../model/text/shell-words.ts';
+import type { RemoteHost } from '../remote-host.ts';
+import type { Application } from './application.ts';
+import { type InstalledPackages, installedScript, parseInstalled } from './packages.ts';
+
+/** A server has this file while it is being made like the first one. It lets the same command continue. */
+export const followerMark = '/var/lib/holdfast-set-up';
+
+export interface Account {
+  readonly kind: 'user' | 'group';
+  readonly name: string;
+  readonly id: number;
+  /** Only of a user. */
+  readonly login?: { readonly group: number; readonly home: string; readonly shell: string };
+}
+
+export interface ServerFacts {
+  readonly runsUnits: boolean;
+  readonly hasData: boolean;
+  readonly isMarked: boolean;
+  readonly hasModule: boolean;
+  readonly accounts: readonly Account[];
+  readonly packages: InstalledPackages;
+}
+
+/** The values of the lines `KEY VALUE`. */
+export function valuesOf(text: string, key: string): readonly string[] {
+  const lines = text.split('\n').filter((line) => line.startsWith(`${key} `));
+  return [...new Set(lines.map((line) => line.slice(key.length + 1)))].filter((it) => it !== '');
+}
+
+export function quotedWords(list: readonly string[]): string {
+  return list.map(quoted).join(' ');
+}
+
+export async function serverFacts(
+  remote: Pick<RemoteHost, 'readOrThrow'>,
+  { units, replicated }: Application,
+): Promise<ServerFacts> {
+  const text = await remote.readOrThrow(
+    'the questions about its services',
+    `for unit in ${quotedWords(units.map(({ unit }) => unit))}; do if systemctl -q is-active "$unit"; then echo has units; fi; done
+for path in ${quotedWords(replicated)}; do [ -z "$(ls -A "$path" 2>/dev/null | head -n 1)" ] || echo has data; done
+[ ! -e ${followerMark} ] || echo has mark
+if [ -e /sys/module/drbd ] || modinfo drbd >/dev/null 2>&1; then echo has module; fi
+sed 's/^/user /' /etc/passwd; sed 's/^/group /' /etc/group
+${installedScript} | sed 's/^/package /'`,
+  );
+  const has = (what: string): boolean => valuesOf(text, 'has').includes(what);
+  return {
+    ...{ runsUnits: has('units'), hasData: has('data') },
+    ...{ isMarked: has('mark'), hasModule: has('module') },
+    accounts: (['group', 'user'] as const).flatMap((kind) =>
+      valuesOf(text, kind).map((line): Account => {
+        const [name = '', , id, group, , home = '', shell = ''] = line.split(':');
+        const login = { group: Number(group), home, shell };
+        return { kind, name, id: Number(id), ...(kind === 'user' && { login }) };
+      }),
+    ),
+    packages: parseInstalled(valuesOf(text, 'package')),
+  };
+}

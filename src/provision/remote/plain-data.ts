@@ -1,0 +1,66 @@
+/** Before a cluster ends, its volumes become plain directories again. Without the cluster nothing would mount them. */
+
+import type { StatusReport } from '../../api/requests.ts';
+import { listText } from '../../model/reason-text.ts';
+import { quoted } from '../../model/text/shell-words.ts';
+import { errorWords } from './cluster-side.ts';
+import type { Fault } from './fault.ts';
+import type { Progress } from './host-work.ts';
+import { applicationOf } from './origin/application.ts';
+import type { RemoteHost } from './remote-host.ts';
+
+/** The node that has the current data of a service in plain directories. */
+export interface PlainData {
+  readonly resource: string;
+  readonly node: string;
+  readonly paths: readonly string[];
+}
+
+/** The copy may take hours, and `--wait` ends by itself if it makes no progress. */
+const copyMs = 86_400_000;
+
+/** Returns a fault if some data is still in a volume. The service restarts once. */
+export async function endReplication(
+  remote: RemoteHost,
+  status: StatusReport,
+  say: (progress: Progress) => void,
+): Promise<readonly PlainData[] | Fault> {
+  const { host } = remote;
+  const volumes = (status.facts.volumes ?? []).filter(({ paths }) => paths.length > 0);
+  const { owners } = applicationOf({ resources: status.resources });
+  for (const { owner, paths } of volumes) {
+    say({ host, state: 'doing', text: `copying ${listText(paths)} out of its volume` });
+    const change = owners.includes(owner)
+      ? `holdfast resource set ${quoted(owner)} replicate=`
+      : 'holdfast config show | holdfast apply -f -';
+    const { exitCode, stdout, stderr } = await remote.sh(`${change} --wait=60s --json`, copyMs);
+    if (exitCode === 0) continue;
+    const text = `cannot copy the data of ${owner} out of its volume: ${errorWords(stdout) ?? stderr.trim()}`;
+    const fix =
+      'repair that; or, to leave the data in the volume, first stop holdfast on all nodes';
+    return { host, severity: 'fault', topic: 'leftover', text, fix };
+  }
+  return volumes.map(({ owner: resource, holder: node = '', paths }) => ({
+    resource,
+    node,
+    paths,
+  }));
+}
+
+/** For a cluster that ends without a quorum: the hosts that keep a copy of a volume. */
+export async function volumeWarnings(
+  hosts: readonly { readonly remote: RemoteHost }[],
+): Promise<readonly Fault[]> {
+  const found = await Promise.all(
+    hosts.map(async ({ remote }): Promise<readonly Fault[]> => {
+      const { exitCode } = await remote.read('ls /var/lib/holdfast-volumes/*.json');
+      const text = 'keeps replicated data in a volume, and its plain directories are empty or old';
+      const fix =
+        'start no service on them before you have copied the data out: docs/guides/replicate.md, "Without the cluster"';
+      return exitCode === 0
+        ? [{ host: remote.host, severity: 'warning', topic: 'leftover', text, fix }]
+        : [];
+    }),
+  );
+  return found.flat();
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import { readConfig } from '../../src/model/config-file/read-config.ts';
+import { accountFaults } from '../../src/provision/remote/origin/accounts.ts';
+import { takeoverText } from '../../src/provision/remote/origin/application.ts';
+import { packagesToAdd, parseInstalled } from '../../src/provision/remote/origin/packages.ts';
+
+/** Each line has the name, what it provides, its dependencies, and what it recommends. */
+const installed = (...lines: string[]) =>
+  parseInstalled(lines.map((line) => `installed;${line.replace(/^([^;]*;[^;]*);/, '$1;;')}`));
+
+it("names the first server's choice among alternatives, and leaves the rest to apt", () => {
+  const first = installed(
+    'blog;;apache2 | httpd, php (>= 7), libpng:any, mail-transport-agent;theme, cache',
+    'nginx;httpd;libpng;',
+    'php;;libapache2-mod-php | php-fpm;manual',
+    'postfix;mail-transport-agent;;',
+    ...['php-fpm;;;', 'libpng;;;', 'theme;;;', 'manual;;;'],
+  );
+  const second = installed('exim;mail-transport-agent;;');
+  expect(packagesToAdd(['blog', 'libpng'], first, second)).toEqual([
+    'blog',
+    'nginx',
+    'php-fpm',
+    'theme',
+  ]);
+  expect(packagesToAdd(['blog'], first, first)).toEqual([]);
+});
+
+it('frees an id before it gives it to the account that needs it', () => {
+  const user = (name: string, id: number) => ({ kind: 'user', name, id });
+  const faults = (...present) => accountFaults([user('mysql', 101)], present, 'bravo', 'alpha');
+  expect([faults(), faults(user('mysql', 101))]).toEqual([[], []]);
+  expect(faults(user('sshd', 101), user('mysql', 102))[0].fix).toMatch(
+    /usermod -u 899 sshd.*usermod -u 101 mysql/,
+  );
+});
+
+it('takes the services over without replication, and with the new address behind them', () => {
+  const text = `cluster: shop
+resources:
+  ip: { agent: address, with: { ip: 192.0.2.10/24 } }
+  db: { agent: "systemd:mariadb" }
+  mail: { agent: "systemd:dovecot", replicate: [/var/mail] }
+groups:
+  site: { members: [ip, db], replicate: [/var/lib/mysql] }
+`;
+  const { resources } = readConfig(takeoverText(text, readConfig(text).config)).config;
+  expect(JSON.stringify(resources)).not.toContain('replicate');
+  expect(resources.find(({ id }) => id === 'site').members.map(({ id }) => id)).toEqual([
+    'db',
+    'ip',
+  ]);
+});
