@@ -11,6 +11,7 @@ import {
   setUpWordpress,
   Visitor,
   wordpressPackages,
+  wordpressUnits,
 } from '../machines/wordpress.ts';
 import { currentPackage } from './current-package.ts';
 import { KernelCluster, slowOptions } from './kernel-cluster.ts';
@@ -32,6 +33,9 @@ beforeAll(async () => {
   cluster = new KernelCluster(lab);
   [alpha, bravo] = [lab.host('alpha'), lab.host('bravo')];
   page = new PageReader(lab, 'application.md');
+  // The lab's image lacks the links that these packages make, and systemctl cannot enable or disable their units without them.
+  const links = `for unit in ${wordpressUnits}; do update-rc.d $unit remove; update-rc.d $unit defaults; done`;
+  await Promise.all([alpha, bravo].map((host) => script(host, links)));
   // The emulator would need half an hour for all packages, so the second server lacks only one, and its user.
   await Promise.all([
     script(bravo, 'dpkg --purge redis-server redis-tools; userdel redis || true').then(() =>

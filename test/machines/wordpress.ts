@@ -73,7 +73,7 @@ export async function setUpWordpress(host: Host): Promise<void> {
     'weblog_title=Blog&user_name=ann&admin_password=secret&admin_password2=secret&pw_weak=1&admin_email=ann@example.org';
   await script(
     host,
-    `ln -sf ../sites-available/blog /etc/nginx/sites-enabled/blog; rm /etc/nginx/sites-enabled/default
+    `ln -sf ../sites-available/blog /etc/nginx/sites-enabled/blog; rm -f /etc/nginx/sites-enabled/default
     chmod -R a+rX /etc/wordpress /var/lib/wordpress; systemctl enable -q ${wordpressUnits}; systemctl restart ${wordpressUnits}
     mariadb -e "create database blog; grant all on blog.* to blog@localhost identified by 'blog'"
     curl -sSf -d '${form}' 'localhost/wp-admin/install.php?step=2' | grep -q Success`,

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
+import { newCluster } from '../../src/model/local-data/data-users.ts';
+import { withLocalData } from '../../src/model/quorum/without-failover.ts';
 import { accountFaults } from '../../src/provision/remote/origin/accounts.ts';
 import { takeoverText } from '../../src/provision/remote/origin/application.ts';
 import { packagesToAdd, parseInstalled } from '../../src/provision/remote/origin/packages.ts';
@@ -50,4 +52,17 @@ groups:
     'db',
     'ip',
   ]);
+});
+
+it('does not say of a file with `replicate` that its site stops with one node', () => {
+  const said = (keys: string) => {
+    const { config } = readConfig(
+      `cluster: shop\nresources: { db: { agent: "systemd:mariadb", ${keys} } }`,
+    );
+    return withLocalData({ pointsOfFailure: [] }, config, newCluster).text;
+  };
+  expect(said('replicate: [/var/lib/mysql]')).toContain(
+    'db fails over only once its data is replicated',
+  );
+  expect(said('replicate: [/srv/dumps]')).toContain('db stops with the node that has its data');
 });

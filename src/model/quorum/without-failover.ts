@@ -7,6 +7,7 @@ import type { DataConfig, DataFacts } from '../local-data/data-facts.ts';
 import { dataNotices } from '../local-data/data-notices.ts';
 import { dataTies } from '../local-data/data-ties.ts';
 import { dataUsers, newCluster } from '../local-data/data-users.ts';
+import { replicableOf } from '../local-data/replicable.ts';
 import { listText } from '../reason-text.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
@@ -84,7 +85,11 @@ export function withLocalData(survival: Survival, config: DataConfig, facts: Dat
   const users = [...dataUsers(config, facts).values()].filter(
     ({ tied, copies }) => tied.length > 0 && copies === 1,
   );
-  const staying = [...new Set(users.map(({ unit }) => unit))];
+  const lasting = users.filter(
+    (it) => it.said === 'local' || replicableOf(config, facts, it, it.written) !== 'coming',
+  );
+  const staying = [...new Set(lasting.map(({ unit }) => unit))];
+  const waiting = [...new Set(users.map(({ unit }) => unit))].filter((it) => !staying.includes(it));
   const moving = dataNotices(config, facts).flatMap((it) => (it.kind === 'moves' ? it.unit : []));
   const part = (units: readonly string[], one: string, several: string): readonly string[] =>
     units.length === 0 ? [] : [`${namesText(units)} ${units.length === 1 ? one : several}`];
@@ -93,6 +98,11 @@ export function withLocalData(survival: Survival, config: DataConfig, facts: Dat
       staying,
       'stops with the node that has its data',
       'stop with the nodes that have their data',
+    ),
+    ...part(
+      waiting,
+      'fails over only once its data is replicated',
+      'fail over only once their data is replicated',
     ),
     ...part(moving, 'starts elsewhere without its data', 'start elsewhere without their data'),
   ];

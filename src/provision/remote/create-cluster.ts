@@ -1,5 +1,6 @@
 import type { ClusterConfig } from '../../model/config.ts';
 import { writeConfig } from '../../model/config-file/write-config.ts';
+import type { DataFacts } from '../../model/local-data/data-facts.ts';
 import { withoutRevision } from '../../model/package-manager/package-manager.ts';
 import {
   isAllStateless,
@@ -120,7 +121,7 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
       return { ...none, ...planned, configFailure: undefined };
     }
     const work = looked.surveyed.map((about) => workOn(about, open, options));
-    const { configChanged, configFailure, voters } = await build(work, looked, options);
+    const { configChanged, configFailure, voters, dataFacts } = await build(work, looked, options);
     const isWhole = configFailure === undefined && work.every(({ failure }) => !failure);
     return {
       ...none,
@@ -132,7 +133,7 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
         failure: work[i]?.failure,
       })),
       configFailure,
-      ...(isWhole ? { survival: survivalOn(hosts, options, voters) } : {}),
+      ...(isWhole ? { survival: survivalOn(hosts, options, voters, dataFacts) } : {}),
     };
   } finally {
     for (const { remote } of open) remote.close();
@@ -144,6 +145,7 @@ function survivalOn(
   hosts: readonly PlannedHost[],
   { config, watching }: CreateOptions,
   voters: readonly string[] | undefined,
+  dataFacts?: DataFacts,
 ): Survival {
   const nodes = hosts.map(({ node }) => node);
   const facts = plannedFacts(config.parsed, nodes, voters ?? nodes.slice(0, 1));
@@ -154,6 +156,8 @@ function survivalOn(
     config.parsed,
     nodes.map((node) => ({ node })),
     Date.now(),
+    [],
+    dataFacts,
   );
 }
 
@@ -272,6 +276,8 @@ interface Built {
   readonly configFailure: string | undefined;
   /** Nodes that vote, once there is a cluster. */
   readonly voters?: readonly string[];
+  /** Only of a cluster with volumes, whose data the file alone would call local. */
+  readonly dataFacts?: DataFacts;
 }
 
 async function build(
@@ -393,7 +399,9 @@ async function applied(
       say({ host: side.host, state: 'done', text });
     }
     await side.setByCommand(config.byFlags);
-    return { configChanged: isNeeded || origin !== undefined, configFailure: undefined, voters };
+    const { facts } = await side.status();
+    const built = { configFailure: undefined, voters, ...(facts.volumes && { dataFacts: facts }) };
+    return { ...built, configChanged: isNeeded || origin !== undefined };
   } catch (error) {
     const words = error instanceof Error ? error.message : String(error);
     const also = unwanted.length > 0 ? ' (hosts are missing)' : '';
