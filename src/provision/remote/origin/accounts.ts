@@ -44,10 +44,11 @@ export function accountFaults(
   });
 }
 
+/** A change of owner or group clears the setuid and setgid bits, which the programs of D-Bus and cron need, so each mode is set again. */
 function renumbering({ kind, name, id }: Account, to: number): string {
-  return kind === 'user'
-    ? `usermod -u ${to} ${name}; chown -hR --from=${id} ${name} /etc /var /run`
-    : `groupmod -g ${to} ${name}; chown -hR --from=:${id} :${name} /etc /var /run /usr`;
+  const [renumber, owner] = kind === 'user' ? ['usermod -u', to] : ['groupmod -g', `:${to}`];
+  const change = `for f; do m=$(stat -c %a "$f"); chown -h ${owner} "$f"; [ -L "$f" ] || chmod $m "$f"; done`;
+  return `${renumber} ${to} ${name}; find /etc /var /run /usr -${kind} ${id} -exec sh -c '${change}' sh {} +`;
 }
 
 export function accountCreation({ name, id, login }: Account): string {
