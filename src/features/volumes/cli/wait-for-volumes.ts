@@ -39,8 +39,7 @@ function awaited(volume: Volume, status: StatusReport): readonly Unfinished[] {
   if (isEnded || isIdle) return [];
   const copies = copiesOf(volume, status);
   const isWhole = copies.length === 2 && copies.every(({ isPresent }) => isPresent);
-  const problem =
-    unready(volume, copies, status) ?? (isWhole ? oneCopy(volume, copies) : undefined);
+  const problem = unready(volume, status) ?? (isWhole ? oneCopy(volume, copies) : undefined);
   const [trouble] = Object.values(volume.copies).flatMap((it) => it.trouble ?? []);
   if (problem !== undefined)
     return [{ text: problem.text, obstacle: trouble === undefined ? undefined : problem }];

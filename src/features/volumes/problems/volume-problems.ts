@@ -16,7 +16,7 @@ export function volumeProblems(volume: Volume, status: StatusReport): readonly S
   const copies = copiesOf(volume, status);
   const first =
     oldData(volume, copies) ??
-    unready(volume, copies, status) ??
+    unready(volume, status) ??
     oneCopy(volume, copies) ??
     misplaced(volume, status);
   return [first ?? [], copies.flatMap(frozen), copies.flatMap(full)].flat();
@@ -78,22 +78,18 @@ function oldData(volume: Volume, copies: readonly Copy[]): StatusProblem | undef
   );
 }
 
-export function unready(
-  volume: Volume,
-  copies: readonly Copy[],
-  status: StatusReport,
-): StatusProblem | undefined {
+export function unready(volume: Volume, status: StatusReport): StatusProblem | undefined {
   const { owner, nodes, pin, paths } = volume;
   const wanted = wantedOf(status, volume)?.paths ?? [];
   const warn = (text: string, hint?: string): StatusProblem =>
     problem('warning', 'volume-unready', owner, text, hint);
+  const [trouble = ''] = Object.entries(volume.copies).flatMap(([node, it]) =>
+    it.trouble ? `; on ${node}, ${it.trouble}` : [],
+  );
   if (nodes.length === 0) {
-    const [trouble] = Object.entries(volume.copies).flatMap(([node, it]) =>
-      it.trouble ? `; on ${node}, ${it.trouble}` : [],
-    );
     const isRunning = nodesRunning(membersOf(owner, status), status.facts).length > 0;
     return isRunning
-      ? warn(`the directories of ${owner} are not replicated yet${trouble ?? ''}`)
+      ? warn(`the directories of ${owner} are not replicated yet${trouble}`)
       : warn(
           `the directories of ${owner} are replicated once it runs, because its node has the data that counts`,
           `holdfast why ${owner}`,
@@ -106,10 +102,10 @@ export function unready(
     : entering.length > 0
       ? entering
       : paths.filter((path) => !wanted.includes(path));
-  const copy = copies.find(({ node }) => node === pin);
   const way = entering.length > 0 ? 'into' : 'out of';
   return warn(
-    `${owner} stays on ${pin} until ${listText(moving) || 'its data'} ${moving.length > 1 ? 'have' : 'has'} been copied ${way} its volume${troubleText(copy)}`,
+    `${owner} stays on ${pin} until ${listText(moving) || 'its data'} ${moving.length > 1 ? 'have' : 'has'} been copied ${way} its volume${trouble}`,
+    trouble ? `holdfast logs --resource=${volume.name}` : undefined,
   );
 }
 
