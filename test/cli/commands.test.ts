@@ -769,7 +769,7 @@ describe('what a writing verb with --wait says when it came otherwise', () => {
     agent.refuse = ({ kind }) => {
       if (kind !== 'move') return undefined;
       const { facts, wallMs } = agent.status;
-      const failures = [{ ...last, atMs: wallMs + 10 }];
+      const failures = [{ ...last, atMs: (facts.failures[0]?.atMs ?? wallMs) + 10 }];
       agent.status = { ...agent.status, facts: { ...facts, failures } };
       return moved;
     };
