@@ -28,6 +28,7 @@ describe('commands in messages', () => {
     const paths = sourcesIn('').filter((path) => /holdfast [a-z]/.test(sourceOf(path)));
     const lines = paths.flatMap((path) =>
       textsIn(sourceOf(path))
+        .flatMap((text) => text.split(/ \| (?=holdfast )/))
         .flatMap(commandLinesIn)
         .filter(([program, noun]) => program === 'holdfast' && noun !== VALUE)
         .map((words) => ({ path, words })),
