@@ -12,7 +12,7 @@ import {
   packagesText,
   sourceName,
 } from './installation-plan.ts';
-import { accountCreation, accountRemoval } from './origin/accounts.ts';
+import { accountCreation } from './origin/accounts.ts';
 import { followerMark, quotedWords } from './origin/server-facts.ts';
 import type { PackageSource } from './package-source.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
@@ -70,9 +70,8 @@ export class HostWork {
   async follow({ manager, likeness }: InstallationPlan): Promise<void> {
     if (likeness === undefined) return;
     const { accounts, packages, units } = likeness;
-    const mark = `[ -e ${followerMark} ] || { : >${followerMark} && sync && echo new; }`;
-    if (await this.remote.shOrThrow('it cannot be marked', mark))
-      this.#undo.push(`rm -f ${followerMark}`);
+    // A failure undoes none of this: the purge of a package would delete data that this server had before.
+    await this.remote.shOrThrow('it cannot be marked', `: >${followerMark} && sync`);
     if (likeness.isContinued && this.facts.isDpkgBroken)
       await this.remote.shOrThrow(
         'the interrupted installation failed',
@@ -81,7 +80,6 @@ export class HostWork {
       );
     if (accounts.length > 0)
       await this.#step('adding accounts', `added ${accountsText(likeness)}`, async () => {
-        this.#undo.push(...accounts.map(accountRemoval));
         await this.remote.shOrThrow(
           'the accounts could not be added',
           accounts.map(accountCreation).join(' &&\n'),
@@ -92,7 +90,6 @@ export class HostWork {
         `installing the packages of ${likeness.origin}`,
         `installed ${packagesText(likeness)}`,
         async () => {
-          this.#undo.push(removalOf(packages, manager));
           const script = `${this.#prepare(manager)}\n${manager.install(packages, true)}`;
           await this.remote.shOrThrow('the packages could not be installed', script, applicationMs);
         },

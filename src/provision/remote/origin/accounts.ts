@@ -55,8 +55,3 @@ export function accountCreation({ name, id, login }: Account): string {
   if (login === undefined) return `groupadd -r -g ${id} ${quoted(name)}`;
   return `useradd -r -M -u ${id} -g ${login.group} -d ${quoted(login.home)} -s ${quoted(login.shell)} ${quoted(name)}`;
 }
-
-/** The purge of a package may have removed the account already. */
-export function accountRemoval({ kind, name }: Account): string {
-  return `! getent ${kind === 'user' ? 'passwd' : 'group'} ${quoted(name)} >/dev/null || ${kind}del ${quoted(name)}`;
-}
