@@ -44,11 +44,14 @@ export function accountFaults(
   });
 }
 
+/** The ids in a container's files and on other mounts, which may be shared, do not belong to this server's accounts. */
+const ownFiles: string = `find /etc /run /usr /var /var/lib /var/log -xdev -regex '/var/lib/\\(docker\\|container[ds]\\|lx[cd]\\|incus\\|machines\\)' -prune -o`;
+
 /** A change of owner or group clears the setuid and setgid bits, which the programs of D-Bus and cron need, so each mode is set again. */
 function renumbering({ kind, name, id }: Account, to: number): string {
   const [renumber, owner] = kind === 'user' ? ['usermod -u', to] : ['groupmod -g', `:${to}`];
   const change = `for f; do m=$(stat -c %a "$f"); chown -h ${owner} "$f"; [ -L "$f" ] || chmod $m "$f"; done`;
-  return `${renumber} ${to} ${name}; find /etc /var /run /usr -${kind} ${id} -exec sh -c '${change}' sh {} +`;
+  return `${renumber} ${to} ${name}; ${ownFiles} -${kind} ${id} -exec sh -c '${change}' sh {} +`;
 }
 
 export function accountCreation({ name, id, login }: Account): string {
