@@ -28,13 +28,17 @@ export async function endReplication(
   const { host } = remote;
   const volumes = (status.facts.volumes ?? []).filter(({ paths }) => paths.length > 0);
   const { owners } = applicationOf({ resources: status.resources });
-  for (const { owner, paths } of volumes) {
+  for (const { owner, paths, holder } of volumes) {
     say({ host, state: 'doing', text: `copying ${listText(paths)} out of its volume` });
     const change = owners.includes(owner)
       ? `holdfast resource set ${quoted(owner)} replicate=`
       : 'holdfast config show | holdfast apply -f -';
     const { exitCode, stdout, stderr } = await remote.sh(`${change} --wait=60s --json`, copyMs);
-    if (exitCode === 0) continue;
+    if (exitCode === 0) {
+      // After an interruption the next run finds no volume, and cannot tell where its data went.
+      say({ host, state: 'done', text: `only ${holder} has the data of ${owner} now` });
+      continue;
+    }
     const text = `cannot copy the data of ${owner} out of its volume: ${errorWords(stdout) ?? stderr.trim()}`;
     const fix =
       'repair that; or, to leave the data in the volume, first stop holdfast on all nodes';
