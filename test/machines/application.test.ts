@@ -63,7 +63,14 @@ test('the preflight refuses replication without the module, and names the ids th
   const [, fix] =
     /^bravo: needs the id \d+ for the user redis.* then: (.*)$/m.exec(output) ??
     expect.fail(output);
+  const owner = 'stat -c %u /var/lib/docker/layer /var/tmp/own';
+  await script(
+    bravo,
+    'install -D -o other /dev/null /var/lib/docker/layer; install -o other /dev/null /var/tmp/own',
+  );
+  const [before] = (await script(bravo, owner)).split('\n');
   await script(bravo, fix);
+  expect(await script(bravo, owner)).toBe(`${before}\n${await script(bravo, 'id -u other')}`);
   expect(await page.type('alpha', create, 111)).not.toContain('needs the id');
 });
 
@@ -88,6 +95,20 @@ test('the preflight lists what the second server would lack, and nothing else', 
   expect(output).toMatch(/bravo .*install \d+ packages of alpha \(.*php8.2-redis.* wordpress/);
   expect(output).not.toContain('apache');
 });
+
+test('a failed set-up deletes nothing that the second server had', async () => {
+  await script(
+    bravo,
+    `mkdir -p /etc/wordpress /var/lib/redis; echo own | tee /etc/wordpress/htaccess.own >/var/lib/redis/own
+    echo 'DPkg::Pre-Invoke { "! test -e /usr/bin/redis-server"; };' >/etc/apt/apt.conf.d/broken`,
+  );
+  expect(await page.type('alpha', `${create} || echo failed`)).toMatch(/^failed$/m);
+  await visitor.expectAll();
+  expect(
+    await script(bravo, 'cat /var/lib/redis/own; tar -xOPf /var/backups/before-holdfast-*.tar'),
+  ).toBe('own\nown\n');
+  await script(bravo, 'rm /etc/apt/apt.conf.d/broken; dpkg --purge php-redis php8.2-redis');
+}, 600_000);
 
 test.each([
   'cluster blog: 3 nodes',

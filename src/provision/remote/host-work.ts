@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { interruptedDpkg } from '../../model/package-manager/apt.ts';
 import type { PackageManager, Repository } from '../../model/package-manager/package-manager.ts';
+import { listText } from '../../model/reason-text.ts';
 import { quoted } from '../../model/text/shell-words.ts';
 import { unpackTarball } from '../../runtime/unpack-tarball.ts';
 import type { LocalLink } from '../local-types.ts';
@@ -69,7 +70,8 @@ export class HostWork {
   /** Gives it the accounts and packages of the server that runs the services. This comes first, because holdfast has accounts too. */
   async follow({ manager, likeness }: InstallationPlan): Promise<void> {
     if (likeness === undefined) return;
-    const { accounts, packages, units } = likeness;
+    const { replaced, accounts, packages, units } = likeness;
+    if (replaced.length > 0) await this.#save(replaced);
     // A failure undoes none of this: the purge of a package would delete data that this server had before.
     await this.remote.shOrThrow('it cannot be marked', `: >${followerMark} && sync`);
     if (likeness.isContinued && this.facts.isDpkgBroken)
@@ -101,6 +103,15 @@ export class HostWork {
         `systemctl disable --now ${quotedWords(units.map(({ unit }) => unit))}`,
         installMs,
       );
+  }
+
+  async #save(paths: readonly string[]): Promise<void> {
+    const time = new Date().toISOString().replace(/[-:]|\..*/g, '');
+    const archive = `/var/backups/before-holdfast-${time}.tar`;
+    await this.#step('saving its files', `saved ${listText(paths)} in ${archive}`, async () => {
+      const script = `umask 077; mkdir -p /var/backups && tar -cPf ${archive} ${quotedWords(paths)}`;
+      await this.remote.shOrThrow('its own files could not be saved', script, installMs);
+    });
   }
 
   /** Installs holdfast, with its repository. */

@@ -19,6 +19,8 @@ export interface Likeness {
   readonly origin: string;
   /** An earlier run was interrupted on this server, perhaps in the middle of an installation. */
   readonly isContinued: boolean;
+  /** What the server had before the set-up, and the `files` of the origin will replace. */
+  readonly replaced: readonly string[];
   readonly accounts: readonly Account[];
   readonly packages: readonly string[];
   /** The units that these packages bring, and so start. */
@@ -108,6 +110,7 @@ function likenessOf(
   return {
     origin: origin.node,
     isContinued: follower.server.isMarked,
+    replaced: follower.server.isMarked ? [] : follower.server.files,
     accounts: accountsOf(inventory.owners, origin.server.accounts).filter(
       (it) => !isAmong(follower.server.accounts, it),
     ),

@@ -21,6 +21,8 @@ export interface ServerFacts {
   readonly hasData: boolean;
   readonly isMarked: boolean;
   readonly hasModule: boolean;
+  /** The paths of `files` that exist. */
+  readonly files: readonly string[];
   readonly accounts: readonly Account[];
   readonly packages: InstalledPackages;
 }
@@ -37,12 +39,13 @@ export function quotedWords(list: readonly string[]): string {
 
 export async function serverFacts(
   remote: Pick<RemoteHost, 'readOrThrow'>,
-  { units, replicated }: Application,
+  { units, replicated, files }: Application,
 ): Promise<ServerFacts> {
   const text = await remote.readOrThrow(
     'the questions about its services',
     `for unit in ${quotedWords(units.map(({ unit }) => unit))}; do if systemctl -q is-active "$unit"; then echo has units; fi; done
 for path in ${quotedWords(replicated)}; do [ -z "$(ls -A "$path" 2>/dev/null | head -n 1)" ] || echo has data; done
+for path in ${quotedWords(files)}; do [ ! -e "$path" ] || echo "file $path"; done
 [ ! -e ${followerMark} ] || echo has mark
 if [ -e /sys/module/drbd ] || modinfo drbd >/dev/null 2>&1; then echo has module; fi
 sed 's/^/user /' /etc/passwd; sed 's/^/group /' /etc/group
@@ -52,6 +55,7 @@ ${installedScript} | sed 's/^/package /'`,
   return {
     ...{ runsUnits: has('units'), hasData: has('data') },
     ...{ isMarked: has('mark'), hasModule: has('module') },
+    files: valuesOf(text, 'file'),
     accounts: (['group', 'user'] as const).flatMap((kind) =>
       valuesOf(text, kind).map((line): Account => {
         const [name = '', , id, group, , home = '', shell = ''] = line.split(':');
