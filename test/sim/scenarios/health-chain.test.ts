@@ -75,6 +75,18 @@ describe('a member that hangs behind the server', () => {
     expect(front.problems()[0]?.text).toMatch(/php hangs .* unmanaged/);
   });
 
+  it('is left alone while the cluster is disarmed, and restarted afterwards', () => {
+    const { cluster, port, restarted } = site();
+    cluster.askAndWait(0, { kind: 'disarm', by: 'test' }, 2000);
+    cluster.run(2000);
+    port.hang('php');
+    cluster.run(60_000);
+    expect(restarted()).toEqual([]);
+    cluster.askAndWait(0, { kind: 'arm', by: 'test' }, 2000);
+    cluster.run(10_000);
+    expect([port.serves, restarted()]).toEqual([true, ['php', 'web']]);
+  });
+
   it('is not known to a cluster with the previous feature level', () => {
     const { cluster, port, restarted } = site({ level: 28 });
     port.hang('php');

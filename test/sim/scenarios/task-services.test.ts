@@ -50,6 +50,15 @@ describe.each([
     expect(watch(20_000)).toEqual([cluster.ownerOf('web').index]);
   });
 
+  it('stays on the node of the service while the cluster is disarmed', () => {
+    const { cluster, watch } = site(more);
+    const { index } = cluster.ownerOf('web');
+    cluster.askAndWait(0, { kind: 'disarm', by: 'test' }, 2000);
+    expect(watch(15_000).filter((host) => host !== index)).toEqual([]);
+    cluster.askAndWait(0, { kind: 'arm', by: 'test' }, 2000);
+    expect(watch(15_000)).toEqual([index]);
+  });
+
   it('ends with the service, and waits until that runs again', () => {
     const { cluster, watch, untilRunning, why } = site(more);
     untilRunning();

@@ -334,6 +334,21 @@ it('two volumes with different primaries survive the loss of either node', () =>
   }
 });
 
+it('a volume goes, comes and fails over beside 100 services, and restarts none of them', () => {
+  const [site] = started({ others: 100 });
+  const processes = () => Array.from({ length: 100 }, (_, at) => site.process(`app${at}`));
+  for (const change of [{}, { replicate: paths }]) {
+    const before = processes();
+    site.configure({ site: change });
+    site.whole();
+    expect(processes().filter((it, at) => it !== before[at])).toEqual([]);
+  }
+  const [a, b] = site.whole();
+  site.off(a);
+  site.writesOn(b);
+  site.whole();
+});
+
 it('a restored cluster finds its volumes, and gives a new one another slot', () => {
   const [before, a, b] = started({ site: {}, mail: { replicate: [MAIL] } });
   before.off(b);

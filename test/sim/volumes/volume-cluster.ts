@@ -24,6 +24,8 @@ export interface VolumeFile {
   db?: Record<string, unknown>;
   /** The settings of the single resource `mail`; undefined: it does not exist. */
   mail?: Record<string, unknown> | undefined;
+  /** The number of further services, which have no data. */
+  others?: number;
   rules?: readonly object[];
   maintenance: boolean;
   standby: readonly NodeId[];
@@ -142,7 +144,7 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
 }
 
 function textOf(file: VolumeFile, nodes: readonly NodeId[]): string {
-  const { group, site, db, mail, rules = [], maintenance, standby, witness } = file;
+  const { group, site, db, mail, others = 0, rules = [], maintenance, standby, witness } = file;
   const members = {
     ip: { agent: 'address', with: { ip: '10.0.0.150/24' } },
     db: { agent: 'systemd:mariadb', ...db },
@@ -160,6 +162,9 @@ function textOf(file: VolumeFile, nodes: readonly NodeId[]): string {
     resources: {
       ...(group && members),
       ...(mail && { mail: { agent: 'systemd:dovecot', ...mail } }),
+      ...Object.fromEntries(
+        Array.from({ length: others }, (_, at) => [`app${at}`, { agent: `systemd:app${at}` }]),
+      ),
     },
     groups: { ...(group && { [group]: { members: Object.keys(members), ...site } }) },
     rules,
