@@ -43,11 +43,12 @@ it('reads each device from its own lines', () => {
 const flushWith = (local: string) =>
   `0x5\t0\t0\tW\t21040\t-\t21040\t-\t-\t-\t0x00000002\tmaster: pending\tlocal: ${local}\tnet: -\n`;
 
-function stuckAtMs(minors: readonly number[], oldest: string | undefined) {
+function stuckAtMs(minors: readonly number[], oldest: string | undefined, isWaiting = false) {
+  const kernel = { oldestRequests: () => oldest, isReceiverWaiting: () => isWaiting };
   const times = Array.from({ length: 300 }, (_, at) => at * 200);
   return minors.map((minor) => {
     const requests = new StuckRequests();
-    return times.find((atMs) => requests.isStuck(devices, minor, atMs, () => oldest));
+    return times.find((atMs) => requests.isStuck(devices, minor, atMs, kernel));
   });
 }
 
@@ -60,6 +61,10 @@ it('takes a request for lost only if it has long waited neither for the disk, th
 it('does not take a flush that a slow disk still works on for a lost one', () => {
   expect(stuckAtMs([903, 905], flushWith('pending'))).toEqual([undefined, undefined]);
   expect(stuckAtMs([903, 905], undefined)).toEqual([20_000, undefined]);
+});
+
+it('finds a lost request without debugfs if only a new connection uses the disk', () => {
+  expect(stuckAtMs([900, 903, 905], undefined, true)).toEqual([undefined, 20_000, 20_000]);
 });
 
 it('copies a file again that has changed without a new size or time', () => {

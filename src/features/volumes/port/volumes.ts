@@ -9,7 +9,7 @@ import { ocf, result } from '../../../runtime/resources/result.ts';
 import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
 import { mountFault } from '../host/mounts.ts';
-import { readOldestRequests, StuckRequests } from '../host/stuck-requests.ts';
+import { kernelSignsOf, StuckRequests } from '../host/stuck-requests.ts';
 import { pathsIn } from '../host/volume-files.ts';
 import { VolumeHost } from '../host/volume-host.ts';
 import { type StepCall, volumeProtocol } from '../model/protocol.ts';
@@ -136,9 +136,7 @@ export class Volumes {
       entry.seen = seen;
       const isStuck =
         volume !== undefined &&
-        entry.requests.isStuck(text, minorOf(volume), performance.now(), () =>
-          readOldestRequests(id),
-        );
+        entry.requests.isStuck(text, minorOf(volume), performance.now(), kernelSignsOf(id));
       if (isStuck && !entry.host.isStuck)
         this.#around.feed(volumeProtocol.answer({ volume: id, isStuck }));
       entry.host.isStuck = isStuck;
