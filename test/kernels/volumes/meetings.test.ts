@@ -89,6 +89,10 @@ it('keeps its processes through a restart of holdfast in maintenance', async () 
     await site.cluster.joined();
   }
   await site.type('maintenance off --wait=10min');
+  // The command does not wait for a node that is still behind after its restart.
+  await site.cluster.until('all is under the lease again', async () =>
+    (await site.cluster.status()).facts.instances.every(({ outside }) => outside === undefined),
+  );
   expect((await site.whole()).primary.name).toBe(primary.name);
   expect(site.records.at(-1)?.pid).toBe(before?.pid);
 });
