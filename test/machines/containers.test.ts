@@ -12,7 +12,7 @@ const signs: ServiceSigns = { process: /^sleep 71719$/ };
 /** The program in the container is process 1 there, which ignores SIGTERM by default. */
 const runOptions = '--network=host --stop-signal=KILL';
 
-/** Makes an image and a unit without a registry. */
+/** Makes an image without a registry, and a unit whose container ignores the signal to stop. */
 const prepareHost = `set -eu
 ${podmanSettings}
 mkdir -p /srv/image/bin
@@ -20,7 +20,7 @@ cp /bin/busybox /srv/image/bin
 ln -s busybox /srv/image/bin/sleep
 ln -s busybox /srv/image/bin/true
 tar -C /srv/image -c . | podman import - box
-podman create --name box ${runOptions} box sleep 71719
+podman create --name box --network=host box sleep 71719
 cd /etc/systemd/system
 podman generate systemd --new --files --name box
 podman rm box
@@ -73,6 +73,21 @@ describe('a container whose node is cut off from all others', () => {
 
   test('stops before another node starts it, as a unit of podman generate systemd', async () => {
     await expectStopsFirst(cluster, configWith('agent: "systemd:container-box"'), signs);
+  });
+
+  test('is killed with such a unit, even if podman has lost track of it', async () => {
+    await cluster.settled();
+    const find = ['pgrep', '-x', '-f', 'sleep 71719'];
+    const found = await Promise.all(cluster.lab.hosts.map((host) => host.exec(find)));
+    const at = found.findIndex(({ exitCode }) => exitCode === 0);
+    const [owner, pid] = [cluster.lab.hosts[at], found[at].stdout.trim()];
+    // A health check that fails kills the unit in the same way, in the middle of `podman stop`.
+    const killed = `systemctl stop --no-block container-box
+      until podman ps -a | grep -q Stopping; do sleep 0.1; done; systemctl kill -s KILL container-box`;
+    await owner.execOrThrow(['sh', '-ec', killed]);
+    await holdfast(owner, 'resource', 'stop', 'box', '--wait');
+    expect((await owner.exec(find)).stdout).not.toContain(pid);
+    await holdfast(owner, 'resource', 'start', 'box', '--wait');
   });
 
   test('stops before another node starts it, as the agent container, and writes to the journal', async () => {

@@ -112,7 +112,14 @@ function valuesOf(words: readonly string[], ...options: readonly string[]): read
   });
 }
 
-/** Whether a process with this name (`comm`) may be such a client. The command lines of all others need not be read. */
+/** Whether a process with this name (`comm`) may be such a client, or podman's monitor of a container. The command lines of all others need not be read. */
 export function mayBeClient(name: string): boolean {
-  return ['docker', 'docker-compose', 'systemd-run', 'systemctl', ...otherClients].includes(name);
+  return [
+    'docker',
+    'docker-compose',
+    'systemd-run',
+    'systemctl',
+    'conmon',
+    ...otherClients,
+  ].includes(name);
 }

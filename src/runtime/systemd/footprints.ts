@@ -2,8 +2,9 @@ import { unitName } from '../../model/agents/unit-name.ts';
 import { claimedContainers, type DockerContainer } from '../docker/claimed-containers.ts';
 import { DockerDaemon } from '../docker/docker-daemon.ts';
 import { isPopulated, processesBelow } from '../gate/control-group.ts';
-import { type HandedWork, handedWork } from '../hazards/handed-work.ts';
+import { type CommandLine, type HandedWork, handedWork } from '../hazards/handed-work.ts';
 import { clientsAmong } from '../hazards/process-hazards.ts';
+import { PodmanGroups } from './podman-groups.ts';
 import { isWorking, type Unit } from './unit.ts';
 import { type Family, unitsOf } from './unit-family.ts';
 import { groupsByName, groupsOfUnit, locatedGroups, unitOfGroup } from './unit-groups.ts';
@@ -34,6 +35,7 @@ export class Footprints {
   readonly #options: FootprintsOptions;
   /** For each family that uses Docker: the ids of its containers, which stay its own after their client has exited. */
   readonly #claimed = new Map<string, ReadonlySet<string>>();
+  readonly #podman = new PodmanGroups();
   #docker: DockerDaemon | undefined;
 
   constructor(options: FootprintsOptions) {
@@ -45,10 +47,13 @@ export class Footprints {
     const known = this.#claimed.get(family.name);
     const containers = new Set(this.#docker?.containers.filter(({ id }) => known?.has(id)));
     const populated = new Set<string>();
+    const clients: CommandLine[] = [];
     const handed = units.flatMap((unit) => {
       const pids = groupsOfUnit(unit).flatMap(processesBelow);
       if (pids.length > 0) populated.add(unit.id);
-      return workOf(unit, pids).map((work) => {
+      const running = clientsAmong(pids);
+      clients.push(...running);
+      return workOf(unit, running).map((work) => {
         const found =
           work.containers && claimedContainers(work.containers, this.#daemon.containers);
         for (const container of found ?? []) containers.add(container);
@@ -64,9 +69,10 @@ export class Footprints {
       .filter((id) => !this.#options.isResource(id));
     const named = [...started, ...family.templates].flatMap(groupsByName);
     const inDocker = [...containers].flatMap(({ group }) => group ?? []);
+    const inPodman = this.#podman.of(family.name, clients);
     return {
       family,
-      groups: [...new Set([...units.flatMap(groupsOfUnit), ...named, ...inDocker])],
+      groups: [...new Set([...units.flatMap(groupsOfUnit), ...named, ...inDocker, ...inPodman])],
       populated,
       strays: locatedGroups(named).filter(isPopulated).map(unitOfGroup),
       containers: [...containers],
@@ -89,6 +95,7 @@ export class Footprints {
   }
 
   forget(name: string): void {
+    this.#podman.forget(name);
     this.#claimed.delete(name);
     if (this.#claimed.size === 0) this.close();
   }
@@ -110,10 +117,10 @@ export class Footprints {
  * A running client has its variables replaced, so it says more than the unit's file. A unit that `systemctl` starts belongs to the
  * resource only if `ExecStop=` stops it again.
  */
-function workOf(unit: Unit, pids: readonly number[]): readonly HandedWork[] {
+function workOf(unit: Unit, clients: readonly CommandLine[]): readonly HandedWork[] {
   const written = unit.execStart.map((argv) => ({ argv, directory: unit.workingDirectory }));
   const stopped = unit.execStop.flat().map(unitName);
-  const [running = [], configured = []] = [clientsAmong(pids), written].map((lines) =>
+  const [running = [], configured = []] = [clients, written].map((lines) =>
     lines
       .flatMap((line) => handedWork(line) ?? [])
       .filter((it) => it.program !== 'systemctl' || it.units?.every((id) => stopped.includes(id))),
