@@ -8,7 +8,8 @@ import { commandsText, dataAdvice, settingsText, type UndecidedData } from './da
 import type { DataConfig, DataFacts } from './data-facts.ts';
 import { type DataTie, dataTies } from './data-ties.ts';
 import { type DataUser, dataUsers } from './data-users.ts';
-import { replicableOf } from './replicable.ts';
+import { isWithinAny } from './directories.ts';
+import { replicableOf, writtenReplicate } from './replicable.ts';
 
 export interface DataNotice extends UndecidedData {
   readonly unit: ResourceId;
@@ -42,7 +43,8 @@ export function dataNotices(config: DataConfig, facts: DataFacts): readonly Data
       replicable,
     };
     const notice = { ...data, unit: first.unit, writers: own.map(({ id }) => id) };
-    const text = isTied ? stayingText(data, own, ties) : movingText(data, own);
+    const writing = writingText(config, own);
+    const text = isTied ? stayingText(data, own, ties, writing) : movingText(data, own, writing);
     if (first.said !== undefined) {
       const anonymous = `${text}. An anonymous volume is never shared: mount a shared directory in its place`;
       return [{ ...notice, text: anonymous, remedies: [disposing(first.id)] }];
@@ -63,24 +65,29 @@ function namesOf({ isMovable, written, tied }: DataUser): readonly string[] {
   return written.filter((name) => isMovable || tied.includes(name));
 }
 
-function movingText({ unit }: UndecidedData, own: readonly DataUser[]): string {
+function movingText({ unit }: UndecidedData, own: readonly DataUser[], writing: string): string {
   const before = own.some(({ isFromBefore }) => isFromBefore) ? ', as before the upgrade' : '';
-  return `${unit} starts without its data after a failover or a move${before}: ${writingText(own)}`;
+  return `${unit} starts without its data after a failover or a move${before}: ${writing}`;
 }
 
 function stayingText(
   { unit }: UndecidedData,
   own: readonly DataUser[],
   ties: readonly DataTie[],
+  writing: string,
 ): string {
   const places = ties.filter(({ user }) => own.includes(user)).flatMap((tie) => tie.places);
   const nodes = [...new Set(places.map(({ node }) => node))];
   const where = nodes.length === 0 ? 'the node of its first start' : listText(nodes);
-  return `${unit} has no failover: ${writingText(own)}, which only ${where} ${nodes.length > 1 ? 'have' : 'has'}`;
+  return `${unit} has no failover: ${writing}, which only ${where} ${nodes.length > 1 ? 'have' : 'has'}`;
 }
 
-function writingText(own: readonly DataUser[]): string {
-  const names = own.flatMap(namesOf);
+/** Leaves out the directories that are on their way into a volume. */
+function writingText(config: DataConfig, all: readonly DataUser[]): string {
+  const openOf = (user: DataUser): readonly string[] =>
+    namesOf(user).filter((it) => !isWithinAny(it, writtenReplicate(config, user.id)?.paths ?? []));
+  const own = all.filter((it) => namesOf(it).length === 0 || openOf(it).length > 0);
+  const names = own.flatMap(openOf);
   const target = names.length === 0 ? 'a database' : dataNamesText(names);
   return `${listText(own.map(({ id }) => id))} ${own.length === 1 ? 'writes' : 'write'} to ${target}`;
 }

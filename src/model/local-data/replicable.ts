@@ -1,3 +1,4 @@
+import type { ResourceId } from '../ids.ts';
 import { VOLUME_LEVEL } from '../levels.ts';
 import { plainPath, reservedText } from '../readiness/file-paths.ts';
 import { chainTo } from '../resources/resource-settings.ts';
@@ -36,6 +37,12 @@ export function whyNotReplicable(path: string): string | undefined {
   return isOfHost ? `${path} is needed by the host itself` : reservedText(path);
 }
 
+/** The `replicate` of a resource or its group, whether or not the data has reached the volume. */
+export function writtenReplicate(config: DataConfig, id: ResourceId): UndecidedData['replicable'] {
+  const owner = chainTo(config.resources, id).find(({ meta }) => meta.replicate !== undefined);
+  return owner && { owner: owner.id, paths: owner.meta.replicate?.paths.map(plainPath) ?? [] };
+}
+
 /** The value of `replicate` that would cover this data of a resource. `coming`: the present value does. Undefined: none can. */
 export function replicableOf(
   config: DataConfig,
@@ -43,12 +50,11 @@ export function replicableOf(
   { id, unit, copies, isUnique }: DataUser,
   names: readonly string[],
 ): UndecidedData['replicable'] | 'coming' {
-  const owner = chainTo(config.resources, id).find(({ meta }) => meta.replicate !== undefined);
-  const present = owner?.meta.replicate?.paths.map(plainPath) ?? [];
+  const { owner, paths: present = [] } = writtenReplicate(config, id) ?? {};
   const open = names.filter((name) => !isWithinAny(name, present));
-  if (open.length === 0) return owner && 'coming';
+  if (open.length === 0) return owner === undefined ? undefined : 'coming';
   const arePaths = open.every((name) => /^\/[\w./@+-]+$/.test(name) && !whyNotReplicable(name));
   if (level < VOLUME_LEVEL || copies !== 1 || isUnique || !arePaths) return undefined;
   const outer = open.filter((name) => !open.some((it) => it !== name && isWithin(name, it)));
-  return { owner: owner?.id ?? unit, paths: [...present, ...outer] };
+  return { owner: owner ?? unit, paths: [...present, ...outer] };
 }
