@@ -55,6 +55,7 @@ const longFiles: Readonly<Record<string, number>> = {
   'test/machines/adopt-keepalived.test.ts': 27,
   'test/machines/adopt-pacemaker.test.ts': 8,
   'test/machines/application.test.ts': 15,
+  'test/machines/application-office.test.ts': 6,
   'test/machines/catalogue/bookworm.test.ts': 24,
   'test/machines/catalogue/trixie.test.ts': 24,
   'test/machines/former-releases.test.ts': 8,

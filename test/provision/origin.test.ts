@@ -1,10 +1,15 @@
 import { expect, it } from 'vitest';
 import { readConfig } from '../../src/model/config-file/read-config.ts';
+import { dataNotices } from '../../src/model/local-data/data-notices.ts';
 import { newCluster } from '../../src/model/local-data/data-users.ts';
 import { withLocalData } from '../../src/model/quorum/without-failover.ts';
 import { accountFaults } from '../../src/provision/remote/origin/accounts.ts';
 import { takeoverText } from '../../src/provision/remote/origin/application.ts';
-import { packagesToAdd, parseInstalled } from '../../src/provision/remote/origin/packages.ts';
+import {
+  extensionsOf,
+  packagesToAdd,
+  parseInstalled,
+} from '../../src/provision/remote/origin/packages.ts';
 
 /** Each line has the name, what it provides, its dependencies, and what it recommends. */
 const installed = (...lines: string[]) =>
@@ -26,6 +31,16 @@ it("names the first server's choice among alternatives, and leaves the rest to a
     'theme',
   ]);
   expect(packagesToAdd(['blog'], first, first)).toEqual([]);
+});
+
+it('finds the packages that extend a server, but not those that any such server satisfies', () => {
+  const all = installed(
+    'nginx;httpd, nginx-abi;;',
+    'geoip;;nginx-abi;',
+    'full;;libc6, nginx (= 1.22);',
+    'blog;;apache2 | httpd;',
+  );
+  expect(extensionsOf(['nginx'], all)).toEqual(['geoip', 'full']);
 });
 
 it('frees an id before it gives it to the account that needs it', () => {
@@ -52,6 +67,12 @@ groups:
     'db',
     'ip',
   ]);
+});
+
+it('names only the directories that `replicate` lacks', () => {
+  const { config } = readConfig(`cluster: shop
+resources: { imap: { agent: "systemd:dovecot", replicate: [/home/ann] } }`);
+  expect(dataNotices(config, newCluster)[0].text).toContain('imap writes to /var/mail, which');
 });
 
 it('does not say of a file with `replicate` that its site stops with one node', () => {

@@ -13,7 +13,7 @@ import {
   packagesText,
   sourceName,
 } from './installation-plan.ts';
-import { accountCreation } from './origin/accounts.ts';
+import { accountCreations } from './origin/accounts.ts';
 import { followerMark, quotedWords } from './origin/server-facts.ts';
 import type { PackageSource } from './package-source.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
@@ -84,7 +84,7 @@ export class HostWork {
       await this.#step('adding accounts', `added ${accountsText(likeness)}`, async () => {
         await this.remote.shOrThrow(
           'the accounts could not be added',
-          accounts.map(accountCreation).join(' &&\n'),
+          accountCreations(accounts).join(' &&\n'),
         );
       });
     if (packages.length > 0)

@@ -2,11 +2,18 @@
 
 import { quoted } from '../../../model/text/shell-words.ts';
 import type { Fault } from '../fault.ts';
+import type { Inventory } from './inventory.ts';
+import { isPersonal } from './people.ts';
 import type { Account } from './server-facts.ts';
 
-/** The accounts with these ids, and the groups of those users. `owners`: as in `Inventory`. */
-export function accountsOf(owners: readonly string[], all: readonly Account[]): readonly Account[] {
-  const own = all.filter(({ kind, id }) => owners.includes(`${kind} ${id}`));
+/** The owners of the replicated files, all people if the application knows them, and the groups of those users. */
+export function accountsOf(
+  { owners, hasLogins }: Pick<Inventory, 'owners' | 'hasLogins'>,
+  all: readonly Account[],
+): readonly Account[] {
+  const own = all.filter(
+    (it) => owners.includes(`${it.kind} ${it.id}`) || (hasLogins && isPersonal(it)),
+  );
   const isLoginGroup = ({ kind, id }: Account): boolean =>
     kind === 'group' && own.some(({ login }) => login?.group === id);
   return all.filter((it) => own.includes(it) || isLoginGroup(it));
@@ -38,7 +45,7 @@ export function accountFaults(
       namesake && renumbering(namesake, id),
     ].filter(Boolean);
     const here = holder ? `its ${kind} ${holder.name} has that id` : `here it has ${namesake?.id}`;
-    const text = `needs the id ${id} for the ${kind} ${name}, which has replicated files on ${origin}, but ${here}`;
+    const text = `needs the id ${id} for the ${kind} ${name}, which can own replicated files on ${origin}, but ${here}`;
     const fix = `stop the services of that ${kind}, then: ${steps.join('; ')}`;
     return steps.length === 0 ? [] : [{ host, severity: 'fault', topic: 'application', text, fix }];
   });
@@ -54,7 +61,14 @@ function renumbering({ kind, name, id }: Account, to: number): string {
   return `${renumber} ${to} ${name}; ${ownFiles} -${kind} ${id} -exec sh -c '${change}' sh {} +`;
 }
 
-export function accountCreation({ name, id, login }: Account): string {
-  if (login === undefined) return `groupadd -r -g ${id} ${quoted(name)}`;
-  return `useradd -r -M -u ${id} -g ${login.group} -d ${quoted(login.home)} -s ${quoted(login.shell)} ${quoted(name)}`;
+/** The commands that add these accounts, whose groups come first. A user joins only groups among them, so nobody gains `sudo`. */
+export function accountCreations(accounts: readonly Account[]): readonly string[] {
+  return accounts.map((account) => {
+    const { name, id, login } = account;
+    if (login === undefined) return `groupadd -r -g ${id} ${quoted(name)}`;
+    const groups = accounts.filter(({ members }) => members?.includes(name)).map((it) => it.name);
+    const further = groups.length === 0 ? '' : ` -G ${quoted(groups.join())}`;
+    const kind = isPersonal(account) && login.home.startsWith('/home/') ? '-m' : '-r -M';
+    return `useradd ${kind} -u ${id} -g ${login.group}${further} -d ${quoted(login.home)} -s ${quoted(login.shell)} ${quoted(name)}`;
+  });
 }

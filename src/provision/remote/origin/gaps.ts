@@ -21,7 +21,7 @@ export function uncoveredPaths(
 
 /** `first`, `second`: the digests of the uncovered paths on the two servers. */
 export function gapWarnings(
-  { programs, edited, named }: Inventory,
+  { programs, edited, named, images }: Inventory,
   [first, second]: readonly [Digests, Digests],
   host: string,
   origin: string,
@@ -40,7 +40,13 @@ export function gapWarnings(
     ...lacking(programs.filter((it) => !edited.includes(it))).map((path) =>
       warning(
         `would lack ${path}, which ${origin} has from no package`,
-        `copy it to ${host}, or add it to \`files\``,
+        `copy it to ${host}${path.endsWith('.service') ? '' : ', or add it to `files`'}`,
+      ),
+    ),
+    ...images.map((image) =>
+      warning(
+        `needs the image ${image}, which no registry has`,
+        `afterwards, on ${origin}: podman save ${image} | ssh ssh://root@${host} podman load`,
       ),
     ),
     ...[...settings].map(([place, paths]) =>
@@ -61,6 +67,27 @@ export function gapWarnings(
 /** The directory of a service in /etc, or else the file itself. */
 function settingsPlace(path: string): string {
   return /^\/etc\/(?:default|systemd)\//.test(path) ? path : path.split('/', 3).join('/');
+}
+
+/** Likely mistakes in the file. `absent`: the units and paths in it that the running server does not have. */
+export function fileWarnings(
+  { siblings }: Inventory,
+  absent: readonly string[],
+  host: string,
+): readonly Fault[] {
+  const about = { host, severity: 'warning', topic: 'application' } as const;
+  return [
+    ...absent.map((name) => ({
+      ...about,
+      text: `has no ${name}, which the file names`,
+      fix: 'correct the name, unless it is meant to be new',
+    })),
+    ...siblings.map((unit) => ({
+      ...about,
+      text: `also runs ${unit}, which belongs to the same package as a resource, and would not follow it`,
+      fix: `add it to the group, or on both servers: systemctl disable --now ${unit}`,
+    })),
+  ];
 }
 
 /** cron would keep running these jobs on a server from which the application has moved away. */

@@ -9,8 +9,16 @@ import { quotedWords, valuesOf } from './server-facts.ts';
 
 export interface Inventory {
   readonly packages: readonly string[];
+  /** Those of them that have the units. */
+  readonly servers: readonly string[];
   /** The units that are from packages. */
   readonly packagedUnits: readonly string[];
+  /** The other services of `servers` that run, and that no unit of the application brings along. */
+  readonly siblings: readonly string[];
+  /** A server checks the passwords of the host's users, or delivers mail to them. */
+  readonly hasLogins: boolean;
+  /** Container images that the units name, and that no registry has. */
+  readonly images: readonly string[];
   /** `user ID` and `group ID` of the owners of the replicated files. */
   readonly owners: readonly string[];
   /** Units, programs and libraries outside any package. */
@@ -51,14 +59,15 @@ export async function inventoryOf(remote: Remote, application: Application): Pro
     remote,
     `${usesScript(units.map(({ unit }) => unit))}
 for name in ${quotedWords(programs)}; do path=$(command -v "$name") && [ -f "$path" ] && echo "program $(readlink -f "$path")"; done
-for path in ${quotedWords(replicated)}; do timeout 20 find "$path" -xdev -printf 'owner user %U\\nowner group %G\\n' 2>/dev/null; done | sort -u
+for path in ${quotedWords(replicated)}; do timeout 20 find "$path" -xdev -printf 'owner user %U\\nowner group %G\\ncrontab /var/spool/cron/crontabs/%u\\n' 2>/dev/null; done | sort -u
 ${jobsScript}`,
   );
   const fragments = valuesOf(text, 'unit').map((it) => it.split(' '));
   const unitFiles = fragments.map(([, path = '']) => path);
-  const inLines = [...valuesOf(text, 'line'), ...commands]
-    .flatMap(pathsIn)
-    .filter((it) => ownPlaces.test(it));
+  const lines = [...valuesOf(text, 'line'), ...commands];
+  const inLines = lines.flatMap(pathsIn).filter((it) => ownPlaces.test(it));
+  // A program such as podman starts the service, and then ends.
+  const starters = lines.flatMap(pathsIn).filter((it) => /^(?:\/usr)?\/s?bin\//.test(it));
   const used = [...unitFiles, ...valuesOf(text, 'program'), ...inLines];
   const jobs = valuesOf(text, 'job').map((it) => {
     const [, file = '', line = ''] = /^([^:]*):\s*(.*)$/.exec(it) ?? [];
@@ -66,6 +75,7 @@ ${jobsScript}`,
   });
   const owners = await packagesWith(remote, [
     ...used,
+    ...starters,
     ...replicated,
     ...files,
     ...jobs.map(({ file }) => file),
@@ -77,8 +87,17 @@ ${jobsScript}`,
   const named = await namedIn(remote, edited);
   const namedOwners = await packagesWith(remote, named);
   const isOwn = (path: string): boolean => isWithinAny(path, [...replicated, ...named, ...inLines]);
+  // The jobs of a user name their files relative to the home directory.
+  const crontabs = valuesOf(text, 'crontab').filter((it) => !it.endsWith('/root'));
+  const servers = [...new Set(packagesOf(unitFiles))];
+  const others = [...packagesOf([...used, ...starters]), ...[...namedOwners.values()].flat()];
   return {
-    packages: [...new Set([...services, ...packagesOf(used), ...[...namedOwners.values()].flat()])],
+    packages: [...new Set([...services, ...others])],
+    servers,
+    ...(await contentsOf(remote, servers, application)),
+    images: [
+      ...new Set(lines.flatMap((it) => it.match(/(?<= )localhost\/[\w./:-]+/g) ?? [])),
+    ].filter(() => starters.some((it) => it.endsWith('/podman'))),
     packagedUnits: fragments.flatMap(([unit = '', path = '']) => (owners.has(path) ? unit : [])),
     owners: valuesOf(text, 'owner'),
     programs: [...new Set(used)].filter(
@@ -86,8 +105,32 @@ ${jobsScript}`,
     ),
     edited,
     named: named.filter((path) => !namedOwners.has(path) && !edited.includes(path)),
-    jobs: jobs.filter(({ file, line }) => !owners.has(file) && pathsIn(line).some(isOwn)),
+    jobs: jobs.filter(
+      ({ file, line }) =>
+        crontabs.includes(file) || (!owners.has(file) && pathsIn(line).some(isOwn)),
+    ),
   };
+}
+
+async function contentsOf(
+  remote: Remote,
+  servers: readonly string[],
+  { units }: Application,
+): Promise<Pick<Inventory, 'siblings' | 'hasLogins'>> {
+  const script = `brought=$(systemctl show -p Id -p Requires -p Wants -p BindsTo -p BoundBy -p ConsistsOf --value ${quotedWords(units.map(({ unit }) => unit))} | tr ' ' '\\n')
+${listScript(servers)} | while read -r path; do case $path in
+  /etc/pam.d/* | /usr/sbin/sendmail) echo has logins ;;
+  */systemd/system/*[!@].service) unit=$(systemctl show -p Id --value "\${path##*/}")
+    [ "$(systemctl show -p SubState --value "$unit")" != running ] || echo "$brought" | grep -qxF "$unit" || echo "sibling $unit" ;;
+esac; done`;
+  const text = servers.length === 0 ? '' : await read(remote, script);
+  return { siblings: valuesOf(text, 'sibling'), hasLogins: valuesOf(text, 'has').length > 0 };
+}
+
+/** Lists the files of these packages. The configuration of a server is often in a package that it depends on, such as nginx-common. */
+function listScript(packages: readonly string[]): string {
+  return `names=$(dpkg-query -W -f '\${Package} \${Depends}\\n' ${quotedWords(packages)} | tr -s ' ,|' '\\n' | grep -e '-common$' -e '-core$')
+dpkg-query -L ${quotedWords(packages)} $names 2>/dev/null`;
 }
 
 /** A digest for each of the paths that exists. That of a directory is `-`. */
@@ -133,9 +176,7 @@ async function editedFiles(
   packages: readonly string[],
   files: readonly string[],
 ): Promise<readonly string[]> {
-  // The configuration of a server is often in a package that it depends on, such as nginx-common.
-  const script = `names=$(dpkg-query -W -f '\${Package} \${Depends}\\n' ${quotedWords(packages)} | tr -s ' ,|' '\\n' | grep -e '-common$' -e '-core$')
-dpkg-query -L ${quotedWords(packages)} $names 2>/dev/null | sed -n 's,^/etc/,entry &,p'`;
+  const script = `${listScript(packages)} | sed -n 's,^/etc/,entry &,p'`;
   const entries = packages.length === 0 ? [] : valuesOf(await read(remote, script), 'entry');
   const tops = entries.filter((it) => it.split('/').length === 3);
   const isOwn = (top: string): boolean =>

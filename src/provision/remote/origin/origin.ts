@@ -8,9 +8,10 @@ import type { HostFacts } from '../host-facts.ts';
 import type { OpenHost } from '../survey.ts';
 import { accountFaults, accountsOf, isAmong } from './accounts.ts';
 import { type Application, applicationOf } from './application.ts';
-import { gapWarnings, jobWarnings, uncoveredPaths } from './gaps.ts';
+import { fileWarnings, gapWarnings, jobWarnings, uncoveredPaths } from './gaps.ts';
 import { digestsOf, type Inventory, inventoryOf } from './inventory.ts';
-import { packagesToAdd } from './packages.ts';
+import { extensionsOf, packagesToAdd } from './packages.ts';
+import { passwordWarnings } from './people.ts';
 import { type Account, type ServerFacts, serverFacts } from './server-facts.ts';
 
 /** What a server gets to be like the origin. */
@@ -63,18 +64,26 @@ export async function findOrigin(
   if (origin === undefined || followers.length === 0) return undefined;
   const inventory = await inventoryOf(origin.remote, application);
   const uncovered = uncoveredPaths(inventory, application);
-  const digests = await digestsOf(origin.remote, uncovered);
+  const paths = [...application.files, ...application.replicated];
+  const digests = await digestsOf(origin.remote, [...uncovered, ...paths]);
+  const absent = [
+    ...application.units
+      .map(({ thing }) => thing)
+      .filter((it) => origin.facts.missing.includes(it)),
+    ...paths.filter((it) => !digests.has(it)),
+  ];
   const gaps = await Promise.all(
     followers.map(async ({ remote, host }) =>
       gapWarnings(inventory, [digests, await digestsOf(remote, uncovered)], host, origin.host),
     ),
   );
-  const accounts = accountsOf(inventory.owners, origin.server.accounts);
+  const accounts = accountsOf(inventory, origin.server.accounts);
+  const likenesses = new Map(
+    followers.map((it) => [it.host, likenessOf(it, origin, inventory, application)]),
+  );
   return {
     node: origin.node,
-    followers: new Map(
-      followers.map((it) => [it.host, likenessOf(it, origin, inventory, application)]),
-    ),
+    followers: likenesses,
     faults: [
       ...followers.flatMap((it) => releaseWarning(it, origin) ?? []),
       ...(application.replicated.length === 0
@@ -83,7 +92,13 @@ export async function findOrigin(
       ...followers.flatMap(({ host, server }) =>
         accountFaults(accounts, server.accounts, host, origin.host),
       ),
+      ...[...likenesses].flatMap(([host, it]) =>
+        inventory.hasLogins
+          ? passwordWarnings(it.isContinued ? accounts : it.accounts, host, origin.host)
+          : [],
+      ),
       ...gaps.flat(),
+      ...fileWarnings(inventory, absent, origin.host),
       ...jobWarnings(inventory, application, origin.host),
     ],
   };
@@ -107,16 +122,16 @@ function likenessOf(
   const isPackaged = ({ unit }: Application['units'][number]): boolean =>
     inventory.packagedUnits.includes(unit);
   const isAlike = releaseWarning(follower, origin) === undefined;
+  const installed = origin.server.packages;
+  const wanted = [...inventory.packages, ...extensionsOf(inventory.servers, installed)];
   return {
     origin: origin.node,
     isContinued: follower.server.isMarked,
     replaced: follower.server.isMarked ? [] : follower.server.files,
-    accounts: accountsOf(inventory.owners, origin.server.accounts).filter(
+    accounts: accountsOf(inventory, origin.server.accounts).filter(
       (it) => !isAmong(follower.server.accounts, it),
     ),
-    packages: isAlike
-      ? packagesToAdd(inventory.packages, origin.server.packages, follower.server.packages)
-      : [],
+    packages: isAlike ? packagesToAdd(wanted, installed, follower.server.packages) : [],
     units: isAlike ? units.filter(isPackaged) : [],
     unpackaged: units
       .filter((it) => !isPackaged(it) && !origin.facts.missing.includes(it.thing))

@@ -64,6 +64,17 @@ export function packagesToAdd(
   return [...named].filter((it) => !it.startsWith('lib') || !needed.has(it)).sort();
 }
 
+/** The packages that need one of these servers, such as the protocols of Dovecot. No process shows them until a client uses them. */
+export function extensionsOf(
+  servers: readonly string[],
+  installed: InstalledPackages,
+): readonly string[] {
+  const names = servers.flatMap((name) => [name, ...(installed.get(name)?.provides ?? [])]);
+  const isServer = ([only = '', other]: readonly string[]): boolean =>
+    other === undefined && names.includes(only);
+  return [...installed].flatMap(([name, { depends }]) => (depends.some(isServer) ? name : []));
+}
+
 /** The packages that have or provide each name. */
 function providersIn(packages: InstalledPackages): ReadonlyMap<string, readonly string[]> {
   const providers = new Map([...packages.keys()].map((name) => [name, [name]]));

@@ -14,6 +14,8 @@ export interface Account {
   readonly id: number;
   /** Only of a user. */
   readonly login?: { readonly group: number; readonly home: string; readonly shell: string };
+  /** Only of a group: the users that have it as a further one. */
+  readonly members?: readonly string[];
 }
 
 export interface ServerFacts {
@@ -58,9 +60,14 @@ ${installedScript} | sed 's/^/package /'`,
     files: valuesOf(text, 'file'),
     accounts: (['group', 'user'] as const).flatMap((kind) =>
       valuesOf(text, kind).map((line): Account => {
-        const [name = '', , id, group, , home = '', shell = ''] = line.split(':');
+        const [name = '', , id, group = '', , home = '', shell = ''] = line.split(':');
         const login = { group: Number(group), home, shell };
-        return { kind, name, id: Number(id), ...(kind === 'user' && { login }) };
+        return {
+          kind,
+          name,
+          id: Number(id),
+          ...(kind === 'user' ? { login } : { members: group.split(',') }),
+        };
       }),
     ),
     packages: parseInstalled(valuesOf(text, 'package')),
