@@ -102,12 +102,16 @@ test('a failed set-up deletes nothing that the second server had', async () => {
     `mkdir -p /etc/wordpress /var/lib/redis; echo own | tee /etc/wordpress/htaccess.own >/var/lib/redis/own
     echo 'DPkg::Pre-Invoke { "! test -e /usr/bin/redis-server"; };' >/etc/apt/apt.conf.d/broken`,
   );
-  expect(await page.type('alpha', `${create} || echo failed`)).toMatch(/^failed$/m);
+  expect(await page.type('alpha', create, 112)).toContain('except for the accounts and packages');
   await visitor.expectAll();
   expect(
-    await script(bravo, 'cat /var/lib/redis/own; tar -xOPf /var/backups/before-holdfast-*.tar'),
+    await script(
+      bravo,
+      'cat /var/lib/redis/own; tar -xOPf /var/backups/before-holdfast-*.tar /etc/wordpress',
+    ),
   ).toBe('own\nown\n');
   await script(bravo, 'rm /etc/apt/apt.conf.d/broken; dpkg --purge php-redis php8.2-redis');
+  await page.type('alpha', 'holdfast cluster destroy blog --nodes alpha,gamma --yes');
 }, 600_000);
 
 test.each([

@@ -37,6 +37,7 @@ export class HostWork {
   readonly facts: HostFacts;
   readonly #say: (progress: Progress) => void;
   readonly #undo: string[] = [];
+  #isFollower = false;
   readonly #steps: string[] = [];
   #uploaded: string | undefined;
   #failure: string | undefined;
@@ -74,6 +75,7 @@ export class HostWork {
     if (replaced.length > 0) await this.#save(replaced);
     // A failure undoes none of this: the purge of a package would delete data that this server had before.
     await this.remote.shOrThrow('it cannot be marked', `: >${followerMark} && sync`);
+    this.#isFollower = true;
     if (likeness.isContinued && this.facts.isDpkgBroken)
       await this.remote.shOrThrow(
         'the interrupted installation failed',
@@ -251,7 +253,10 @@ export class HostWork {
     if (this.#isAdmitted && cluster !== undefined) {
       await this.#forget(cluster).catch((trouble: Error) => left.push(trouble.message));
     }
-    const rest = this.#steps.includes('started') ? ', except that holdfast runs' : '';
+    const kept = this.#isFollower
+      ? ', except for the accounts and packages of the application'
+      : '';
+    const rest = this.#steps.includes('started') ? ', except that holdfast runs' : kept;
     const clean =
       left.length === 0 ? `it is as it was before${rest}` : `not cleaned up: ${left.join('; ')}`;
     this.#failure = `${words}; ${clean}`;
