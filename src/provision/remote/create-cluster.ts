@@ -63,6 +63,8 @@ export interface CreateOptions {
   /** Called once everything is known, before the first change. */
   readonly onPlan: (plan: CreatePlan) => void;
   readonly say: (progress: Progress) => void;
+  /** Gets what the nodes of a new cluster with volumes have found out about its data. */
+  readonly onData?: (facts: DataFacts) => void;
 }
 
 /** The planned steps, host by host. */
@@ -122,6 +124,7 @@ export async function createCluster(options: CreateOptions): Promise<CreateRepor
     }
     const work = looked.surveyed.map((about) => workOn(about, open, options));
     const { configChanged, configFailure, voters, dataFacts } = await build(work, looked, options);
+    if (dataFacts !== undefined) options.onData?.(dataFacts);
     const isWhole = configFailure === undefined && work.every(({ failure }) => !failure);
     return {
       ...none,

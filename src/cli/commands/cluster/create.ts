@@ -85,6 +85,8 @@ export default class ClusterCreate extends SshCommand {
     const output = this.jsonEnabled() ? process.stderr : process.stdout;
     const progress = new ProgressLines(output, hosts.map(hostText));
     const { name } = config.parsed;
+    const { newCluster } = await import('../../../model/local-data/data-users.ts');
+    let facts = newCluster;
     const report = await createCluster({
       cluster: name,
       hosts,
@@ -100,13 +102,15 @@ export default class ClusterCreate extends SshCommand {
         for (const line of planLines(name, plan)) this.log(line);
       },
       say: (it) => progress.show(it),
+      onData: (found) => {
+        facts = found;
+      },
     });
     // Warnings are shown with the plan.
     const faults = report.outcome === 'unfit' ? report.faults : [];
     const { dataWarnings } = await import('../../apply/data-warnings.ts');
-    const { newCluster } = await import('../../../model/local-data/data-users.ts');
     if (report.survival && report.changed && hosts.length > 1)
-      this.doubt(dataWarnings(config.parsed, { facts: newCluster }));
+      this.doubt(dataWarnings(config.parsed, { facts }));
     await this.showEnd({ ...report, faults }, [
       ...endLines(report),
       ...(report.survival && report.changed ? survivalLines(report.survival, this.width) : []),
