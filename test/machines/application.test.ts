@@ -116,7 +116,7 @@ test('a failed set-up deletes nothing that the second server had', async () => {
 
 test.each([
   'cluster blog: 3 nodes',
-  'bravo: installed .* packages',
+  'bravo: installed .* of alpha',
   'created cluster',
   'joined',
   'took over',
