@@ -35,7 +35,7 @@ export async function endReplication(
       : 'holdfast config show | holdfast apply -f -';
     const { exitCode, stdout, stderr } = await remote.sh(`${change} --wait=60s --json`, copyMs);
     if (exitCode === 0) {
-      // After an interruption the next run finds no volume, and cannot tell where its data went.
+      // After an interruption the next run finds no volume, and cannot report where its data went.
       say({ host, state: 'done', text: `only ${holder} has the data of ${owner} now` });
       continue;
     }

@@ -9,7 +9,7 @@ const LASTING_MS = 20_000;
 /** A write without a size that the disk has completed, and that DRBD still holds back. */
 const lostFlush = /^0x\w+\t\d+\t0\tW\t.*\tlocal:[^\t]*suspended[^\t]*completed/m;
 
-/** What the kernel tells about one volume, besides its counters. */
+/** What the kernel reports about one volume, apart from its counters. */
 export interface KernelSigns {
   /** Its oldest open requests. Undefined: debugfs is not mounted, or the kernel is locked down. */
   oldestRequests(): string | undefined;

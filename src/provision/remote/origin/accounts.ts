@@ -61,7 +61,7 @@ function renumbering({ kind, name, id }: Account, to: number): string {
   return `${renumber} ${to} ${name}; ${ownFiles} -${kind} ${id} -exec sh -c '${change}' sh {} +`;
 }
 
-/** The commands that add these accounts, whose groups come first. A user joins only groups among them, so nobody gains `sudo`. */
+/** The commands that add these accounts, whose groups come first. A user joins only groups among them, so no user gains `sudo`. */
 export function accountCreations(accounts: readonly Account[]): readonly string[] {
   return accounts.map((account) => {
     const { name, id, login } = account;
