@@ -87,6 +87,7 @@ export default class ClusterCreate extends SshCommand {
     const { name } = config.parsed;
     const { newCluster } = await import('../../../model/local-data/data-users.ts');
     let facts = newCluster;
+    process.once('SIGINT', sayInterrupted);
     const report = await createCluster({
       cluster: name,
       hosts,
@@ -105,7 +106,7 @@ export default class ClusterCreate extends SshCommand {
       onData: (found) => {
         facts = found;
       },
-    });
+    }).finally(() => process.off('SIGINT', sayInterrupted));
     // Warnings are shown with the plan.
     const faults = report.outcome === 'unfit' ? report.faults : [];
     const { dataWarnings } = await import('../../apply/data-warnings.ts');
@@ -117,6 +118,12 @@ export default class ClusterCreate extends SshCommand {
     ]);
     return report;
   }
+}
+
+/** The second signal finds no handler, so that a script sees the command end by it. */
+function sayInterrupted(): void {
+  process.stderr.write('\ninterrupted: nothing is undone, and the same command continues\n');
+  process.kill(process.pid, 'SIGINT');
 }
 
 function roleFlags(): FlagInput<Pick<Flags, 'voter' | 'learner' | 'witness'>> {
