@@ -42,6 +42,9 @@ it('proposes the service in an imported crontab', () => {
   const crontab = '* * * * * php /var/www/cron.php\n* * * * * /usr/bin/report\n';
   const notesWith = (config) =>
     importCrontab(crontab, { hasUsers: false, timeZone: 'UTC', config }).notes.map((it) => it.text);
-  expect(notesWith(read('run: cron').config)).toEqual([expect.stringContaining('`service: site`')]);
+  expect(notesWith(read('run: cron').config)).toEqual([
+    expect.stringMatching(/^add `service: site`/),
+    expect.stringMatching(/^if it uses .* `service: site`/),
+  ]);
   expect(notesWith(undefined)).toEqual([expect.stringContaining('`service: NAME`')]);
 });

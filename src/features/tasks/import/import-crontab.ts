@@ -3,6 +3,7 @@ import { linesText, type Note, Notes, type Place } from '../../../import/notes.t
 import type { ClusterConfig } from '../../../model/config.ts';
 import { pathsIn } from '../../../model/text/named-paths.ts';
 import { runsJobsOfHost } from '../../../model/text/shell-line.ts';
+import { wantedVolumes } from '../../volumes/model/wanted.ts';
 import { parseSchedule } from '../model/task-schedule.ts';
 import { usedData } from '../model/used-data.ts';
 import { HOME_DIRECTORY } from '../model.ts';
@@ -91,9 +92,15 @@ const usualData = /^\/(?:srv|var\/(?:www|mail|lib\/[^/]+))(?=\/|$)/;
 function proposeService(command: string, { config }: CrontabOptions, place: Place): void {
   const used = config && usedData(command, config);
   const [usual] = pathsIn(command).flatMap((path) => usualData.exec(path) ?? []);
+  const services = config ? wantedVolumes(config).map(({ owner }) => owner.id) : [];
   if (used !== undefined)
     place.adapted(
       `add \`service: ${used.service}\`, so that it runs where ${used.directory} is mounted`,
+    );
+  // A script can reach the data through a socket or its configuration, without naming a directory.
+  else if (services.length > 0)
+    place.adapted(
+      `if it uses the data of a service, add ${services.map((it) => `\`service: ${it}\``).join(' or ')}, so that it runs on the node of that service`,
     );
   else if (usual !== undefined)
     place.adapted(
