@@ -1,4 +1,5 @@
-import { LineCounter, parseDocument, visit } from 'yaml';
+import { LineCounter, visit } from 'yaml';
+import { parseChecked } from './parse-checked.ts';
 
 export interface DroppedMark {
   readonly offset: number;
@@ -11,7 +12,7 @@ export interface DroppedMark {
 export function droppedMarks(text: string): readonly DroppedMark[] {
   const lineCounter = new LineCounter();
   const found: DroppedMark[] = [];
-  visit(parseDocument(text, { lineCounter, logLevel: 'error' }), {
+  visit(parseChecked(text, lineCounter), {
     Scalar: (_, { tag, range }) => {
       if (tag !== '!') return;
       const offset = range?.[0] ?? 0;

@@ -1,4 +1,13 @@
-import { type Document, isMap, isNode, isScalar, type LineCounter } from 'yaml';
+import {
+  type Document,
+  isCollection,
+  isMap,
+  isNode,
+  isScalar,
+  type LineCounter,
+  type Pair,
+  type YAMLMap,
+} from 'yaml';
 import type { ConfigProblem } from './config-problem.ts';
 import { shown } from './shown.ts';
 
@@ -9,12 +18,16 @@ export function inTextOrder(problems: readonly ConfigProblem[]): readonly Config
   return problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
 }
 
+/** In a map with more keys, an index replaces the search of the library. */
+const SEARCHED_KEYS_MAX = 100;
+
 /** Collects what is wrong with one text and finds the places of it. */
 export class Findings {
   readonly #document: Document;
   readonly #lines: LineCounter;
   readonly #file: string | undefined;
   readonly #problems: ConfigProblem[] = [];
+  readonly #indexes = new Map<YAMLMap, ReadonlyMap<unknown, Pair>>();
   readonly #written: (path: Path) => Path;
 
   /** `writtenPath` leads from a resource that a feature has made to the place that the user wrote. */
@@ -41,7 +54,7 @@ export class Findings {
 
   /** A problem at a character (from 0) of the text at the path. */
   addWithin(path: Path, at: number, message: string, hint?: string): void {
-    const node = this.#document.getIn(this.#written(path), true);
+    const node = this.#nodeAt(this.#written(path));
     const start = startOf(node);
     const isOneLine =
       isScalar(node) && typeof node.value === 'string' && !/[\n\\]/.test(node.value);
@@ -83,28 +96,48 @@ export class Findings {
 
   /** The source text of a scalar; undefined: there is none. */
   sourceOf(path: Path): string | undefined {
-    const node = this.#document.getIn(this.#written(path), true);
+    const node = this.#nodeAt(this.#written(path));
     return isScalar(node) && typeof node.value !== 'string' ? node.source : undefined;
   }
 
   #offsetOfValue(path: Path): number {
     if (path.length === 0) return startOf(this.#document.contents) ?? 0;
-    const node = this.#document.getIn(path, true);
+    const node = this.#nodeAt(path);
     const empty = isScalar(node) && node.value === null;
     const start = empty ? undefined : startOf(node);
     return start ?? this.#offsetOfKey(path) ?? this.#offsetOfValue(path.slice(0, -1));
   }
 
   #offsetOfKey(path: Path): number | undefined {
-    const holder = path.length === 1 ? this.#document.contents : this.#holder(path);
+    const holder = this.#nodeAt(path.slice(0, -1));
     if (!isMap(holder)) return undefined;
     const last = String(path.at(-1));
-    const pair = holder.items.find(({ key }) => isScalar(key) && String(key.value) === last);
+    const pair =
+      this.#indexOf(holder)?.get(last) ??
+      holder.items.find(({ key }) => isScalar(key) && String(key.value) === last);
     return startOf(pair?.key);
   }
 
-  #holder(path: Path): unknown {
-    return this.#document.getIn(path.slice(0, -1), true);
+  #nodeAt(path: Path): unknown {
+    return path.reduce<unknown>((node, key) => {
+      const index = isMap(node) ? this.#indexOf(node) : undefined;
+      if (index !== undefined) return index.get(key)?.value;
+      return isCollection(node) ? node.get(key, true) : undefined;
+    }, this.#document.contents);
+  }
+
+  #indexOf(map: YAMLMap): ReadonlyMap<unknown, Pair> | undefined {
+    if (map.items.length <= SEARCHED_KEYS_MAX) return undefined;
+    // Of two equal keys the first counts.
+    const index =
+      this.#indexes.get(map) ??
+      new Map(
+        map.items
+          .toReversed()
+          .map((pair) => [isScalar(pair.key) ? pair.key.value : pair.key, pair]),
+      );
+    this.#indexes.set(map, index);
+    return index;
   }
 }
 

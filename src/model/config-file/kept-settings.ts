@@ -1,9 +1,9 @@
-import { parseDocument } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addRule, deleteRule, resourceSections } from './edits/edit-config.ts';
 import { changeSettings, defaultsPlace, type Setting } from './edits/edit-parts.ts';
 import { resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
+import { parseChecked } from './parse-checked.ts';
 
 /** A setting that `apply` keeps if a command has made it and the file does not mention it (docs/dev/adr/0060). */
 export interface KeptSetting {
@@ -48,7 +48,7 @@ export interface Ban {
 export type FilePart = Readonly<Record<string, unknown>>;
 
 export function plainFile(text: string): FilePart {
-  const value: unknown = parseDocument(text, { logLevel: 'error' }).toJS();
+  const value: unknown = parseChecked(text).toJS();
   return isRecord(value) ? value : {};
 }
 

@@ -1,4 +1,4 @@
-import { LineCounter, parseDocument } from 'yaml';
+import { LineCounter } from 'yaml';
 import { unusable } from '../../agents/unusable-agents.ts';
 import type { ClusterConfig } from '../../config.ts';
 import { allPrimitives } from '../../resources/resources.ts';
@@ -6,6 +6,7 @@ import type { ConfigProblem } from '../config-problem.ts';
 import { droppedMarks } from '../dropped-marks.ts';
 import { featureConfigs, writtenPath } from '../feature-config.ts';
 import { Findings } from '../findings.ts';
+import { parseChecked } from '../parse-checked.ts';
 import { pastedSigns } from '../pasted-text.ts';
 import type { LateProblem } from '../problem-at.ts';
 import { configHazards } from './config-hazards.ts';
@@ -21,7 +22,7 @@ export function configRemarks(
   more: readonly LateProblem[] = [],
 ): readonly ConfigProblem[] {
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
+  const document = parseChecked(text, lines);
   const findings = new Findings(document, lines, file, writtenPath);
   for (const { offset, message, hint } of [...pastedSigns(text, document), ...droppedMarks(text)]) {
     findings.addAt(offset, [], message, hint);

@@ -1,10 +1,11 @@
-import { type Document, isMap, isSeq, parseDocument, YAMLSeq } from 'yaml';
+import { type Document, isMap, isSeq, YAMLSeq } from 'yaml';
 import { resourceId } from '../../ids.ts';
 import { settingsOf } from '../../resources/resource-settings.ts';
 import { resourceById } from '../../resources/resources.ts';
 import { plainWord } from '../declared-settings.ts';
 import { compounds, featureConfigs, namedKeys, resourceLikeKeys } from '../feature-config.ts';
 import { isRecord } from '../fields.ts';
+import { parseChecked } from '../parse-checked.ts';
 import { readConfig } from '../read-config.ts';
 import { editText, removeAt, setAt, setSwitch } from './edit-text.ts';
 import { leaveRules } from './forget-name.ts';
@@ -89,7 +90,7 @@ export function sectionOf(document: Document, name: string): string | undefined 
 
 /** Where the file defines a resource, group, clone or bundle. */
 export function placeOf(text: string, name: string): readonly string[] {
-  const section = sectionOf(parseDocument(text, { logLevel: 'error' }), name);
+  const section = sectionOf(parseChecked(text), name);
   return [section ?? 'resources', name];
 }
 
@@ -290,7 +291,7 @@ export function setOptionSwitch(text: string, name: string, on: boolean): string
  * from the rule's words, so the text is read to find whose it is.
  */
 export function deleteRule(text: string, id: string): string {
-  const rules = parseDocument(text, { logLevel: 'error' }).get('rules', true);
+  const rules = parseChecked(text).get('rules', true);
   if (!isSeq(rules)) return text;
   const written = rules.items.findIndex((item) => writtenId(item) === id);
   if (written >= 0) return withoutRule(text, written);

@@ -12,6 +12,7 @@ import {
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { plainWord } from '../declared-settings.ts';
 import { isRecord } from '../fields.ts';
+import { parseChecked } from '../parse-checked.ts';
 import { editText, removeAt, setAt } from './edit-text.ts';
 
 /** Maps whose names people choose: a dot in them divides nothing. */
@@ -142,7 +143,7 @@ export function leadsIntoList(
   place: readonly string[],
   path: readonly string[],
 ): boolean {
-  const document = parseDocument(text, { logLevel: 'error' });
+  const document = parseChecked(text);
   return path.some(
     (_, depth) =>
       depth > Number(shortKeys.has(path[0] ?? '')) &&
@@ -152,7 +153,7 @@ export function leadsIntoList(
 
 /** The value at a place of the file as text for comparisons: `8001` and `"8001"` are equal. */
 export function partAt(text: string, place: readonly string[]): string | undefined {
-  const part = parseDocument(text, { logLevel: 'error' }).getIn(place, true);
+  const part = parseChecked(text).getIn(place, true);
   return isNode(part) ? canonicalJson(asTexts(part.toJSON())) : undefined;
 }
 
@@ -164,7 +165,7 @@ function asTexts(value: unknown): unknown {
 
 /** The list of names at a place of the file; undefined: there is none. */
 export function namesAt(text: string, path: readonly string[]): readonly string[] | undefined {
-  const list = parseDocument(text, { logLevel: 'error' }).getIn(path, true);
+  const list = parseChecked(text).getIn(path, true);
   const names: unknown = isSeq(list) ? list.toJSON() : undefined;
   return Array.isArray(names) ? names.map(String) : undefined;
 }
@@ -208,7 +209,7 @@ export function defaultsPlace(
   when: string | undefined,
 ): { readonly text: string; readonly place: readonly string[] } {
   const path = ['defaults', section];
-  const defaults: unknown = parseDocument(text, { logLevel: 'error' }).toJS();
+  const defaults: unknown = parseChecked(text).toJS();
   const held =
     isRecord(defaults) && isRecord(defaults.defaults) ? defaults.defaults[section] : undefined;
   const items: readonly unknown[] = Array.isArray(held) ? held : held === undefined ? [] : [held];

@@ -1,13 +1,7 @@
-import {
-  type Document,
-  isCollection,
-  isMap,
-  isScalar,
-  parseDocument,
-  type ToStringOptions,
-} from 'yaml';
+import { type Document, isCollection, isMap, isScalar, type ToStringOptions } from 'yaml';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { diffLines } from '../../text/line-diff.ts';
+import { parseChecked } from '../parse-checked.ts';
 
 const BYTE_ORDER_MARK = '\ufeff';
 
@@ -29,7 +23,7 @@ export function editText(text: string, edit: (document: Document) => void): stri
   if (/\r\n/.test(text) && !/[^\r]\n/.test(text)) {
     return editText(text.replaceAll('\r\n', '\n'), edit).replaceAll('\n', '\r\n');
   }
-  const document = parseDocument(text, { logLevel: 'error' });
+  const document = parseChecked(text);
   const options = styleOf(text);
   const before = document.toString(options);
   edit(document);
@@ -38,7 +32,7 @@ export function editText(text: string, edit: (document: Document) => void): stri
   const merged = mergeLines(before, text, after);
   const candidates = /\[ /.test(text) ? [merged] : [tightLists(merged), merged];
   const wanted = canonicalJson(document.toJS());
-  const isRight = (candidate: string) => canonicalJson(parseDocument(candidate).toJS()) === wanted;
+  const isRight = (candidate: string) => canonicalJson(parseChecked(candidate).toJS()) === wanted;
   return candidates.find(isRight) ?? after;
 }
 

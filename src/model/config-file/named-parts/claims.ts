@@ -1,8 +1,8 @@
-import { parseDocument } from 'yaml';
 import { isSameNode } from '../edits/add-config.ts';
 import { resourceSections } from '../edits/edit-config.ts';
 import { resourceLikeKeys } from '../feature-config.ts';
 import { fieldOf } from '../fields.ts';
+import { parseChecked } from '../parse-checked.ts';
 import type { LateProblem } from '../problem-at.ts';
 import { ownersIn, type Thing, thingsIn, thingText } from './things.ts';
 
@@ -29,8 +29,8 @@ const sharedNames: ReadonlySet<string> = new Set([
  * and clones, and those that the whole configuration has outside of all parts with another definition.
  */
 export function claimProblems(whole: string, claimant: Claimant): readonly LateProblem[] {
-  const present = parseDocument(whole, { logLevel: 'error' });
-  const added = parseDocument(claimant.text, { logLevel: 'error' });
+  const present = parseChecked(whole);
+  const added = parseChecked(claimant.text);
   const [before, file]: readonly unknown[] = [present.toJS(), added.toJS()];
   const owners = ownersIn(before);
   const taken = new Map(thingsIn(before).map((thing) => [nameOf(thing), thing]));
