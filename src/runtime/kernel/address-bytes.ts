@@ -9,9 +9,10 @@ export function ipBytes(address: string): Buffer {
   return Buffer.from(bytes);
 }
 
-/** In the spelling of ip(8). */
+/** In the spelling of ip(8). Throws a `RangeError` unless there are 4 or 16 bytes. */
 export function ipText(bytes: Buffer): string {
   if (bytes.length === 4) return bytes.join('.');
+  if (bytes.length !== 16) throw new RangeError(`${bytes.length} bytes are no IP address`);
   const address = bytes.toString('hex').replace(/(.{4})(?!$)/g, '$1:');
   return new SocketAddress({ address, family: 'ipv6' }).address;
 }

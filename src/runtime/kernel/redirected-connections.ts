@@ -24,10 +24,11 @@ const [DESTINATION_NAT, ESTABLISHED] = [Buffer.of(0, 0, 0, 0x20), 3];
 export function redirectedConnections(): Promise<readonly RedirectedConnection[]> {
   const filter = [CTA.status, CTA.statusMask].map((type) => attribute(type, DESTINATION_NAT));
   const body = Buffer.concat([words(0), ...filter]);
-  return withNetlink('netfilter', (netlink) => netlink.list(LIST, body, decode));
+  return withNetlink('netfilter', (netlink) => netlink.list(LIST, body, decodeConnection));
 }
 
-function decode(body: Buffer): RedirectedConnection | undefined {
+/** Undefined: it is no such connection. Throws a `RangeError` if a field is cut off. */
+export function decodeConnection(body: Buffer): RedirectedConnection | undefined {
   const all = new Attributes(body.subarray(4));
   if (all.nested(CTA.protocolInfo).nested(1).number(1) !== ESTABLISHED) return undefined;
   const [addresses, ports] = [1, 2].map((type) => all.nested(CTA.original).nested(type));

@@ -128,7 +128,8 @@ function filterOf(addresses: readonly string[]): Buffer {
   }, Buffer.alloc(0));
 }
 
-function decodeSocket(protocol: Socket['protocol'], body: Buffer): Socket {
+/** Throws a `RangeError` if the message is cut off. */
+export function decodeSocket(protocol: Socket['protocol'], body: Buffer): Socket {
   const addressAt = (at: number): string => {
     if (body[0] === families.ipv4) return ipText(body.subarray(at, at + 4));
     const isMapped = body.readBigUInt64BE(at) === 0n && body.readUInt32BE(at + 8) === 0xffff;

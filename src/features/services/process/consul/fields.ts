@@ -49,6 +49,19 @@ export class Fields {
     throw this.#wrong(key, 'a list');
   }
 
+  texts(key: string): readonly string[] {
+    return this.list(key).map((item) => this.#textIn(key, item));
+  }
+
+  /** The items of a list are joined, as those of a header are. */
+  textMap(key: string): Readonly<Record<string, string>> {
+    const texts = Object.entries(this.map(key)).map(([name, value]) => {
+      const items = [value].flat().map((item) => this.#textIn(key, item));
+      return [name, items.join(', ')];
+    });
+    return Object.fromEntries(texts);
+  }
+
   map(key: string): Data {
     const value = this.get(key) ?? {};
     if (typeof value === 'object' && !Array.isArray(value)) return value as Data;
@@ -58,6 +71,11 @@ export class Fields {
   fields(key: string): Fields | undefined {
     const value = this.get(key);
     return value === undefined ? undefined : new Fields(value, `${this.#name}.${key}`);
+  }
+
+  #textIn(key: string, item: unknown): string {
+    if (typeof item === 'object' && item !== null) throw this.#wrong(key, 'made of texts');
+    return String(item);
   }
 
   #wrong(key: string, what: string): Refusal {

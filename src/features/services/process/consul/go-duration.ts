@@ -22,6 +22,7 @@ export function parseGoDuration(text: string): number | undefined {
 
 /** In a JSON body a duration can also be a number of nanoseconds. */
 export function durationOf(value: unknown): number | undefined {
-  if (typeof value === 'number') return value >= 0 ? value / 1e6 : undefined;
+  if (typeof value === 'number')
+    return value >= 0 && Number.isFinite(value) ? value / 1e6 : undefined;
   return typeof value === 'string' ? parseGoDuration(value) : undefined;
 }

@@ -51,8 +51,8 @@ export function readService(body: Fields): GivenService {
     service,
     ...(address === undefined ? {} : { address }),
     port: body.whole('Port') ?? 0,
-    tags: body.list('Tags').map(String),
-    meta: textsIn(body.map('Meta')),
+    tags: body.texts('Tags'),
+    meta: body.textMap('Meta'),
     weights: { passing: weights?.whole('Passing') ?? 1, warning: weights?.whole('Warning') ?? 1 },
     checks: checks.map((check, i) => readCheck(check, usualId(i), `Service '${service}' check`)),
     ...(body.get('EnableTagOverride') === true ? { tagOverride: true } : {}),
@@ -107,7 +107,7 @@ function kindOf(check: Fields): CheckKind {
       `Method must be one of ${checkMethods.join(', ')}: checks change nothing. For other methods let the program report by a check with TTL`,
     );
   }
-  return { kind: 'http', url, method, headers: headersIn(check.map('Header')), ...pace };
+  return { kind: 'http', url, method, headers: check.textMap('Header'), ...pace };
 }
 
 /** 0 means the default, as in Go. */
@@ -140,14 +140,4 @@ function placeOf(text: string): { readonly host: string; readonly port: number }
   const host = six ?? plain;
   if (host === undefined) throw new Refusal(400, 'TCP must be HOST:PORT, such as 127.0.0.1:80');
   return { host, port: Number(port) };
-}
-
-function textsIn(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, String(value)]));
-}
-
-/** Consul has a list of values for each name. */
-function headersIn(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
-  const texts = Object.entries(map).map(([name, value]) => [name, [value].flat().join(', ')]);
-  return Object.fromEntries(texts);
 }
