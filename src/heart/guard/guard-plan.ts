@@ -28,6 +28,7 @@ export function guardPlan(memory: HeartMemory, gates: ControlGroupGate, now: Ins
       assignment('permits', commandPermits),
       assignment('traces', traces),
       assignment('addresses', addresses.map(addressIdentity)),
+      assignment('devices', [...new Set(addresses.map(({ device }) => device))]),
       assignment('mac_devices', [...new Set(macDevices)]),
       `slack=${timerSlackNs(gate)} self_stop_ms=${Math.floor(memory.selfStopMs)} late_ms=${2 * GRAIN_MS}`,
       `stop_gate "$${gate < 0 ? 'kept_at' : 'normal_at'}" &`,

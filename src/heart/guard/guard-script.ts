@@ -127,9 +127,15 @@ put_down() {
   [ -z "$remover" ] || ! kill -0 "$remover" || left=\${left:-a floating address}
 }
 
-# An address without a lifetime belongs to the host. The list has those of addressIdentity.
+# An address without a lifetime belongs to the host. A list of all devices is slow if there are thousands, so it is only
+# needed when a device has lost its name.
+expiring() {
+  printf 'addr show dynamic dev %s\\n' \${devices-} | ip -o -batch - 2>/dev/null || ip -o addr show dynamic
+}
+
+# $addresses has the form of addressIdentity.
 deletions() {
-  ip -o addr show dynamic | while IFS=' ' read -r _ device _ address _; do
+  expiring | while IFS=' ' read -r _ device _ address _; do
     case $IFS$addresses$IFS in
       *"$IFS\${address%/*}$IFS"* | *"$IFS\${address%/*}%$device$IFS"*) echo "addr del $address dev $device" ;;
     esac

@@ -68,7 +68,7 @@ const RENEWALS_PER_LOOK = 4;
  * They are not the source of what the host sends: in IPv4 they stay behind the host's own addresses
  * (`address-forms.ts`), in IPv6 they have a preferred lifetime of 0.
  *
- * Each change begins with a look at the addresses of the host; what is asked meanwhile waits for its end.
+ * Each change begins with a look at the addresses of their devices; what is asked meanwhile waits for its end.
  */
 export class Addresses {
   readonly #network: Network;
@@ -102,7 +102,7 @@ export class Addresses {
 
   /** Makes ready, so that the first address is set without delay. */
   start(): void {
-    this.#network.devices().catch(() => {});
+    this.#network.someDevices(['lo']).catch(() => {});
   }
 
   /**
@@ -210,8 +210,7 @@ export class Addresses {
     const held = releases.flatMap((release) => release.held);
     for (const item of held) this.#held.delete(addressIdentity(item));
     this.#renewed = [];
-    const error = await this.#network
-      .devices()
+    const error = await this.#devicesFor(held)
       .then(async (devices) => {
         const { commands, cleanups } = releaseCommands(held, devices);
         const errors = await this.#network.change([...commands, ...cleanups]);
@@ -223,7 +222,7 @@ export class Addresses {
 
   async #set(settings: readonly Setting[]): Promise<void> {
     for (const device of new Set(settings.map(({ held }) => held.device))) keepSecondaries(device);
-    const devices = await this.#network.devices().catch(reasonOf);
+    const devices = await this.#devicesFor(settings.map(({ held }) => held)).catch(reasonOf);
     if (typeof devices === 'string') {
       for (const setting of settings) this.#answer(setting, devices);
       return;
@@ -294,8 +293,9 @@ export class Addresses {
   async #delete(
     all: readonly HeldAddress[],
     leaving: ReadonlySet<string>,
+    seen?: readonly Device[],
   ): Promise<{ readonly left: ReadonlySet<string>; readonly error: string }> {
-    const devices = await this.#network.devices();
+    const devices = seen ?? (await this.#devicesFor(all));
     const order = devices
       .filter(isDisordered)
       .flatMap((device) => reorderCommands(device, leaving));
@@ -306,14 +306,25 @@ export class Addresses {
     const { routes } = holdCommands(staying, devices);
     const outcome = Promise.all([
       this.#network.change([...routes.values(), ...order, ...deleted.map(deletionOf)]),
-      this.#network.devices(),
+      this.#devicesFor(all),
     ]);
     // These changes come after the answer to the removal, so the end of a lease does not wait for them.
     this.#network.post(this.#routeFiles?.commands('without', deleted) ?? []);
     const [errors, after] = await outcome;
     const [error = 'still there'] = errors.values();
     const there = allForms(after).filter((it) => this.#isOurs(it));
+    // Another device has the address too, which only shows when it has left its own.
+    const isUnseen = (it: Form): boolean =>
+      leaving.has(addressIdentity(it)) && findDevice(it.device, devices) === undefined;
+    if (seen === undefined && there.some(isUnseen)) return await this.#delete(all, leaving, after);
     return { left: new Set(there.map(addressIdentity)), error };
+  }
+
+  /** The devices of these addresses and of all that are held. Another program may have set its address on several devices. */
+  #devicesFor(asked: readonly HeldAddress[]): Promise<readonly Device[]> {
+    if (asked.some((it) => it.takes && !this.#held.has(addressIdentity(it))))
+      return this.#network.devices();
+    return this.#network.devicesOf([...asked, ...this.#held.values()]);
   }
 
   /** The forms of leaving addresses whose device has another name now, which gives a link-local one another identity. */
@@ -358,12 +369,12 @@ export class Addresses {
 
   /** Puts the host's own addresses first again. */
   async #reorder(): Promise<void> {
-    const order = (await this.#network.devices()).flatMap((device) => reorderCommands(device));
+    const order = (await this.#devicesFor([])).flatMap((device) => reorderCommands(device));
     // The host may have no address there: so neighbours are reached all the while.
     const { routes } = holdCommands([...this.#held.values()], []);
     for (const network of routes.keys()) this.#routed?.add(network);
     await this.#network.change([...routes.values(), ...order]);
-    this.#devices = await this.#network.devices();
+    this.#devices = await this.#devicesFor([]);
   }
 
   #isOurs(it: Form): boolean {

@@ -78,7 +78,7 @@ export class MacAddresses extends Addresses {
   /** A device that is there already is used, also one that keepalived has made. The result is an error. */
   async #make(held: HeldAddress): Promise<string | undefined> {
     const { device, virtualMac: { mac, parent } = { mac: '', parent: '' } } = held;
-    const found = (await this.#macvlans())?.find(({ name }) => name === device);
+    const found = (await this.#macvlans([held]))?.find(({ name }) => name === device);
     if (found === undefined) {
       const error = await this.#errorOf([{ kind: 'add-macvlan', device, parent, mac }]);
       if (error !== undefined) return `the macvlan device cannot be made on ${parent}: ${error}`;
@@ -102,7 +102,7 @@ export class MacAddresses extends Addresses {
         ({ device, virtualMac: own }) =>
           device === name && own?.mac === mac && own?.parent === parent,
       );
-    const names = (await this.#macvlans())?.filter(isMeant).map(({ name }) => name);
+    const names = (await this.#macvlans(unused))?.filter(isMeant).map(({ name }) => name);
     const each = (kind: 'link-down' | 'delete-link'): readonly NetworkChange[] =>
       (names ?? []).map((device) => ({ kind, device }));
     const error = names ? await this.#errorOf(each('link-down')) : 'the kernel lists no devices';
@@ -111,10 +111,12 @@ export class MacAddresses extends Addresses {
     return error === undefined ? [] : unused.map((item) => ({ held: item, error }));
   }
 
-  /** Undefined: the kernel cannot be asked. */
-  async #macvlans(): Promise<readonly Device[] | undefined> {
-    const devices = await this.#network.devices().catch(() => undefined);
-    return devices?.filter(({ kind }) => kind === 'macvlan');
+  /** The devices of these addresses that exist and are macvlans. Undefined: the kernel cannot be asked. */
+  async #macvlans(held: readonly HeldAddress[]): Promise<readonly Device[] | undefined> {
+    const names = [...new Set(held.map(({ device }) => device))];
+    const asked = Promise.all(names.map((name) => this.#network.named(name)));
+    const links = await asked.catch(() => undefined);
+    return links?.flatMap((link) => (link?.kind === 'macvlan' ? [link] : []));
   }
 
   #errorOf(changes: readonly NetworkChange[]): Promise<string | undefined> {

@@ -28,6 +28,8 @@ export const RTM = {
 } as const;
 
 const IFLA = { mac: 1, broadcast: 2, name: 3, link: 5, info: 18, mask: 29, netns: 37, names: 52 };
+/** A name with more bytes can only be an alternative name, which has an attribute of its own. */
+const [NAME_BYTES_MAX, IFLA_OTHER_NAME] = [15, 53];
 const IFF = { up: 0x1, loopback: 0x8, noArp: 0x80, lowerUp: 0x1_0000 };
 const IFA = { address: 1, local: 2, label: 3, broadcast: 4, lifetimes: 6, flags: 8, metric: 9 };
 const IFA_F = { secondary: 0x1, noDad: 0x2, tentative: 0x40, noPrefixRoute: 0x200 };
@@ -63,9 +65,21 @@ export interface Link extends Device {
   readonly hasNeighbours: boolean;
 }
 
-/** Asks for one device, or as a list for all. */
-export function linkQuestion(index: number = 0): Buffer {
-  return Buffer.concat([words(0, index, 0, 0), attribute(IFLA.mask, SKIP_STATISTICS)]);
+/** Asks for one device by its index or any of its names, or as a list for all. */
+export function linkQuestion(device: number | string = 0): Buffer {
+  const [index, name] = typeof device === 'number' ? [device, undefined] : [0, device];
+  const isLong = Buffer.byteLength(name ?? '') > NAME_BYTES_MAX;
+  return Buffer.concat([
+    words(0, index, 0, 0),
+    attribute(IFLA.mask, SKIP_STATISTICS),
+    attribute(isLong ? IFLA_OTHER_NAME : IFLA.name, name),
+  ]);
+}
+
+/** Asks for an IPv6 address on any device. IPv4 has no such question. */
+export function addressQuestion(address: string): Message {
+  const body = Buffer.concat([words(families.ipv6, 0), attribute(IFA.address, ipBytes(address))]);
+  return { type: RTM.getAddress, flags: 0, body };
 }
 
 /** Without its addresses and the name of its parent. */

@@ -1,6 +1,6 @@
 /**
  * The only place that calls native code (docs/dev/adr/0164). A wrong signature crashes the process, so all signatures are in this
- * file, and they take only numbers, strings and buffers. None of these calls waits for a lock of the network.
+ * file, and they take only numbers, strings and buffers. Only `PacketSocket.accept` can wait for the lock of the network.
  * Constants and structures in this folder are those of Linux on amd64 and arm64, which agree.
  */
 

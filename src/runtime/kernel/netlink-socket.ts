@@ -18,8 +18,8 @@ const [SOL_NETLINK, NETLINK_CAP_ACK, NETLINK_EXT_ACK, NETLINK_GET_STRICT_CHK] = 
 const BATCH_MAX = 100;
 /** The kernel sends at most 32 KiB at a time, unless one message is longer. */
 export const DATAGRAM_BYTES: number = 64 * 1024;
-/** A list that changes while the kernel writes it is asked for again. */
-const LISTS_MAX = 4;
+/** A list that changes while the kernel writes it is asked for again. It fails only when both of these are used up. */
+const [LISTS_MAX, LISTS_MS] = [20, 5000];
 
 const [readAsync, writeAsync] = [promisify(read), promisify(write)];
 
@@ -62,13 +62,18 @@ export class NetlinkSocket {
     return decode(message.body);
   }
 
-  /** `decode` must copy what it keeps. It can leave an item out, so a list of a million routes needs no memory. */
+  /**
+   * `decode` must copy what it keeps. It can leave an item out, so a list of a million routes needs no memory.
+   * Rejects if every attempt is interrupted by a change, because such a list can lack items that did not change.
+   */
   async list<T>(type: number, body: Buffer, decode: (body: Buffer) => T | undefined): Promise<T[]> {
-    for (let lists = 1; ; lists += 1) {
+    const until = performance.now() + LISTS_MS;
+    for (let lists = 0; lists < LISTS_MAX || performance.now() < until; lists += 1) {
       await this.#write([encodeMessage({ type, flags: messageFlags.dump, body }, 0)]);
       const { items, isTorn } = await this.#readList(decode);
-      if (!isTorn || lists === LISTS_MAX) return items;
+      if (!isTorn) return items;
     }
+    throw new Error('its list changes faster than it can be read');
   }
 
   close(): void {

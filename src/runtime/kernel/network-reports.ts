@@ -1,21 +1,14 @@
 import { closeSync } from 'node:fs';
 import type { DeviceAddress } from '../gate/devices.ts';
-import { ignoredProtocols, type Route } from '../routes/route.ts';
+import type { Route } from '../routes/route.ts';
 import { decodeAddress, decodeLink, RTM } from './device-messages.ts';
-import { call, whileReadable } from './libc.ts';
+import { nameOfDevice } from './device-questions.ts';
+import { whileReadable } from './libc.ts';
 import { type Message, messagesIn } from './netlink-messages.ts';
-import { DATAGRAM_BYTES, netlinkProtocols } from './netlink-socket.ts';
-import { nameOfDevice } from './network.ts';
+import { DATAGRAM_BYTES } from './netlink-socket.ts';
+import { openReports, reportGroups } from './report-socket.ts';
 import { decodeRoute } from './route-messages.ts';
-import {
-  families,
-  filterSocket,
-  openSocket,
-  receive,
-  SOL_SOCKET,
-  setOption,
-  words,
-} from './socket-calls.ts';
+import { receive } from './socket-calls.ts';
 
 export type NetworkReport =
   | {
@@ -35,11 +28,6 @@ export type NetworkReport =
   /** The kernel has dropped reports. Those that follow are newer than the loss, so a new read of the state is complete. */
   | { readonly kind: 'lost' };
 
-/** Devices, and the addresses and routes of both families. */
-const GROUPS = 0x1 | 0x10 | 0x40 | 0x100 | 0x400;
-const [SO_RCVBUF, SO_RCVBUFFORCE] = [8, 33];
-/** Room for about 2000 reports. */
-const BUFFER_BYTES = 1024 * 1024;
 /** A flood of reports leaves the event loop to others after this many. */
 const READS_MAX = 500;
 
@@ -56,23 +44,8 @@ export class NetworkReports {
 
   constructor(on: (report: NetworkReport) => void, namespace?: string) {
     [this.#on, this.#namespace] = [on, namespace];
-    const socket = openSocket('netlink', 'raw', netlinkProtocols.route, namespace);
-    this.#socket = socket;
-    try {
-      [SO_RCVBUFFORCE, SO_RCVBUF].some((it) =>
-        setOption(socket, SOL_SOCKET, it, words(BUFFER_BYTES)),
-      );
-      // The type of the message, and the protocol of a route.
-      filterSocket(socket, 'drop', [
-        [4, [RTM.newRoute, RTM.delRoute]],
-        [21, ignoredProtocols],
-      ]);
-      call('bind', socket, words(families.netlink, 0, GROUPS), 12);
-      this.#endWait = whileReadable(socket, () => this.#read());
-    } catch (error) {
-      closeSync(socket);
-      throw error;
-    }
+    this.#socket = openReports(reportGroups.devices | reportGroups.routes, namespace);
+    this.#endWait = whileReadable(this.#socket, () => this.#read());
   }
 
   close(): void {

@@ -1,17 +1,26 @@
 import { constants } from 'node:os';
+import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { Route, RouteChange } from '../routes/route.ts';
+import { DeviceCopy, QUESTION_COST } from './device-copy.ts';
 import {
   type DeviceChange,
-  decodeAddress,
-  decodeLink,
   decodeNeighbour,
   encodeDeviceChange,
   type Link,
-  linkQuestion,
   type Neighbour,
   RTM,
 } from './device-messages.ts';
-import { deviceName, inNamespace, KernelError } from './libc.ts';
+import {
+  askLink,
+  ifRefused,
+  listAddresses,
+  listLinks,
+  mayHaveAny,
+  nameOfDevice,
+  withAddresses,
+  withOwnAddresses,
+} from './device-questions.ts';
+import { KernelError } from './libc.ts';
 import type { Message } from './netlink-messages.ts';
 import { NetlinkSocket } from './netlink-socket.ts';
 import {
@@ -28,10 +37,18 @@ export type NetworkChange = DeviceChange | RouteChange;
 /** The kernel's reason for each change that has failed, by its position. */
 export type ChangeErrors = ReadonlyMap<number, string>;
 
-type Listed = NonNullable<ReturnType<typeof decodeAddress>>;
+/** An address, and the device on which it is expected. */
+interface Place {
+  readonly address: string;
+  readonly device: string;
+}
 
 /** Another round finds a device that an earlier change has made, or that another program has made again. */
 const LOOKUPS_MAX = 2;
+/** Up to this many devices are always asked for one by one, because the host may have grown since the last list. */
+const FEW_DEVICES = 16;
+/** A list of this many devices takes about 5 ms. */
+const MANY_DEVICES = 200;
 
 /**
  * The devices, addresses, routes and neighbours of this host. Requests are carried out in the order of the calls, and none blocks the
@@ -49,24 +66,56 @@ export class Network {
   /** The questions that have not begun, and that no change follows. */
   readonly #waiting = new Map<string, Promise<unknown>>();
   #last: Promise<unknown> = Promise.resolve();
-  /** The index of each name of a device, as of the last list. */
+  /** The index of each name of a device, as of the last answer. */
   #indexes = new Map<string, number>();
+  /** The number of devices in the last list. */
+  #count = 0;
+  readonly #keepsCopy: boolean;
+  #copy: DeviceCopy | undefined;
 
-  constructor(namespace?: string) {
+  /** `keepsCopy` is for a process that often needs all devices: it follows the kernel's reports if the host has many. */
+  constructor(namespace?: string, { keepsCopy = false }: { readonly keepsCopy?: boolean } = {}) {
     this.namespace = namespace;
+    this.#keepsCopy = keepsCopy;
   }
 
   /** All devices with their addresses. */
   devices(): Promise<readonly Link[]> {
-    return this.#ask('devices', async (socket) => {
-      this.#addressSocket ??= new NetlinkSocket('route', this.namespace);
-      const lists = [this.#links(socket), listAddresses(this.#addressSocket)] as const;
-      await Promise.allSettled(lists); // No socket may be closed while it is read.
-      return withAddresses(await lists[0], await lists[1]);
+    return this.#ask('devices', (socket) => {
+      if (this.#keepsCopy && this.#count >= MANY_DEVICES)
+        this.#copy ??= new DeviceCopy(this.namespace);
+      this.#indexes.clear(); // A name may belong to another device by now.
+      return this.#copy?.current(socket, () => this.#all(socket)) ?? this.#all(socket);
     });
   }
 
-  /** One device, without its addresses. Undefined: it is gone. */
+  /**
+   * The devices of these places with their addresses, which is quick on a host with thousands. The answer has all devices if one of
+   * them is gone, or if an address that they lack is on another device.
+   */
+  devicesOf(places: readonly Place[]): Promise<readonly Link[]> {
+    return this.#inTurn(async (socket) => {
+      const links = await this.#allNamed(socket, new Set(places.map(({ device }) => device)));
+      if (links === undefined) return await this.#all(socket);
+      const devices = await withOwnAddresses(socket, links);
+      const seen = new Set(devices.flatMap(({ addresses }) => addresses.map((it) => it.address)));
+      // A link-local address on another device is another address.
+      const missing = places.filter(
+        (it) => addressIdentity(it) === it.address && !seen.has(it.address),
+      );
+      const addresses = missing.map(({ address }) => address);
+      return (await mayHaveAny(socket, addresses, this.namespace))
+        ? await this.#all(socket)
+        : devices;
+    });
+  }
+
+  /** The device that has this name now, without its addresses. */
+  named(name: string): Promise<Link | undefined> {
+    return this.#ask(`named ${name}`, (socket) => this.#named(socket, name));
+  }
+
+  /** One device, also if it was renamed since the last question, without its addresses. Undefined: it is gone. */
   link(name: string): Promise<Link | undefined> {
     return this.#ask(`link ${name}`, (socket) => this.#link(socket, name));
   }
@@ -78,10 +127,9 @@ export class Network {
       const found: Link[] = [];
       for (const name of asked) {
         const link = await this.#link(socket, name);
-        if (link === undefined) continue;
-        found.push(...withAddresses([link], await listAddresses(socket, link.index)));
+        if (link !== undefined) found.push(link);
       }
-      return found;
+      return await withOwnAddresses(socket, found);
     });
   }
 
@@ -119,8 +167,10 @@ export class Network {
       const errors = new Map<number, string>();
       let left = [...(typeof changes === 'function' ? changes() : changes).entries()];
       for (let lookups = 0; left.length > 0 && lookups < LOOKUPS_MAX; lookups += 1) {
-        const isKnown = left.every(([, it]) => !(this.#encode(it) instanceof KernelError));
-        if (lookups > 0 || !isKnown) await this.#links(socket);
+        const names = devicesIn(left.map(([, change]) => change));
+        const unknown = names.filter((name) => lookups > 0 || this.#indexOf(name) === undefined);
+        if (!this.#areFew(unknown.length)) await this.#links(socket);
+        else for (const name of unknown) await this.#named(socket, name);
         left = await this.#tryChanges(socket, left, errors);
       }
       return errors;
@@ -157,18 +207,11 @@ export class Network {
   }
 
   #encode(change: NetworkChange): Message | Error {
-    const indexOf = (name: string): number => {
+    return encodeChange(change, (name) => {
       const index = this.#indexOf(name);
       if (index !== undefined) return index;
       throw new KernelError(constants.errno.ENODEV, `Cannot find device "${name}"`);
-    };
-    try {
-      return change.kind === 'route'
-        ? encodeRouteChange(change, indexOf)
-        : encodeDeviceChange(change, indexOf);
-    } catch (error) {
-      return error as Error;
-    }
+    });
   }
 
   /** A label, such as `eth0:1`, stands for its device. */
@@ -176,20 +219,53 @@ export class Network {
     return this.#indexes.get(name) ?? this.#indexes.get(name.split(':', 1)[0] ?? '');
   }
 
+  #areFew(devices: number): boolean {
+    return devices <= Math.max(FEW_DEVICES, this.#count / QUESTION_COST);
+  }
+
   async #link(socket: NetlinkSocket, name: string): Promise<Link | undefined> {
-    const ask = (index: number | undefined): Promise<Link | undefined> | undefined =>
-      index === undefined
-        ? undefined
-        : socket
-            .get({ type: RTM.getLink, flags: 0, body: linkQuestion(index) }, decodeLink)
-            .catch(ifRefused);
-    const known = await ask(this.#indexOf(name));
-    if (known !== undefined) return known;
-    return (await this.#links(socket)).find(({ index }) => index === this.#indexOf(name));
+    const index = this.#indexOf(name);
+    const known = index === undefined ? undefined : await askLink(socket, index);
+    return known ?? (await this.#named(socket, name));
+  }
+
+  async #named(socket: NetlinkSocket, name: string): Promise<Link | undefined> {
+    for (const asked of new Set([name, name.split(':', 1)[0] ?? ''])) {
+      this.#indexes.delete(asked);
+      const link = await askLink(socket, asked);
+      if (link === undefined) continue;
+      for (const known of [link.name, ...link.otherNames]) this.#indexes.set(known, link.index);
+      const { parentIndex } = link;
+      return parentIndex ? { ...link, parent: nameOfDevice(parentIndex, this.namespace) } : link;
+    }
+    return undefined;
+  }
+
+  /** Undefined: one of them is gone, or a list is quicker. */
+  async #allNamed(
+    socket: NetlinkSocket,
+    names: ReadonlySet<string>,
+  ): Promise<readonly Link[] | undefined> {
+    if (!this.#areFew(names.size)) return undefined;
+    const links = new Map<number, Link>();
+    for (const name of names) {
+      const link = await this.#named(socket, name);
+      if (link === undefined) return undefined;
+      links.set(link.index, link);
+    }
+    return [...links.values()];
+  }
+
+  async #all(socket: NetlinkSocket): Promise<readonly Link[]> {
+    this.#addressSocket ??= new NetlinkSocket('route', this.namespace);
+    const lists = [this.#links(socket), listAddresses(this.#addressSocket)] as const;
+    await Promise.allSettled(lists); // No socket may be closed while it is read.
+    return withAddresses(await lists[0], await lists[1]);
   }
 
   async #links(socket: NetlinkSocket): Promise<readonly Link[]> {
-    const links = await socket.list(RTM.getLink, linkQuestion(), decodeLink);
+    const links = await listLinks(socket);
+    this.#count = links.length;
     this.#indexes = new Map(
       links.flatMap(({ name, otherNames, index }) =>
         [name, ...otherNames].map((it) => [it, index]),
@@ -234,7 +310,8 @@ export class Network {
   #disconnect(): void {
     this.#socket?.close();
     this.#addressSocket?.close();
-    [this.#socket, this.#addressSocket] = [undefined, undefined];
+    this.#copy?.close();
+    [this.#socket, this.#addressSocket, this.#copy] = [undefined, undefined, undefined];
   }
 }
 
@@ -248,28 +325,19 @@ export async function withNetwork<T>(work: (network: Network) => Promise<T>): Pr
   }
 }
 
-/** A device that is gone has the name that ip(8) gives it. */
-export function nameOfDevice(index: number, namespace?: string): string {
-  return inNamespace(namespace, () => deviceName(index)) ?? `if${index}`;
+function encodeChange(change: NetworkChange, indexOf: (name: string) => number): Message | Error {
+  try {
+    return change.kind === 'route'
+      ? encodeRouteChange(change, indexOf)
+      : encodeDeviceChange(change, indexOf);
+  } catch (error) {
+    return error as Error;
+  }
 }
 
-/** `only`: the index of one device. Kernels before 4.20 ignore it, and list all addresses. */
-function listAddresses(socket: NetlinkSocket, only: number = 0): Promise<readonly Listed[]> {
-  return socket.list(RTM.getAddress, words(0, only), decodeAddress).catch((error) => {
-    if (only === 0 || !(error instanceof KernelError)) throw error;
-    return []; // The device has just been deleted.
-  });
-}
-
-function withAddresses(links: readonly Link[], all: readonly Listed[]): readonly Link[] {
-  const byDevice = Map.groupBy(all, ({ index }) => index);
-  return links.map((link) => ({
-    ...link,
-    addresses: byDevice.get(link.index)?.map(({ address }) => address) ?? [],
-  }));
-}
-
-function ifRefused(error: unknown): undefined {
-  if (error instanceof KernelError) return undefined;
-  throw error;
+/** The names of the devices whose indexes these changes need. */
+function devicesIn(changes: readonly NetworkChange[]): readonly string[] {
+  const names = new Set<string>();
+  for (const change of changes) encodeChange(change, (name) => names.add(name).size);
+  return [...names];
 }

@@ -101,7 +101,7 @@ export class AddressAgent {
     this.#options = options;
     const { heart, namespace, conflictIntervalMs: intervalMs } = options;
     const doubt = options.onDoubt ?? (() => {});
-    const network = new Network(namespace);
+    const network = new Network(namespace, { keepsCopy: true });
     [this.#network, this.#routing] = [network, new Network(namespace)];
     this.#devices = { look: () => network.devices() };
     this.#looks = new PreparedLooks(this.#devices);

@@ -3,7 +3,7 @@ import {
   isLinkLocal,
   placeOfIdentity,
 } from '../../../model/network/address-identity.ts';
-import { nameOfDevice } from '../../../runtime/kernel/network.ts';
+import { nameOfDevice } from '../../../runtime/kernel/device-questions.ts';
 import {
   type RedirectedConnection,
   redirectedConnections,
