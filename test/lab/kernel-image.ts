@@ -25,7 +25,7 @@ const bootPackages: readonly string[] = [
 const volumePackages: readonly string[] = ['drbd-utils', 'lvm2', 'mariadb-server', 'rsync'];
 
 /** One image of a release serves all tests, because each further one takes minutes and gigabytes. */
-const servicePackages: Readonly<Record<DebianRelease, readonly string[]>> = {
+const servicePackages: Partial<Record<DebianRelease, readonly string[]>> = {
   bookworm: ['postgresql-15', 'nfs-kernel-server', 'nfs-common', 'rpcbind'],
   trixie: ['podman', 'crun', 'netavark', 'aardvark-dns', 'catatonit'],
 };
@@ -58,7 +58,12 @@ export async function kernelImage(
   say: (line: string) => void,
   { release, packages }: ImageOptions,
 ): Promise<string> {
-  const all = [...bootPackages, ...volumePackages, ...servicePackages[release], ...packages];
+  const all = [
+    ...bootPackages,
+    ...volumePackages,
+    ...(servicePackages[release] ?? []),
+    ...packages,
+  ];
   const tree = await machineImage(say, { release, packages: all });
   const recipe = createHash('sha256').update(
     JSON.stringify([basename(tree), makeDisk, bootModules]),

@@ -1,7 +1,7 @@
 import type { DiskFile, MachineNetwork } from './machine-network.ts';
 
-/** Debian machines with the programs and defaults of another distribution. They have neither its kernel nor its packages. */
-export const habitNames = ['ubuntu', 'rhel'] as const;
+/** Debian machines with the programs and defaults of another distribution, without its kernel and its packages, or with the settings of a hardening guide. */
+export const habitNames = ['ubuntu', 'rhel', 'hardened'] as const;
 export type HabitName = (typeof habitNames)[number];
 
 interface Habits {
@@ -74,6 +74,28 @@ export const habits: Readonly<Record<HabitName, Habits>> = {
         path: 'etc/sysctl.d/50-redhat.conf',
         text: 'net.ipv4.conf.default.rp_filter = 1\nnet.ipv4.conf.*.rp_filter = 1\n-net.ipv4.conf.all.rp_filter\n',
       },
+    ],
+  },
+  hardened: {
+    network: 'lab',
+    packages: [],
+    files: [
+      ...atBoot(
+        'lab-hardening.service',
+        'sysinit.target',
+        [
+          'ln -sf bash /bin/sh',
+          'mount -o remount,hidepid=2 /proc',
+          ...['/var', '/home', '/tmp'].map((it) => `mount --rbind ${it} ${it}`),
+          ...['/var', '/home', '/tmp', '/run', '/dev/shm'].map(
+            (it) => `mount -o remount,bind,noexec ${it}`,
+          ),
+          // dpkg runs the scripts of packages from there.
+          'mount --bind /var/lib/dpkg /var/lib/dpkg; mount -o remount,bind,exec /var/lib/dpkg',
+        ].join('; '),
+      ),
+      { path: 'etc/systemd/system/ssh.service.d/umask.conf', text: '[Service]\nUMask=0077\n' },
+      { path: 'etc/systemd/system/holdfast.service.d/umask.conf', text: '[Service]\nUMask=0077\n' },
     ],
   },
 };

@@ -16,9 +16,11 @@ const packages: readonly string[] = [
   ...['nginx-light', 'resource-agents', 'python3-minimal', 'libstdc++6'],
 ];
 
-/** Debian releases that machines can have. */
+/** The Debian releases on which most tests run. */
 export const debianReleases = ['bookworm', 'trixie'] as const;
-export type DebianRelease = (typeof debianReleases)[number];
+/** All that machines can have: also those with the oldest systemd that holdfast supports, and with the newest. */
+export const labReleases = ['bullseye', ...debianReleases, 'sid'] as const;
+export type DebianRelease = (typeof labReleases)[number];
 
 export interface ImageOptions {
   readonly release: DebianRelease;
@@ -137,8 +139,9 @@ async function extend(base: string, fresh: string, additions: readonly string[])
   const options = '-o Dpkg::Options::=--force-unsafe-io --no-install-recommends';
   // … and only when a test wants them, but for the network: a boot that starts dozens takes a minute.
   const started = 'ls -d /etc/systemd/system/*.wants/* /etc/rc[2-5].d/S* | sort';
+  // The index of sid expires after a week, and a mirror may be older.
   const script = `set -eu
-apt-get update
+apt-get update -o Acquire::Check-Valid-Until=false
 ${started} >/started
 apt-get install -y ${options} ${additions.join(' ')}
 ${started} | comm -13 /started - | grep -vi network | xargs -r rm

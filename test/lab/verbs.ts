@@ -12,7 +12,7 @@ import { type KernelDisk, type KernelOptions, watchdogDevices } from './kernel-p
 import { Lab } from './lab.ts';
 import { LabUsageError } from './lab-error.ts';
 import { habitNames } from './machine-habits.ts';
-import { debianReleases } from './machine-image.ts';
+import { labReleases } from './machine-image.ts';
 import { machineNetworks } from './machine-network.ts';
 import type { ObserverReport } from './observation.ts';
 import type { Direction } from './topology.ts';
@@ -86,7 +86,7 @@ const packagesOfKind = {
 const verbs: Readonly<Record<string, Verb>> = {
   up: {
     usage:
-      'up [NAME] [--hosts 3|a,b,c | --machines 3|a,b,c | --kernels 3|a,b,c] [--links 2] [--mtu 1500] [--release bookworm|trixie] [--network lab|ifupdown|dhcp|networkd|netplan|network-manager] [--habits ubuntu|rhel] [--packages a,b] [--slow 4 | --kvm] [--watchdog i6300esb|tco|softdog] [--disks NAME:MIB[:shared],…] [--install FILE.deb]',
+      'up [NAME] [--hosts 3|a,b,c | --machines 3|a,b,c | --kernels 3|a,b,c] [--links 2] [--mtu 1500] [--release bullseye|bookworm|trixie|sid] [--network lab|ifupdown|dhcp|networkd|netplan|network-manager] [--habits ubuntu|rhel|hardened] [--packages a,b] [--slow 4 | --kvm] [--watchdog i6300esb|tco|softdog] [--disks NAME:MIB[:shared],…] [--install FILE.deb]',
     help: 'make a lab (demo), with all hosts on; machines are booted by systemd and have disks of their own; kernels are machines in qemu, and only they take the last five options',
     options: {
       ...{ hosts: text, machines: text, links: text, mtu: text },
@@ -242,7 +242,7 @@ async function up(input: Input): Promise<number> {
   const lab = await Lab.up({
     ...{ name, hosts, links, mtu, machines: kind === 'machines', say: print },
     kernels,
-    release: oneOf(debianReleases, input.text('release') ?? 'bookworm', '--release'),
+    release: oneOf(labReleases, input.text('release') ?? 'bookworm', '--release'),
     network: network === undefined ? undefined : oneOf(machineNetworks, network, '--network'),
     habits: habits === undefined ? undefined : oneOf(habitNames, habits, '--habits'),
     packages: input.text('packages')?.split(',') ?? [],

@@ -5,8 +5,10 @@ import type { DebianRelease } from '../lab/machine-image.ts';
 
 /** The crun of Debian 12 fails where it may not raise the limit of locked memory, as in many containers. */
 export const podmanOf: Readonly<Record<DebianRelease, readonly string[]>> = {
+  bullseye: [],
   bookworm: ['podman', 'runc', 'busybox-static'],
   trixie: podmanPackages,
+  sid: podmanPackages,
 };
 
 /**

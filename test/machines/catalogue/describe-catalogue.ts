@@ -2,8 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { currentPackage } from '../../kernels/current-package.ts';
-import { Lab } from '../../lab/lab.ts';
-import { debianReleases, type ImageOptions } from '../../lab/machine-image.ts';
+import { Lab, type LabOptions } from '../../lab/lab.ts';
+import { type ImageOptions, labReleases } from '../../lab/machine-image.ts';
 import { projectRoot } from '../../lab/project.ts';
 import { CatalogueCluster, hostNames } from './catalogue-cluster.ts';
 import { type CatalogueEvent, events as commonEvents, start } from './events.ts';
@@ -19,12 +19,12 @@ const EVENT_MAX_MS = 1_800_000;
 /** Takes rows through the events on one cluster, with a test for each event. docs/dev/lab.md has the variables. */
 export function describeCatalogue(
   usualRows: readonly Row[],
-  usualSystem: ImageOptions,
+  usualSystem: ImageOptions & Pick<LabOptions, 'habits'>,
   events: readonly CatalogueEvent[] = commonEvents,
 ): void {
   const [rowNames, eventNames] = [chosen('ROWS'), chosen('EVENTS')];
   const [keptName] = chosen('KEEP') ?? [];
-  const releases = debianReleases.map((name) => ({ name }));
+  const releases = labReleases.map((name) => ({ name }));
   const release = named(releases, chosen('RELEASE') ?? [])[0]?.name ?? usualSystem.release;
   const rows = rowNames ? rowsNamed(rowNames) : usualRows;
   const later = eventNames ? named([start, ...events], eventNames) : events;
@@ -40,7 +40,12 @@ export function describeCatalogue(
     beforeAll(async () => {
       const deb = await currentPackage();
       const options = { name, hosts: hostNames, machines: true, owned: keptName === undefined };
-      const lab = await Lab.up({ ...options, ...system, say: console.error });
+      const lab = await Lab.up({
+        ...options,
+        ...system,
+        habits: usualSystem.habits,
+        say: console.error,
+      });
       cluster = new CatalogueCluster(lab, rows, release);
       await cluster.setUp(deb);
     });
