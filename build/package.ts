@@ -73,12 +73,12 @@ export async function makePackages(options: PackageOptions): Promise<readonly st
       };
       for (const format of options.formats ?? (['deb', 'tarball'] as const)) {
         const file = join(outdir, names[format]);
-        const common = { tree, file, epoch, level: isFast ? 1 : 10 };
+        const common = { tree, file, epoch, level: isFast ? 1 : 9 };
         if (format === 'deb')
           await makeDeb({ ...common, version: debian, architecture, maintainer });
         else if (format === 'rpm')
           await makeRpm({ ...common, version: upstream, release: revision, machine });
-        else await makeTarball(tree, file, `holdfast-${upstream}`, epoch, isFast ? 1 : 9);
+        else await makeTarball(tree, file, `holdfast-${upstream}`, epoch, common.level);
         files.push(file);
       }
     }

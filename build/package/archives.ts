@@ -27,7 +27,7 @@ export interface DebOptions {
   readonly architecture: string;
   readonly maintainer: string;
   readonly epoch: number;
-  /** Of zstd. */
+  /** Of gzip. */
   readonly level: number;
 }
 
@@ -62,11 +62,11 @@ async function packDeb(options: DebOptions): Promise<void> {
     chmodSync(join(control, script), 0o755);
   }
   await setTimes(tree, epoch);
-  // zstd: a third larger than xz, and a node unpacks it ten times as fast.
+  // The dpkg of Debian 11 cannot read zstd, and xz takes seconds to unpack.
   const argv = [
     'dpkg-deb',
     '--root-owner-group',
-    '-Zzstd',
+    '-Zgzip',
     `-z${options.level}`,
     '--build',
     tree,

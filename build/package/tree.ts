@@ -23,6 +23,8 @@ import { type Architecture, addKoffi, nodeFiles } from './node-files.ts';
 
 const root: string = join(import.meta.dirname, '../..');
 const library = 'usr/lib/holdfast';
+/** The policy of SELinux lets systemd start a program in /usr/bin or here without confinement, unlike one in `library`. */
+const helpers = 'usr/libexec/holdfast';
 const documentation = 'usr/share/doc/holdfast';
 
 export interface TreeOptions {
@@ -42,7 +44,12 @@ export async function makeTree(options: TreeOptions): Promise<void> {
   for (const [from, to] of Object.entries(programs)) copy(from, at(to), 0o755);
   for (const [from, to] of Object.entries(plainFiles)) copy(from, at(to), 0o644);
   for (const place of networkHooks) copy('packaging/before-network-down', at(place), 0o755);
-  symlinkSync('../lib/holdfast/bin/holdfast', at('usr/bin/holdfast'));
+  // Neither of the two is a link: an upgrade or a downgrade would make them point at each other for a moment.
+  copy('bin/holdfast', at('usr/bin/holdfast'), 0o755);
+  for (const name of linkedHelpers) {
+    copy(`packaging/${name}`, at(`${helpers}/${name}`), 0o755);
+    symlinkSync(`../../libexec/holdfast/${name}`, at(`${library}/${name}`));
+  }
   symlinkSync('/var/cache/holdfast', at(`${library}/cache`));
   for (const [path, mode] of Object.entries(directories)) {
     mkdirSync(at(path), { recursive: true });
@@ -95,13 +102,18 @@ const programs: Readonly<Record<string, string>> = {
   'packaging/check-downgrade': `${library}/check-downgrade`,
   'packaging/after-install': `${library}/after-install`,
   'packaging/before-remove': `${library}/before-remove`,
-  'packaging/drbd-fence-peer': `${library}/drbd-fence-peer`,
-  'packaging/drbd-unfence-peer': `${library}/drbd-unfence-peer`,
-  'packaging/ask-start': `${library}/ask-start`,
   'packaging/holdfast-generator': 'usr/lib/systemd/system-generators/holdfast-generator',
-  'packaging/after-stop': `${library}/after-stop`,
-  'packaging/before-stop': `${library}/before-stop`,
+  'packaging/node': `${helpers}/node`,
 };
+
+/** Earlier releases had these in `library`, where loaded units and files of DRBD still name them. */
+const linkedHelpers: readonly string[] = [
+  'after-stop',
+  'ask-start',
+  'before-stop',
+  'drbd-fence-peer',
+  'drbd-unfence-peer',
+];
 
 /** Where ifupdown (interfaces(5)) and NetworkManager-dispatcher(8) look for what they run before an interface goes down. */
 const networkHooks: readonly string[] = [

@@ -66,7 +66,7 @@ describe.each(debianReleases)('the time limits of units on Debian %s', (release)
   });
 
   test('a stop of holdfast waits for units that stop, also beyond its own limits', async () => {
-    await host.execOrThrow(['sed', '-i', 's/=230s/=10s/', '/usr/lib/holdfast/before-stop']);
+    await host.execOrThrow(['sed', '-i', 's/=230s/=10s/', '/usr/libexec/holdfast/before-stop']);
     await host.execOrThrow(['sed', '-i', 's/=5min/=40s/', '/lib/systemd/system/holdfast.service']);
     await host.execOrThrow(['systemctl', 'daemon-reload']);
     await host.execOrThrow(['systemctl', 'stop', 'holdfast'], { timeoutMs: 150_000 });

@@ -35,8 +35,8 @@ describe('the unit of a node, under a booted systemd', () => {
   beforeAll(async () => {
     machine = new SystemdMachine();
     install('packaging/holdfast.service', 'etc/systemd/system/holdfast.service');
-    install('packaging/before-stop', 'usr/lib/holdfast/before-stop');
-    install('packaging/after-stop', 'usr/lib/holdfast/after-stop');
+    install('packaging/before-stop', 'usr/libexec/holdfast/before-stop');
+    install('packaging/after-stop', 'usr/libexec/holdfast/after-stop');
     writeFileSync(join(machine.root, 'usr/bin/holdfast'), command, { mode: 0o755 });
     await machine.booted();
     machine.run('mkdir', '-p', '/etc/holdfast');

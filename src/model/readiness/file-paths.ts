@@ -4,7 +4,7 @@ const own = nodeDirectories({});
 
 /** A path may not be one of these, nor lie above or below one. */
 const reserved: readonly (readonly [reason: string, paths: readonly string[]])[] = [
-  ['belongs to holdfast', [own.etc, own.state, '/usr/lib/holdfast']],
+  ['belongs to holdfast', [own.etc, own.state, '/usr/lib/holdfast', '/usr/libexec/holdfast']],
   ['belongs to the running system', ['/proc', '/sys', '/dev', '/run', '/var/run', '/boot']],
   [
     'makes a host what it is',

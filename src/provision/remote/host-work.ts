@@ -349,7 +349,7 @@ function tarballRemoval(path: string): string {
   return `systemctl disable holdfast 2>/dev/null
 systemctl stop before-holdfast.target holdfast-coordination.path holdfast-discovery.path holdfast-coordination holdfast-discovery 2>/dev/null
 tar -tzf ${quoted(path)} | sed 's,^[^/]*/,/,' | grep -v '/$' | tr '\\n' '\\0' | xargs -0 rm -f
-rm -rf /usr/lib/holdfast /usr/share/doc/holdfast /var/cache/holdfast; systemctl daemon-reload`;
+rm -rf /usr/lib/holdfast /usr/libexec/holdfast /usr/share/doc/holdfast /var/cache/holdfast; systemctl daemon-reload`;
 }
 
 /**

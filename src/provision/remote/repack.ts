@@ -8,7 +8,7 @@ const repackMs = 120_000;
 const script = `set -e
 umask 022
 [ "$(dpkg-query -W -f '\${db:Status-Status}' holdfast)" = installed ]
-if dpkg --verify holdfast | grep -q ' /usr/lib/holdfast/'; then exit 1; fi
+if dpkg --verify holdfast | grep -Eq ' /usr/(bin|lib|libexec)/holdfast(/|$)'; then exit 1; fi
 mkdir -p "$1/tree/DEBIAN"
 cd "$1/tree"
 # That directory of the package is a link on the host.

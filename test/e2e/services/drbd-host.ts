@@ -7,7 +7,7 @@ import { builtPrograms } from '../programs.ts';
 import { makeTable } from './commit-writer.ts';
 import { exampleFile } from './example.ts';
 
-/** Takes the place of /usr/lib/holdfast, because /usr is that of the machine. */
+/** Takes the place of /usr, because /usr is that of the machine. */
 export const drbdHome = '/var/lib/drbd-model';
 const agent = '/usr/lib/ocf/resource.d/linbit/drbd';
 const kernelLog = `${drbdHome}/log`;
@@ -22,7 +22,7 @@ source ${drbdHome}/agent "$@"
 export function drbdResourceFile(): string {
   return exampleFile('drbd', 'r0.res')
     .replace('disk { fencing', 'net { fencing')
-    .replaceAll('/usr/lib/holdfast', drbdHome);
+    .replaceAll('/usr/lib/holdfast', `${drbdHome}/lib/holdfast`);
 }
 
 /** Installs the handlers of the package, and testdata/drbd-model.py in the place of the kernel. */
@@ -39,7 +39,8 @@ export async function prepareDrbd(host: Host): Promise<void> {
     ...['fence', 'unfence'].map((name) => join(projectRoot, `packaging/drbd-${name}-peer`)),
   ];
   const script = `cp "$@" . && cp ${agent} agent && cp /sbin/drbdadm real-drbdadm
-    chmod 755 wrapper drbd-* bin/holdfast && mkdir -p /var/lib/database`;
+    chmod 755 wrapper drbd-* bin/holdfast && mkdir -p /var/lib/database lib/holdfast
+    mv drbd-*-peer lib/holdfast`;
   await host.execOrThrow(['/bin/sh', '-ec', `cd ${drbdHome}; ${script}`, 'sh', ...files]);
 }
 

@@ -122,7 +122,10 @@ async function warningsOfApply(host: Host, text: string): Promise<string> {
 describe('examples/drbd, with a model in the place of the kernel module', () => {
   it('warns in apply while a node has the handlers of Pacemaker', async () => {
     const [primary, peer] = await synchronizedPair();
-    const foreign = drbdResourceFile().replaceAll(`${drbdHome}/drbd-`, '/usr/lib/drbd/crm-');
+    const foreign = drbdResourceFile().replaceAll(
+      `${drbdHome}/lib/holdfast/drbd-`,
+      '/usr/lib/drbd/crm-',
+    );
     await peer.writeFile('/etc/drbd.d/r0.res', foreign);
     expect(await warningsOfApply(primary, config)).toContain(
       `freezes its writes; on ${peer.name}: give it \`handlers { fence-peer /usr/lib/holdfast/`,
@@ -196,7 +199,7 @@ describe('examples/drbd, with a model in the place of the kernel module', () => 
       'the primary is known to be off',
       ({ facts, settled }) => settled && facts.members.some(({ proof }) => proof === 'fencing'),
     );
-    const handler = ['env', 'DRBD_RESOURCE=r0', join(drbdHome, 'drbd-fence-peer')];
+    const handler = ['env', 'DRBD_RESOURCE=r0', join(drbdHome, 'lib/holdfast/drbd-fence-peer')];
     expect([(await peer.exec(handler)).exitCode, kernelLog(peer)]).toEqual([6, before]);
     await follow(peer, {
       code: 'drbd-outdated',
