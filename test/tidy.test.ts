@@ -44,6 +44,7 @@ const startsProcesses: readonly string[] = [
   'src/provision/ssh/openssh-session.ts',
   'src/runtime/fence/disk-worker.ts',
   'src/runtime/gate/container-scope.ts',
+  'src/runtime/gate/gate-trials.ts',
   'src/runtime/nft-session.ts',
   'src/runtime/resources/reach-watch.ts',
   'src/runtime/resources/start-command.ts',

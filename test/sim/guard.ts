@@ -25,7 +25,7 @@ interface GuardParts {
 }
 
 /**
- * A model of `src/heart/guard/guard-script.ts`, for one period in which no heart works. The product's `unattendedStops` says what it
+ * A model of `src/runtime/gate/guard-script.ts`, for one period in which no heart works. The product's `unattendedStops` says what it
  * stops, and when.
  */
 export class SimulatedGuard {

@@ -11,6 +11,7 @@ import { HostKeeper } from './host/host-keeper.ts';
 import { type Declared, declaredOn } from './model/declared-needs.ts';
 import { needsProtocol } from './model.ts';
 import { lostSinceStart } from './port/lost-since-start.ts';
+import { Protections } from './port/protections.ts';
 import { strayAddresses } from './port/stray-addresses.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NeedsWatch(around) };
@@ -24,6 +25,7 @@ const FIRST_LOOK_MS = 1000;
 class NeedsWatch implements Port {
   readonly #around: PortAround;
   readonly #keeper: HostKeeper;
+  readonly #protections: Protections;
   #declared: ReadonlyMap<ResourceId, Declared> = new Map();
   #configVersion: number | undefined;
   #scale = 1;
@@ -37,6 +39,7 @@ class NeedsWatch implements Port {
 
   constructor(around: PortAround) {
     this.#around = around;
+    this.#protections = new Protections(around);
     this.#keeper = new HostKeeper({
       stateDirectory: around.directories.state,
       devices: () => around.resources.devices(),
@@ -104,7 +107,8 @@ class NeedsWatch implements Port {
       this.#examined = new Map(declared.map((it) => [it.primitive.id, keyOf(it)]));
     });
     const { self, resources } = this.#around;
-    const unmet = [...kept, ...(await strayAddresses(state, self, () => resources.devices()))];
+    const strays = await strayAddresses(state, self, () => resources.devices());
+    const unmet = [...this.#protections.unmet(config, this.#facts()), ...kept, ...strays];
     this.#report([...unmet, ...this.#lost]);
     if (!areFilesDue) return;
     this.#dueMs.files = nowMs + this.#scale * FILES_MS;

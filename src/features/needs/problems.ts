@@ -23,7 +23,7 @@ export const featureStatus: FeatureStatus<NeedProblemCode> = {
     noticesOf(status, ['advice']).map(({ text, next }) => ({ text, command: next })),
   meanings: {
     'need-unmet':
-      'a kernel setting, the firewall, an address or a program of a host is not as a resource needs it, and the node cannot repair that. Nothing is stopped or moved for it.',
+      'a kernel setting, the firewall, an address, a program or a protection of a host is not as a resource needs it, and the node cannot repair that. Nothing is stopped or moved for it.',
   },
 };
 

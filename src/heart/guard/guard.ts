@@ -12,6 +12,7 @@ import { quoted } from '../../model/text/shell-words.ts';
 import { findUnifiedMount } from '../../runtime/gate/control-group.ts';
 import type { ControlGroupGate } from '../../runtime/gate/control-group-gate.ts';
 import { recordGuard, runningGuards } from '../../runtime/gate/guard-record.ts';
+import { guardScript } from '../../runtime/gate/guard-script.ts';
 import { localWaits, sharedWaits } from '../../runtime/gate/harmless.ts';
 import { readText } from '../../runtime/gate/proc.ts';
 import { saferKilled } from '../../runtime/gate/put-down-process.ts';
@@ -27,7 +28,6 @@ import { isShortage } from '../start-problem.ts';
 import { unattendedEnd } from '../unattended-stops.ts';
 import { guardPlan, guardTimes } from './guard-plan.ts';
 import { enterScope } from './guard-scope.ts';
-import { guardScript } from './guard-script.ts';
 
 const LIFE_MS = 20;
 const AGAIN_MS = 250;

@@ -190,6 +190,11 @@ export class SystemdUnits {
     return family && [unit, ...otherNames(family), ...family.sockets.map(({ id }) => id)];
   }
 
+  whyUnprotected(unit: string): ReturnType<UnitProtection['whyUnprotected']> {
+    const name = unitName(unit);
+    return this.#parts.protection.whyUnprotected(name, this.#parts.table.last(name));
+  }
+
   /** Units that resource agents have started and left running for others. */
   abandon(units: readonly string[]): void {
     this.#parts.protection.abandon(units);

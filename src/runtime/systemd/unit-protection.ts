@@ -1,5 +1,6 @@
 import { unitRefusal } from '../../model/agents/refused-units.ts';
 import type { GateNumber } from '../../model/lease/gate-number.ts';
+import type { Lack } from '../../model/readiness/lacks.ts';
 import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
 import { EarlyTies } from './early-ties.ts';
@@ -8,7 +9,7 @@ import { NoAnswer, withPatience } from './systemd-connection.ts';
 import { isDown } from './unit.ts';
 import { type Family, otherNames, unitsOf } from './unit-family.ts';
 import type { UnitTable } from './unit-table.ts';
-import type { UnitTies } from './unit-ties.ts';
+import { dropInName, type UnitTies } from './unit-ties.ts';
 
 /** Full names of units, each with the gate that has to be open when it starts; undefined: none. */
 export type UnitGates = ReadonlyMap<string, GateNumber | undefined>;
@@ -43,6 +44,8 @@ export class UnitProtection {
   readonly #ruled = new Set<string>();
   /** Names that were reported because they cannot be protected. */
   readonly #reported = new Set<string>();
+  /** The reason for each unit that the last preparation could not tie. */
+  #refused: ReadonlyMap<string, string> = new Map();
   /** For each main unit that this process has tied: its gate, and the other units that need its permit. */
   readonly #tied = new Map<
     string,
@@ -78,6 +81,7 @@ export class UnitProtection {
     await this.#early.tie(units, () => this.#known === units);
     for (let isFirst = true; this.#known === units; isFirst = false) {
       const { refused, silence } = await this.#tryPrepare(units);
+      this.#refused = refused;
       for (const [unit, words] of refused) this.#report(unit, words);
       if (silence === undefined) {
         if (!isFirst) journal('notice', 'agent: systemd answers again: its units are protected');
@@ -110,6 +114,25 @@ export class UnitProtection {
   /** Whether a unit of the configuration has been tied, so that it should run only with a permit. */
   isProtected(unit: string): boolean {
     return this.#isConfigured(unit) && this.#tied.has(unit);
+  }
+
+  /** Why a unit of the configuration could start on this node without an order, and what to do about it. */
+  whyUnprotected(name: string, family: Family | undefined): Pick<Lack, 'text' | 'fix'> | undefined {
+    const { ties } = this.#options;
+    if (family === undefined || !this.#isConfigured(name) || ties.isReleased(name))
+      return undefined;
+    const effect = 'so it can start here while another node runs it';
+    const refusal = this.#refused.get(name);
+    if (refusal !== undefined && !ties.hasAddition(name)) {
+      const text = `the drop-in for ${name} cannot be written (${refusal}), ${effect}`;
+      return { text, fix: 'remove the cause, then run: systemctl restart holdfast' };
+    }
+    const loose = unitsOf(family).find((it) => ties.hasAddition(it.id) && ties.isOverridden(it));
+    if (loose === undefined) return undefined;
+    return {
+      text: `a drop-in of ${loose.id} removes the assertions of holdfast, ${effect}`,
+      fix: `find the empty Assert…= line, or a second ${dropInName}, with \`systemctl cat ${loose.id}\`, remove it, and run: systemctl daemon-reload`,
+    };
   }
 
   /** Whether the unit ran before it was tied, and the cluster has never looked at it, as on a witness with an nginx of its own. */

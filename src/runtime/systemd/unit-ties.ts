@@ -21,7 +21,7 @@ import {
   removeCommandPermit,
 } from './command-permits.ts';
 import { HoldFiles } from './hold-files.ts';
-import { typeOf } from './unit.ts';
+import { typeOf, type Unit } from './unit.ts';
 import { type Family, otherNames } from './unit-family.ts';
 
 /** The file in `UNIT.d` with which a unit is tied to the cluster. */
@@ -78,6 +78,14 @@ export class UnitTies {
 
   additionPath(unit: string): string {
     return join(this.#directory(unit), dropInName);
+  }
+
+  /** Whether systemd has read an addition and yet needs no permit, because another file has replaced or emptied the assertions. */
+  isOverridden({ dropIns, asserted = [] }: Unit): boolean {
+    const hasRead = dropIns.some(
+      (it) => it.endsWith(`/${dropInName}`) && !it.includes('/generator/'),
+    );
+    return hasRead && !asserted.some((it) => it.startsWith(`${this.#options.permitDirectory}/`));
   }
 
   /** Whether the addition is as it should be. */

@@ -17,6 +17,8 @@ export interface UnitState {
   readonly needsReload: boolean;
   /** The paths of the drop-ins that systemd has read. */
   readonly dropIns: readonly string[];
+  /** The values of its `Assert…=` lines. Absent if it has none. */
+  readonly asserted?: readonly string[];
   /** When its state last changed, in µs of CLOCK_MONOTONIC. */
   readonly changedAtUs: number;
   /** `enabled`, `disabled`, `static`…: what systemd would do with it at boot. */
@@ -85,6 +87,7 @@ export function stateIn(all: Properties, job: string | undefined, wasStopped = f
   const text = (name: string): string => String(all[name] ?? '');
   const names = (...keys: readonly string[]): readonly string[] =>
     [...new Set(keys.flatMap((key) => listIn(all[key]).map(String)))].sort();
+  const asserted = listIn(all.Asserts).map((fields) => String(listIn(fields)[3]));
   return {
     id: text('Id'),
     loadState: text('LoadState'),
@@ -94,6 +97,7 @@ export function stateIn(all: Properties, job: string | undefined, wasStopped = f
     exitStatus: Number(all.ExecMainStatus ?? 0),
     needsReload: all.NeedDaemonReload === true,
     dropIns: names('DropInPaths'),
+    ...(asserted.length > 0 && { asserted }),
     changedAtUs: Number(all.StateChangeTimestampMonotonic ?? 0),
     fileState: text('UnitFileState'),
     invocation: Buffer.from((all.InvocationID ?? []) as Uint8Array).toString('hex'),

@@ -15,8 +15,8 @@ import { embeddedScripts, type Script } from './embedded-scripts.ts';
 /** Warnings about strings of the sources that are no mistakes. A directive in such a script would be sent to the hosts. */
 const intended: readonly (readonly [file: string, codes: readonly number[], why: string])[] = [
   ['heart/guard/guard.ts', [2154], 'the variable is in the environment'],
-  ['heart/guard/guard-script.ts', [1090, 2034, 2154], 'it shares variables with its plan'],
-  ['heart/guard/guard-script.ts', [2044], 'IFS is a line break'],
+  ['runtime/gate/guard-script.ts', [1090, 2034, 2154], 'it shares variables with its plan'],
+  ['runtime/gate/guard-script.ts', [2044], 'IFS is a line break'],
   ['runtime/routes/route-files.ts', [2154], 'a part of the script of the guard'],
   ['postgresql/host/server/config-files.ts', [2069], 'only the errors are wanted'],
   ['coordination/cli/guarded-command.ts', [3045], 'bash runs it'],

@@ -13,6 +13,7 @@ import {
 import { mustRunOnce } from '../../../model/lease/outlasting.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { works } from '../../../model/status.ts';
+import { freezerFailure } from '../../../runtime/gate/gate-trials.ts';
 import { handedWork } from '../../../runtime/hazards/handed-work.ts';
 import { clientsAmong, ProcessSurvey } from '../../../runtime/hazards/process-hazards.ts';
 
@@ -36,6 +37,8 @@ export class HazardWatch {
   readonly #begun = new Set<InstanceId>();
   readonly #unsurveyed: InstanceId[] = [];
   #isGateOpen = false;
+  /** The hazard of all instances on a host whose freezer does not work. */
+  #ofHost: Hazards | undefined;
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -114,7 +117,10 @@ export class HazardWatch {
         : (watched.reported ?? hazardsOf(state(), instance));
       if (shape === undefined) watched.waitMs = LOOK_MS.first;
       if (shape === undefined || this.#watched.get(instance) !== watched) continue;
-      const found = joinedHazards([shape, { stops: watched.held }]);
+      // A failure is tried again, because it may have been a passing shortage.
+      if (this.#ofHost === undefined || this.#ofHost.stops !== undefined)
+        this.#ofHost = { stops: freezerFailure(this.#around.gate) };
+      const found = joinedHazards([shape, { stops: watched.held }, this.#ofHost]);
       if (watched.reported !== undefined && areSameHazards(watched.reported, found)) continue;
       watched.reported = found;
       feed(hazardProtocol.answer({ instance, ...found }));

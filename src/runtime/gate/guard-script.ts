@@ -1,8 +1,8 @@
-import { guardRouteRepair } from '../../runtime/routes/route-files.ts';
+import { guardRouteRepair } from '../routes/route-files.ts';
 
 /**
  * The program of the guard, in POSIX sh (docs/dev/adr/0132). It blocks on its standard input, which only the heart holds. Then it
- * reads the two files of `guard-plan.ts`, and does for each gate what `ControlGroupGate.putDown` does. It decides nothing.
+ * reads the two files of `heart/guard/guard-plan.ts`, and does for each gate what `ControlGroupGate.putDown` does. It decides nothing.
  * Meanwhile a child of it watches the times, and does the same if the heart lives but does not react to the end of the lease.
  *
  * Its settings are variables of the environment. Lists have one item a line, and times are ms of /proc/uptime.
