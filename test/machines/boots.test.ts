@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { currentPackage } from '../kernels/current-package.ts';
 import { script } from '../kernels/script.ts';
 import type { Host } from '../lab/host.ts';
-import { holdfast, MachineCluster } from './machine-cluster.ts';
+import { holdfast, MachineCluster, until } from './machine-cluster.ts';
 
 const soon = { timeout: 90_000, interval: 500 };
 const sleepers = [...Array(16).keys()].map((it) => `sleeper${it}`);
@@ -41,7 +41,9 @@ beforeAll(async () => {
       `systemd:${unit}`,
       'data=disposable',
     );
-  await expect.poll(() => host.readFile(list), soon).toMatch(/srv-scratch/);
+  await until('the list is complete', async () =>
+    (await host.readFile(list)).includes('srv-scratch'),
+  );
   expect(await host.readFile(list)).toContain('syslog.socket rsyslog.service');
   await script(host, `cp ${list} /srv/units; cp ${askStart} /srv/ask-start`);
 });

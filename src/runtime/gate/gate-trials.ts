@@ -14,7 +14,8 @@ import { readText } from './proc.ts';
 
 type Groups = Pick<Gate, 'sharedGroup'>;
 
-const GUARD_MS = 20_000;
+/** A guard without a clock waits for ever. */
+const GUARD_MS = 10_000;
 
 /** Undefined without control groups, which is reported by itself. No resource has a name with a dot at its start. */
 function trialGroup(gate: Groups, name: string): string | undefined {
@@ -37,7 +38,7 @@ export function freezerFailure(gate: Groups): string | undefined {
   }
 }
 
-/** Runs the real script of the guard for a lease that has ended. Rejects if the trial shows nothing, as on a host that is too busy. */
+/** Runs the real script of the guard for a lease that has ended. Rejects if the trial cannot be set up, as with a full directory. */
 export async function guardFailure(
   gate: Groups,
   runDirectory: string,
@@ -55,11 +56,10 @@ export async function guardFailure(
       return 'this host cannot move a process into a control group';
     const env = prepareGuard(directory, group);
     const argv = ['/bin/sh', '-c', 'eval "$script"', 'trial'];
-    const { kind } = await runProgram(argv, { env, timeoutMs: GUARD_MS });
+    await runProgram(argv, { env, timeoutMs: GUARD_MS, isPatient: true });
     target.stdin.destroy();
     const [, signal] = await ended;
     if (signal === 'SIGKILL') return undefined;
-    if (kind === 'timed-out') throw new Error('the trial of the guard has not ended');
     return 'the guard of the lease has failed to stop a process in a trial';
   } finally {
     target.stdin.destroy();
