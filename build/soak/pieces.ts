@@ -50,11 +50,11 @@ const volumeFaults: readonly string[] = [
 ];
 /** The minutes of test files that take much longer than the usual file of their part. */
 const longFiles: Readonly<Record<string, number>> = {
-  'test/kernels/application.test.ts': 30,
+  'test/kernels/application.test.ts': 40,
   'test/kernels/volumes/meetings.test.ts': 30,
   'test/machines/adopt-keepalived.test.ts': 27,
   'test/machines/adopt-pacemaker.test.ts': 8,
-  'test/machines/application.test.ts': 15,
+  'test/machines/application.test.ts': 10,
   'test/machines/application-office.test.ts': 6,
   'test/machines/catalogue/bookworm.test.ts': 24,
   'test/machines/catalogue/trixie.test.ts': 24,
