@@ -74,6 +74,21 @@ test('a login waits only if it is the resource itself', () => {
   ).toEqual(own);
 });
 
+test('a part whose name only resembles that of a login waits', () => {
+  const parts = [
+    'app.target',
+    'ssh-tunnel.service',
+    'sshd@sftp.service',
+    'systemd-journal-remote.service',
+  ];
+  expect(
+    heldBack(
+      parts.map((it) => `${it} app.target`),
+      'sh',
+    ),
+  ).toEqual(parts);
+});
+
 const units = {
   'web.service': '[Service]\nExecStart=/bin/true',
   'web.socket': '[Socket]\nListenStream=80',
