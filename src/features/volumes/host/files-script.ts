@@ -59,7 +59,7 @@ copy_tree() {
   mkdir -p "$1" "$2"
   since=$(cat "$2.stamp" 2>/dev/null || true); now=$(($(date +%s) - 2))
   sync -f "$1"
-  (cd "$1" && find . -xdev -type f -newerct "@\${since:-0}" -print0 2>/dev/null || true) | (cd "$2" && xargs -0r touch -c -h -t 197001020000 2>/dev/null || true)
+  (cd "$1" || exit; find . -xdev -type f -newerct "@\${since:-0}" -print0 2>/dev/null || true) | (cd "$2" || exit; xargs -0r touch -c -h -t 197001020000 2>/dev/null || true)
   code=0
   rsync -aHAXSx --numeric-ids --delete --inplace --no-whole-file -B 65536 --modify-window=-1 "$1/" "$2/" || code=$?
   # The code 24 says that a file has vanished meanwhile.
