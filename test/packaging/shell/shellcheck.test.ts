@@ -17,6 +17,7 @@ const intended: readonly (readonly [file: string, codes: readonly number[], why:
   ['heart/guard/guard.ts', [2154], 'the variable is in the environment'],
   ['runtime/gate/guard-script.ts', [1090, 2034, 2154], 'it shares variables with its plan'],
   ['runtime/gate/guard-script.ts', [2044], 'IFS is a line break'],
+  ['runtime/gate/gate-trials.ts', [2034, 2154], 'it shares variables with the script of the guard'],
   ['runtime/routes/route-files.ts', [2154], 'a part of the script of the guard'],
   ['postgresql/host/server/config-files.ts', [2069], 'only the errors are wanted'],
   ['coordination/cli/guarded-command.ts', [3045], 'bash runs it'],
