@@ -5,7 +5,10 @@ const MEASURE_MS = 3_600_000;
 
 /** Prints the device, the KiB of data and the free KiB of each place. `$1`: all data is to be kept beside the data directory. */
 const measureScript = `free() { df -kP "$1" | awk 'END { print $4 }'; }
-used() { cd "$1"; ls | grep -Ev '^(pg_wal$|pgsql_tmp)' | xargs -r du -sk 2>/dev/null | awk '{ sum += $1 } END { printf "%.0f", sum }'; }
+used() {
+  find "$1" -mindepth 1 -maxdepth 1 ! -name '.*' ! -name pg_wal ! -name 'pgsql_tmp*' -exec du -sk {} + 2>/dev/null |
+    awk '{ sum += $1 } END { printf "%.0f", sum }'
+}
 cd "$PGDATA" 2>/dev/null || exit 0
 if [ -n "$1" ]; then echo "0 $(du -skL . 2>/dev/null | cut -f1) $(free "\${PGDATA%/*}/") \${PGDATA%/*}/"; exit; fi
 for place in . pg_tblspc/*; do
