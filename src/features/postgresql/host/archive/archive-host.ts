@@ -18,7 +18,7 @@ const HANGS_SECONDS = 60;
 const LED_TERMS_KEPT = 20;
 const TIMELINES_KEPT = 100;
 
-const discardScript = `cd "$PGDATA.unarchived"; xargs rm -f; rmdir [0-9]* 2>/dev/null || true`;
+const discardScript = `cd "$PGDATA.unarchived" || exit; xargs rm -f; rmdir [0-9]* 2>/dev/null || true`;
 
 /** The work for the WAL archive on one server. It takes no turn with the steps of the keeper, so it delays none of them. */
 export class ArchiveHost {

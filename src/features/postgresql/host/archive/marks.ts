@@ -2,7 +2,7 @@ import type { Task } from '../../model/archive/protocol.ts';
 import type { Server } from '../server/server.ts';
 
 /** The archiver renames `.ready` to `.done` at any time, so the tests for them are in that order. */
-const script = `umask 077; cd "$PGDATA/pg_wal/archive_status"
+const script = `umask 077; cd "$PGDATA/pg_wal/archive_status" || exit
 while read -r name mark; do
   [ -f "../$name" ] || continue
   case $mark in

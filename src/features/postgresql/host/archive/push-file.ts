@@ -9,11 +9,11 @@ import { dataMark, Outdated, savedPath } from './stock-taking.ts';
 const COMMAND_MS = 300_000;
 
 /** The command gets a copy, because a checkpoint or a repair may overwrite the file in pg_wal. Prints the file `environment`. */
-const stageScript = `umask 077; cd "$1"; rm -rf sending; mkdir -p sending/archive_status
+const stageScript = `umask 077; cd "$1" || exit; rm -rf sending; mkdir -p sending/archive_status
 cp "$2" sending/; [ -f "$2" ]; cat "$ETC/environment" 2>/dev/null || true`;
 
 /** The lines come on the standard input, because they may contain secrets. The asynchronous mode of pgBackRest only sends files that wait for the archiver. */
-const commandScript = `umask 077; cd "$PGDATA"; export PGBACKREST_ARCHIVE_ASYNC=n; eval "$(cat)"`;
+const commandScript = `umask 077; cd "$PGDATA" || exit; export PGBACKREST_ARCHIVE_ASYNC=n; eval "$(cat)"`;
 
 const settingsScript = `for name in archive_mode archive_library archive_command; do postgres -D "$ETC" -C "$name"; done`;
 
@@ -63,7 +63,7 @@ export async function pushFile(
     const isThere = isFetched || (target && (await run(`test -f ${target}`)) === undefined);
     throw new Error(isThere ? 'the archive has a different file of that name' : errorText(error));
   } finally {
-    await installation.sh('cd "$1"; rm -rf sending', [place]).catch(() => {});
+    await installation.sh('cd "$1" || exit; rm -rf sending', [place]).catch(() => {});
   }
 }
 

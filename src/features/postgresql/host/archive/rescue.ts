@@ -5,7 +5,7 @@ import { ENDLESS_MS, type Server } from '../server/server.ts';
 import { savedPath, takeStock } from './stock-taking.ts';
 
 /** Reads paths below `$1`. With `$2`, it ends without an error when less than that many KiB are free. */
-const saveScript = `umask 077; cd "$1"; trap 'rm -f saving' EXIT
+const saveScript = `umask 077; cd "$1" || exit; trap 'rm -f saving' EXIT
 while read -r path; do
   mkdir -p "\${path%/*}"
   case $path in *.done) : >"$path"; continue; esac

@@ -157,7 +157,7 @@ sed -i --follow-symlinks "$2s/^/# rejected by PostgreSQL, and disabled by holdfa
   /** A server does not start without the settings that its slots need, so those become a file of the administrator. */
   async #keepSlots(settings: Goal['settings']): Promise<boolean> {
     const needed = Object.entries(settings).filter(([name]) => slotSettings.includes(name));
-    const script = `ls "$PGDATA/pg_replslot" 2>/dev/null | grep -v '^holdfast_' || true`;
+    const script = `find "$PGDATA/pg_replslot/" -mindepth 1 -maxdepth 1 ! -name '.*' ! -name 'holdfast_*' 2>/dev/null || true`;
     if (needed.length === 0 || (await this.#installation.sh(script)) === '') return false;
     const head = '# The replication slots of this server need these settings.';
     await this.#put(

@@ -3,7 +3,8 @@
  * directory of its own inside it. That needs no right to the parent, and stays on the same disk. Backup tools leave that name out.
  */
 
-const names = 'new=pgsql_tmp.holdfast old=pgsql_tmp.holdfast-old';
+const newName = 'new=pgsql_tmp.holdfast';
+const names = `${newName} old=pgsql_tmp.holdfast-old`;
 const backup = 'exec pg_basebackup -l holdfast -w -c fast -X stream --no-manifest --progress';
 
 /** Until the copy is complete, links in the configuration directory remember where it writes WAL and tablespaces, for the next attempt. */
@@ -16,7 +17,7 @@ export const layoutScript = `! mountpoint -q "$PGDATA/pg_wal" || [ -L "$PGDATA/p
 /** Deletes the present data, and copies into its place. If the disk of pg_wal is gone for good, the WAL stays in the data directory. */
 export const directScript: string = `umask 077; mkdir -p "$PGDATA"; cd "$PGDATA"; ${names}; ${remember}
 source=$1 slot=$2 version=$3; shift 3
-for it in pg_tblspc/* "$ETC"/holdfast.space-*; do rm -rf "$it"/PG_"$version"_* "$it/$new" "$it/$old"; done
+for it in pg_tblspc/* "$ETC"/holdfast.space-*; do rm -rf "$it"/PG_"$version"_* "$it/\${new:?}" "$it/\${old:?}"; done
 find . -mindepth 1 -delete
 for space; do [ -n "$(ls -A "$space" 2>/dev/null)" ] || ln -sfn "$space" "$ETC/holdfast.space-$((count += 1))"; done
 set -- -d "$source" -S "$slot"
@@ -26,7 +27,7 @@ fi
 ${backup} -D "$PGDATA" "$@"`;
 
 /** Copies beside the present data, and changes none of it. */
-export const besideScript: string = `umask 077; cd "$PGDATA"; ${names}
+export const besideScript: string = `umask 077; cd "$PGDATA"; ${newName}
 source=$1 slot=$2 version=$3; shift 3
 for space; do
   shift; own=
@@ -63,7 +64,7 @@ for it in $old/pg_tblspc/*; do
 done
 for it in "$@" $new/pg_tblspc/*/.. pg_tblspc/* pg_wal .; do
   it=$(readlink -e "$it") || continue
-  rm -rf "$it/$new" "$it/$old"
+  rm -rf "$it/\${new:?}" "$it/\${old:?}"
 done`;
 
 /** Moves the data aside as `before-$1`, and prints a word if it has to be copied instead: from a mount point, or from several disks. */
