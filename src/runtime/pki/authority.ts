@@ -194,9 +194,24 @@ export function fingerprint(certificatePem: string): string {
   return new X509Certificate(certificatePem).fingerprint256.replaceAll(':', '').toLowerCase();
 }
 
+/** A request for a P-256 key has less than 500 characters. */
+const requestPattern =
+  /^-----BEGIN CERTIFICATE REQUEST-----([A-Za-z\d+/=\s]{1,2000})-----END CERTIFICATE REQUEST-----\s*$/;
+const SEQUENCE_TAG = 0x30;
+
+/**
+ * Anybody can send a request, and the library can take exponential time to read PEM. So it gets only DER, and only with the
+ * right first byte: it would read other bytes as PEM.
+ */
+function requestBytes(requestPem: string): Uint8Array<ArrayBuffer> {
+  const bytes = Buffer.from(requestPattern.exec(requestPem)?.[1] ?? '', 'base64');
+  if (bytes[0] !== SEQUENCE_TAG) throw new RangeError('no request in PEM');
+  return new Uint8Array(bytes);
+}
+
 async function requestedKey(lib: typeof x509, requestPem: string): Promise<webcrypto.CryptoKey> {
   try {
-    const request = new lib.Pkcs10CertificateRequest(requestPem);
+    const request = new lib.Pkcs10CertificateRequest(requestBytes(requestPem));
     const key = await request.publicKey.export(algorithm, ['verify']);
     if (await request.verify()) return key;
   } catch {

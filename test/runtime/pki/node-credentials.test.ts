@@ -104,6 +104,28 @@ describe('authority', () => {
     }
   });
 
+  describe('refuses PEM headers without reading them', () => {
+    // The pattern of the library takes twice as long with each of these lines.
+    const headers = `-----BEGIN CERTIFICATE REQUEST-----\na: b\n${' a: b\n'.repeat(30)}`;
+    const wrapped = `-----BEGIN CERTIFICATE REQUEST-----\n${btoa(headers)}\n-----END CERTIFICATE REQUEST-----`;
+
+    it.each([
+      ['in the request', headers],
+      ['inside its base64', wrapped],
+    ])('%s', async (_, requestPem) => {
+      const before = process.threadCpuUsage();
+      const signed = signRequest({ authority, clusterUuid, node: alpha, requestPem });
+      await expect(signed).rejects.toThrow(RequestError);
+      expect(process.threadCpuUsage(before).user).toBeLessThan(500_000);
+    });
+  });
+
+  it('takes the request of a node with the longest name', async () => {
+    const node = nodeId('n'.repeat(63));
+    const { requestPem } = await createRequest(node);
+    expect(await signRequest({ authority, clusterUuid, node, requestPem })).toMatch(/CERTIFICATE/);
+  });
+
   it('has a fingerprint of 64 hexadecimal digits', () => {
     expect(fingerprint(authority.certificatePem)).toMatch(/^[0-9a-f]{64}$/);
     expect(fingerprint(authority.certificatePem)).not.toBe(fingerprint(foreign.certificatePem));
