@@ -59,3 +59,6 @@ export type Thresholds = Readonly<Record<ServiceStatus, number>>;
 
 /** Requests that change nothing: a check must not make a node do something elsewhere. */
 export const checkMethods: readonly string[] = ['GET', 'HEAD', 'OPTIONS'];
+
+/** Checks of one registration. */
+export const CHECKS_MAX = 16;

@@ -4,6 +4,7 @@ import { integerIn, listOf, oneOf, readMap } from '../../../model/arguments/read
 import { isIpv4, isIpv6 } from '../../../model/network/ip-address.ts';
 import type { ServiceStatus, ServiceWeights } from '../model/catalog.ts';
 import {
+  CHECKS_MAX,
   type CheckKind,
   checkMethods,
   type RegisteredCheck,
@@ -13,7 +14,6 @@ import {
 
 /** Largest registration, as JSON in characters: the log and every node hold a copy of it. */
 const SIZE_MAX = 16_384;
-const CHECKS_MAX = 16;
 export const LIST_MAX = 64;
 const TEXT_MAX = 255;
 const OUTPUT_MAX = 500;

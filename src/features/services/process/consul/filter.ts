@@ -128,17 +128,21 @@ function tokensOf(text: string): readonly Token[] {
 }
 
 function equals(selector: string, wanted: string): Test {
-  return (row) => {
-    const value = valueAt(row, selector);
-    return value !== undefined && String(value) === wanted;
-  };
+  return (row) => textOf(valueAt(row, selector)) === wanted;
+}
+
+/** Undefined for a map. Clients choose its keys, and with the key `toString` it could not be converted. */
+function textOf(value: unknown): string | undefined {
+  if (Array.isArray(value)) return value.map(textOf).join();
+  const isMap = typeof value === 'object' && value !== null;
+  return value === undefined || isMap ? undefined : String(value);
 }
 
 /** Whether a list has the value, a map the key, or a text the part. */
 function contains(selector: string, wanted: string): Test {
   return (row) => {
     const value = valueAt(row, selector);
-    if (Array.isArray(value)) return value.map(String).includes(wanted);
+    if (Array.isArray(value)) return value.map(textOf).includes(wanted);
     if (typeof value === 'object' && value !== null) return Object.hasOwn(value, wanted);
     return typeof value === 'string' && value.includes(wanted);
   };

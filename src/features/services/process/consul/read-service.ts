@@ -4,6 +4,7 @@ import { durationText } from '../../../../model/text/duration.ts';
 import { nameFault } from '../../../../model/text/name-fault.ts';
 import type { ServiceStatus } from '../../model/catalog.ts';
 import {
+  CHECKS_MAX,
   type CheckKind,
   checkMethods,
   type RegisteredCheck,
@@ -42,9 +43,15 @@ export function readService(body: Fields): GivenService {
   const id = body.text('ID') ?? service;
   const address = body.text('Address');
   const weights = body.fields('Weights');
-  const checks = [...(body.has('Check') ? [body.get('Check')] : []), ...body.list('Checks')].map(
-    (check, i) => new Fields(check, `check ${i + 1}`),
-  );
+  const given = [...(body.has('Check') ? [body.get('Check')] : []), ...body.list('Checks')];
+  // The agent has the same limit, but each check gets a copy of the id before the agent is asked.
+  if (given.length > CHECKS_MAX) {
+    throw new Refusal(
+      400,
+      `the service has ${given.length} checks, and the limit is ${CHECKS_MAX}`,
+    );
+  }
+  const checks = given.map((check, i) => new Fields(check, `check ${i + 1}`));
   const usualId = (i: number): string => `service:${id}${checks.length > 1 ? `:${i + 1}` : ''}`;
   return {
     id,

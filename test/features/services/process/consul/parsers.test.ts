@@ -42,6 +42,14 @@ describe('filters', () => {
     expect(readFilter(new URLSearchParams())).toBeUndefined();
   });
 
+  test('find a map equal to no text, whatever its keys are', () => {
+    const odd = { Service: { Meta: { toString: 'x' } } };
+    const on = (filter: string): boolean | undefined =>
+      readFilter(new URLSearchParams({ filter }))?.(odd);
+    expect([on('Service.Meta == 1'), on('Service.Meta != 1')]).toEqual([false, true]);
+    expect(on('Service.Meta.toString == x')).toBe(true);
+  });
+
   test('that cannot be used are refused with the reason', () => {
     const nested = '('.repeat(50);
     for (const text of [
@@ -121,4 +129,13 @@ describe('a service in the body of a client', () => {
     }
     expect(() => read({ Name: 'web', Tags: 'x' })).toThrow('body.Tags must be a list');
   });
+});
+
+test('too many checks are refused before each gets a copy of the id of the service', () => {
+  const withChecks = (count: number): GivenService => {
+    const body = { Name: 'web', Checks: Array(count).fill({ TTL: '1s' }) };
+    return readService(fieldsOf(Buffer.from(JSON.stringify(body))));
+  };
+  expect(withChecks(16).checks).toHaveLength(16);
+  expect(() => withChecks(17)).toThrow('the service has 17 checks, and the limit is 16');
 });
