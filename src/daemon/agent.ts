@@ -24,6 +24,7 @@ import { LevelFile } from '../runtime/disk/level-file.ts';
 import type { LogStore } from '../runtime/disk/log-store.ts';
 import { writeCheckPath } from '../runtime/disk/log-store.ts';
 import { WriteCheck } from '../runtime/disk/write-check.ts';
+import { HostTrials } from '../runtime/gate/host-trials.ts';
 import { openGates } from '../runtime/gate/open-gates.ts';
 import { hasSystemd } from '../runtime/has-systemd.ts';
 import {
@@ -111,7 +112,6 @@ export class Agent {
   readonly #decisions: DecisionKeeper;
   readonly #guards: GuardUnits;
   readonly #remnants: RemnantSweeper;
-  readonly #standInTrouble: readonly string[];
   readonly #ports: FeaturePorts;
   readonly #fenceDevices: FenceDevices;
   readonly #trials = new WatchdogTrials({
@@ -172,8 +172,7 @@ export class Agent {
     );
     const { socket } = options;
     const commandSocket = join(dirname(socket), 'commands.sock');
-    const { directory: commandDirectory, trouble } = linkStandIns(directories.state);
-    this.#standInTrouble = trouble;
+    const commandDirectory = linkStandIns(directories.state);
     const gate = openGates(directories.run);
     this.#guards = new GuardUnits({
       units: () => this.#resources.units,
@@ -203,6 +202,7 @@ export class Agent {
         clusterId: node.clusterId,
         directories,
         gate,
+        trials: new HostTrials(gate, directories.run, commandDirectory),
         launcher: this.#resources.launcher,
         resources: this.#resources,
         commandDirectory,
@@ -721,7 +721,6 @@ export class Agent {
       ...this.#peerRequests.trouble,
       ...this.#copied.trouble,
       ...this.#ports.trouble,
-      ...this.#standInTrouble,
     ];
     const authority = this.#peerRequests.authority.status;
     const status = await this.#ports.report({ ...response.status, trouble, authority });

@@ -10,6 +10,7 @@ import type { Operation, OperationResult } from '../model/operation.ts';
 import type { CalledPort, PortAnswer } from '../model/port-protocol.ts';
 import type { Lack } from '../model/readiness/lacks.ts';
 import type { Gate } from '../runtime/gate/gate.ts';
+import type { HostTrials } from '../runtime/gate/host-trials.ts';
 import type { Resources } from '../runtime/resources/resources.ts';
 import type { NodeQuestion } from './peer-questions.ts';
 
@@ -81,6 +82,7 @@ export interface PortAround {
   readonly clusterId: string;
   readonly directories: NodeDirectories;
   readonly gate: Gate;
+  readonly trials: HostTrials;
   readonly launcher: Resources['launcher'];
   readonly resources: Pick<Resources, 'devices' | 'processesOf' | 'restartedAtMs' | 'units'>;
   /** The directory with the commands of Pacemaker, for the PATH of scripts. */

@@ -1,6 +1,4 @@
 import {
-  accessSync,
-  constants,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -28,19 +26,13 @@ export const standInNames: readonly string[] = [
 /** The commands that tie the units which an agent starts to the lease. */
 const unitCommands: readonly string[] = ['systemctl', 'systemd-run'];
 
-export interface StandIns {
-  /** The directory that agents find first in their PATH. */
-  readonly directory: string;
-  /** Why they cannot be run. A shell passes over such a command silently. */
-  readonly trouble: readonly string[];
-}
-
 /**
  * Links the commands for resource agents to the programs in `bin/stand-ins` (docs/dev/adr/0036). The programs stay in the package,
  * because the state directory may be mounted with `noexec`. The links are where every release has had these commands, so the PATH of
  * a running service stays right through an upgrade and on the way back. Other users than root cannot reach them.
+ * @returns the directory that agents find first in their PATH
  */
-export function linkStandIns(stateDirectory: string, perl: string = '/usr/bin/perl'): StandIns {
+export function linkStandIns(stateDirectory: string, perl: string = '/usr/bin/perl'): string {
   // This module is in `dist` or in `src/daemon`.
   const beside = join(import.meta.dirname, '../bin');
   const bin = existsSync(beside) ? beside : join(import.meta.dirname, '../../bin');
@@ -57,13 +49,7 @@ export function linkStandIns(stateDirectory: string, perl: string = '/usr/bin/pe
     if (!targets.has(name)) rmSync(join(directory, name), { recursive: true });
   }
   for (const [name, target] of targets) link(join(directory, name), target);
-  const [broken] = [...targets].filter(([name]) => !mayRun(join(directory, name)));
-  if (broken === undefined) return { directory, trouble: [] };
-  const cause = `${join(directory, broken[0])}, a link to ${broken[1]}, cannot be executed`;
-  const effect =
-    'resource agents cannot set promotion scores, and units that they start may outlive the lease';
-  const remedy = 'Install holdfast again or correct the mount options, then restart holdfast';
-  return { directory, trouble: [`${cause}: ${effect}. ${remedy}`] };
+  return directory;
 }
 
 /** The name never goes missing, because an agent may be calling it. */
@@ -72,13 +58,4 @@ function link(path: string, target: string): void {
   if (isLink && readlinkSync(path) === target) return;
   symlinkSync(target, `${path}.new`);
   renameSync(`${path}.new`, path);
-}
-
-function mayRun(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

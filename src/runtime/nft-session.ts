@@ -42,6 +42,11 @@ export class NftSession {
     return await promise.finally(() => clearTimeout(timer));
   }
 
+  /** Ends nft when it has run these commands too. */
+  closeAfter(commands: string): void {
+    this.#child.stdin.end(`${commands}\n`);
+  }
+
   /** Ends nft, and with it its tables. `fail` is called for that too. */
   close(): void {
     this.#child.kill('SIGKILL');

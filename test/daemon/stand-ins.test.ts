@@ -27,7 +27,7 @@ const asked: { readonly request: ApiRequest; readonly by: string }[] = [];
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "stand-in's-"));
   const commandSocket = join(directory, 'commands.sock');
-  commands = linkStandIns(directory).directory;
+  commands = linkStandIns(directory);
   fake = new FakeContext();
   fake.world.join(alpha, beta);
   attributes = new Attributes(new PendingProposals());
@@ -138,7 +138,7 @@ describe('a command of Pacemaker that an agent calls', () => {
   it('is a program of the package, even where an earlier release has written its own', () => {
     rmSync(join(commands, 'crm_master'));
     writeFileSync(join(commands, 'crm_master'), '#!/bin/sh\n', { mode: 0o700 });
-    expect(linkStandIns(directory).trouble).toEqual([]);
+    linkStandIns(directory);
     const program = realpathSync(join(projectRoot, 'bin/stand-ins/pacemaker-command'));
     for (const name of standInNames) expect(realpathSync(join(commands, name))).toBe(program);
   });

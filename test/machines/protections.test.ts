@@ -57,11 +57,58 @@ test.each([
     giveBack: `rm ${ofHoldfast}/hard.conf; ${restart}`,
     text: 'the guard of the lease has failed to stop a process in a trial',
   },
+  {
+    what: 'a missing nft',
+    takeAway: `mv /usr/sbin/nft /usr/sbin/nft.away; ${restart}`,
+    giveBack: 'mv /usr/sbin/nft.away /usr/sbin/nft',
+    text: 'nft cannot be started, so a paused service still accepts connections',
+  },
+  {
+    what: 'a sandbox that keeps nft from the kernel',
+    takeAway: `printf '[Service]\\nBindReadOnlyPaths=/usr/bin/false:/usr/sbin/nft\\n' >${ofHoldfast}/hard.conf; ${restart}`,
+    giveBack: `rm ${ofHoldfast}/hard.conf; ${restart}`,
+    text: 'nft cannot load its rules',
+  },
 ])('status reports $what', async ({ takeAway, giveBack, text }) => {
   await script(standby, takeAway);
   await expect
     .poll(warnings, soon)
     .toEqual([expect.stringContaining(`on ${standby.name}: ${text}`)]);
   await script(standby, giveBack);
+  await expect.poll(warnings, soon).toEqual([]);
   await cluster.settled();
+});
+
+async function classes(resource) {
+  const shown = await holdfast(cluster.running, 'resource', 'show', resource).catch(() => '');
+  return shown.replace(/\s+/g, ' ');
+}
+
+test('an agent is unstoppable while its systemctl cannot be executed', async () => {
+  const wrapper = '/usr/lib/holdfast/bin/stand-ins/systemctl';
+  for (const host of cluster.lab.hosts) await script(host, `chmod -x ${wrapper}`);
+  await holdfast(standby, 'resource', 'create', 'dummy', 'ocf:heartbeat:Dummy', 'data=disposable');
+  await expect.poll(warnings, soon).toEqual([expect.stringContaining('cannot be executed')]);
+  await expect.poll(() => classes('dummy'), soon).toMatch(/unstoppable.*cannot run the commands/);
+  for (const host of cluster.lab.hosts) await script(host, `chmod +x ${wrapper}`);
+  await expect.poll(() => classes('dummy'), soon).toContain('freezing its processes');
+});
+
+test('without control groups the class is stop, and no screen says paused', async () => {
+  await holdfast(standby, 'resource', 'delete', 'dummy', '--yes', '--wait');
+  await script(
+    standby,
+    `printf '[Service]\\nProtectControlGroups=yes\\n' >${ofHoldfast}/hard.conf
+     systemctl daemon-reload; systemctl stop holdfast; systemctl start holdfast`,
+  );
+  const screen = async () => (await standby.exec(['holdfast', 'status'])).stdout;
+  await expect.poll(screen, soon).toContain('cannot make control groups');
+  await cluster.settled();
+  await holdfast(standby, 'resource', 'move', 'web', standby.name, '--wait');
+  await expect.poll(() => classes('web'), soon).toMatch(/stop.*cannot make control groups/);
+  const others = cluster.lab.hosts.flatMap(({ name }) => (name === standby.name ? [] : name));
+  await cluster.lab.partition([[standby.name], others]);
+  await expect.poll(screen, soon).toMatch(/no quorum/);
+  await expect.poll(() => standby.exec(['pgrep', 'nginx']), soon).toMatchObject({ exitCode: 1 });
+  expect(await screen()).not.toMatch(/paused/);
 });

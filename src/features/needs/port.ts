@@ -11,7 +11,7 @@ import { HostKeeper } from './host/host-keeper.ts';
 import { type Declared, declaredOn } from './model/declared-needs.ts';
 import { needsProtocol } from './model.ts';
 import { lostSinceStart } from './port/lost-since-start.ts';
-import { Protections } from './port/protections.ts';
+import { unmetProtections } from './port/protections.ts';
 import { strayAddresses } from './port/stray-addresses.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NeedsWatch(around) };
@@ -25,7 +25,6 @@ const FIRST_LOOK_MS = 1000;
 class NeedsWatch implements Port {
   readonly #around: PortAround;
   readonly #keeper: HostKeeper;
-  readonly #protections: Protections;
   #declared: ReadonlyMap<ResourceId, Declared> = new Map();
   #configVersion: number | undefined;
   #scale = 1;
@@ -39,7 +38,6 @@ class NeedsWatch implements Port {
 
   constructor(around: PortAround) {
     this.#around = around;
-    this.#protections = new Protections(around);
     this.#keeper = new HostKeeper({
       stateDirectory: around.directories.state,
       devices: () => around.resources.devices(),
@@ -108,7 +106,7 @@ class NeedsWatch implements Port {
     });
     const { self, resources } = this.#around;
     const strays = await strayAddresses(state, self, () => resources.devices());
-    const unmet = [...this.#protections.unmet(config, this.#facts()), ...kept, ...strays];
+    const unmet = [...unmetProtections(this.#around, config, this.#facts()), ...kept, ...strays];
     this.#report([...unmet, ...this.#lost]);
     if (!areFilesDue) return;
     this.#dueMs.files = nowMs + this.#scale * FILES_MS;

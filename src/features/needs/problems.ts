@@ -15,10 +15,14 @@ type NeedProblemCode = 'need-unmet';
 export const featureStatus: FeatureStatus<NeedProblemCode> = {
   // An unmet need is often the cause of the problems of other features.
   rank: 0,
-  problems: (status) =>
-    noticesOf(status, ['outage', 'risk']).map(({ resource, text, next }) =>
+  problems: (status) => [
+    ...noticesOf(status, ['outage', 'risk']).map(({ resource, text, next }) =>
       problem('warning', 'need-unmet', resource, text, next),
     ),
+    ...noticesOf(status, ['note']).map(({ resource, text, next }) =>
+      problem('note', 'need-unmet', resource, text, next),
+    ),
+  ],
   advice: (status) =>
     noticesOf(status, ['advice']).map(({ text, next }) => ({ text, command: next })),
   meanings: {

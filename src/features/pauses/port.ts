@@ -7,7 +7,7 @@ export const featurePort: FeaturePort = { open };
 /** Keeps a pause from doing harm: finds the instances that must not be frozen, and turns away the clients of the frozen ones. */
 function open(around: PortAround): Port {
   const hazards = new HazardWatch(around);
-  const refusals = new Refusals();
+  const refusals = new Refusals(around.trials);
   return {
     look: () => hazards.look(),
     finished: (operation) => hazards.finished(operation),

@@ -72,6 +72,8 @@ export interface ResourceKind<Agent extends AgentSpec = AgentSpec> {
   readonly hasRoles?: true;
   /** It gets `meta` and the notifications of a clone, and may be able to `migrate`. */
   readonly takesOcfSettings?: true;
+  /** Its agent calls the commands of Pacemaker, and starts units with the `systemctl` that ties them to the lease. */
+  readonly callsStandIns?: true;
   /** Its feature asks each copy for its state all the time, so it needs no `fit`, no `health`, and no promotion scores from a start. */
   readonly watchesCopies?: true;
   /** Why `run-here` must not run it, as the end of a sentence that begins with its name. */

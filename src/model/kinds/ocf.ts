@@ -35,6 +35,7 @@ export const ocf: ResourceKind<Ocf> = {
   },
   hasRoles: true,
   takesOcfSettings: true,
+  callsStandIns: true,
   setsAttributesAtStart: true,
   word: ({ type }) => type,
   mountPoint(parameters, { type }) {

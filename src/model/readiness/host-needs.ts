@@ -7,8 +7,8 @@ import { isLack, itemsIn, type Lack } from './lacks.ts';
 
 export const unmetAttribute = 'unmet-needs';
 
-/** `outage`: a fault of the node for the resource. `risk`: a warning. `advice`: only `doctor` names it. */
-export type NeedGrade = 'outage' | 'risk' | 'advice';
+/** `outage`: a fault of the node for the resource. `risk`: a warning. `note`: it changes no exit code. `advice`: only `doctor` names it. */
+export type NeedGrade = 'outage' | 'risk' | 'note' | 'advice';
 
 export type HostNeed = NeedSubject & {
   readonly grade: NeedGrade;

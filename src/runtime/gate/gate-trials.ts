@@ -1,11 +1,12 @@
-/** Tries the freezer and the guard on a control group that no resource uses. Each result is the reason of a failure, or undefined. */
+/** Tries the protections of the lease where no resource is harmed. Each result is the reason of a failure, or undefined. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { InstanceId } from '../../model/ids.ts';
 import { quoted } from '../../model/text/shell-words.ts';
+import { standInEnvironment } from '../resources/stand-in-environment.ts';
 import { programPath, runProgram } from '../run-program.ts';
 import { makeGroup, removeGroup, writeControl } from './control-group.ts';
 import type { Gate } from './gate.ts';
@@ -16,6 +17,8 @@ type Groups = Pick<Gate, 'sharedGroup'>;
 
 /** A guard without a clock waits for ever. */
 const GUARD_MS = 10_000;
+/** A shell ends with this code or a higher one if it cannot run a program. */
+const NOT_EXECUTED = 126;
 
 /** Undefined without control groups, which is reported by itself. No resource has a name with a dot at its start. */
 function trialGroup(gate: Groups, name: string): string | undefined {
@@ -36,6 +39,20 @@ export function freezerFailure(gate: Groups): string | undefined {
   } finally {
     removeGroup(group);
   }
+}
+
+/** A shell passes over a command in its PATH that cannot be executed, so nothing else notices that. Rejects if one does not finish. */
+export async function commandFailure(directory: string): Promise<string | undefined> {
+  // The other commands of Pacemaker are the same program as `pacemakerd`.
+  const names = ['systemctl', 'systemd-run', 'pacemakerd'];
+  for (const name of readdirSync(directory).filter((it) => names.includes(it))) {
+    const path = join(directory, name);
+    const env = standInEnvironment(directory, programPath);
+    const { kind, exitCode = NOT_EXECUTED } = await runProgram([path, '--version'], { env });
+    if (kind === 'timed-out') throw new Error(`${path} does not answer`);
+    if (exitCode >= NOT_EXECUTED) return `${path} cannot be executed`;
+  }
+  return undefined;
 }
 
 /** Runs the real script of the guard for a lease that has ended. Rejects if the trial cannot be set up, as with a full directory. */

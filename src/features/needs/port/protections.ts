@@ -5,60 +5,76 @@ import { mustRunOnce } from '../../../model/lease/outlasting.ts';
 import type { UnmetNeed } from '../../../model/readiness/host-needs.ts';
 import { excludedOn, type NodeFacts } from '../../../model/readiness/node-needs.ts';
 import { primitivesOf } from '../../../model/resources/resources.ts';
-import { freezerFailure, guardFailure } from '../../../runtime/gate/gate-trials.ts';
 
-type Finding = Pick<UnmetNeed, 'text' | 'fix'>;
+interface Protection extends Pick<UnmetNeed, 'grade' | 'fix'> {
+  readonly trial: 'freezer' | 'guard' | 'commands' | 'refusals';
+  readonly concerns: (primitive: PrimitiveConfig, config: ClusterConfig) => boolean;
+  /** What happens without it, as a clause. */
+  readonly effect: string;
+}
 
-/** A trial that has failed, or has shown nothing, is repeated after this time. */
-const AGAIN_MS = 30_000;
 const hardening =
   'remove what restricts holdfast, such as a drop-in that `systemctl cat holdfast` shows, then run: systemctl restart holdfast';
 
-/** Finds out whether the protections against two owners work on this host. */
-export class Protections {
-  readonly #around: PortAround;
-  #findings: readonly Finding[] = [];
-  #dueMs = 0;
+function isExclusive({ id, agent }: PrimitiveConfig, config: ClusterConfig): boolean {
+  return !kindOf(agent).isInstant && mustRunOnce(config, id);
+}
 
-  constructor(around: PortAround) {
-    this.#around = around;
-  }
+const protections: readonly Protection[] = [
+  {
+    trial: 'freezer',
+    concerns: isExclusive,
+    grade: 'risk',
+    effect: 'a network cut stops services that would otherwise be paused',
+    fix: hardening,
+  },
+  {
+    trial: 'guard',
+    concerns: isExclusive,
+    grade: 'risk',
+    effect: 'if holdfast crashes here, a service may run on two nodes',
+    fix: hardening,
+  },
+  {
+    trial: 'commands',
+    concerns: ({ agent }) => kindOf(agent).callsStandIns === true,
+    grade: 'risk',
+    effect:
+      'resource agents cannot set promotion scores, and units that they start may outlive the lease',
+    fix: 'install holdfast again, or let this host run the programs in /usr/lib/holdfast',
+  },
+  {
+    trial: 'refusals',
+    concerns: isExclusive,
+    grade: 'note',
+    effect:
+      'a paused service still accepts connections at the addresses of its node, and a load balancer may keep choosing it',
+    fix: 'install the package nftables, and allow holdfast to change its rules',
+  },
+];
 
-  /** The trials run in the background, so a later call has their result. */
-  unmet(config: ClusterConfig, facts: NodeFacts): readonly UnmetNeed[] {
-    const { state, resources } = this.#around;
-    if (state().disarmed !== undefined) return [];
-    const primitives = config.resources.flatMap(primitivesOf);
-    if (primitives.length > 0 && performance.now() >= this.#dueMs) void this.#try();
-    const ofUnits = primitives.flatMap(({ id, agent }): readonly UnmetNeed[] => {
-      const unit = unitOf(agent);
-      const finding = unit === undefined ? undefined : resources.units.whyUnprotected(unit);
-      return finding === undefined ? [] : [{ ...finding, resources: [id], grade: 'risk' }];
-    });
-    if (this.#findings.length === 0) return ofUnits;
+/** The protections against two owners that do not work on this host. Some trials end only after this call. */
+export function unmetProtections(
+  { state, resources, trials }: PortAround,
+  config: ClusterConfig,
+  facts: NodeFacts,
+): readonly UnmetNeed[] {
+  if (state().disarmed !== undefined) return [];
+  const primitives = config.resources.flatMap(primitivesOf);
+  const ofHost = protections.flatMap(({ trial, concerns, grade, effect, fix }) => {
+    if (!primitives.some((it) => concerns(it, config))) return [];
+    const failure = trials[trial].failure();
+    if (failure === undefined) return [];
     const excluded = excludedOn(config, facts);
-    const isProtected = ({ id, agent }: PrimitiveConfig): boolean =>
-      !excluded.has(id) && !kindOf(agent).isInstant && mustRunOnce(config, id);
-    const ids = primitives.filter(isProtected).map(({ id }) => id);
-    const ofHost = this.#findings.map(
-      (it): UnmetNeed => ({ ...it, resources: ids, grade: 'risk' }),
+    const ids = primitives.flatMap((it) =>
+      concerns(it, config) && !excluded.has(it.id) ? it.id : [],
     );
-    return ids.length === 0 ? ofUnits : [...ofHost, ...ofUnits];
-  }
-
-  async #try(): Promise<void> {
-    const { gate, directories } = this.#around;
-    this.#dueMs = Number.POSITIVE_INFINITY;
-    let isProven = true;
-    const freezer = freezerFailure(gate);
-    const guard = await guardFailure(gate, directories.run).catch(() => {
-      isProven = false;
-    });
-    const texts = [
-      freezer && `${freezer}, so a network cut stops services that would otherwise be paused`,
-      guard && `${guard}, so if holdfast crashes here, a service may run on two nodes`,
-    ];
-    this.#findings = texts.flatMap((text) => (text ? { text, fix: hardening } : []));
-    if (!isProven || this.#findings.length > 0) this.#dueMs = performance.now() + AGAIN_MS;
-  }
+    return ids.length === 0 ? [] : { resources: ids, text: `${failure}, so ${effect}`, fix, grade };
+  });
+  const ofUnits = primitives.flatMap(({ id, agent }): readonly UnmetNeed[] => {
+    const unit = unitOf(agent);
+    const finding = unit === undefined ? undefined : resources.units.whyUnprotected(unit);
+    return finding === undefined ? [] : [{ ...finding, resources: [id], grade: 'risk' }];
+  });
+  return [...ofHost, ...ofUnits];
 }

@@ -1,20 +1,37 @@
 import { networkInterfaces } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
 import { isLoopback } from '../../../model/network/ip-address.ts';
 import { frozenAmong } from '../../../runtime/gate/freezer.ts';
+import type { HostTrials } from '../../../runtime/gate/host-trials.ts';
+import {
+  RENEWAL_MS,
+  type RefusalForm,
+  refusalCommands,
+  removalCommands,
+  renewalCommands,
+} from '../../../runtime/gate/refusal-table.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { allHoldersOf, listeningSockets } from '../../../runtime/kernel/sockets.ts';
 import { NftSession } from '../../../runtime/nft-session.ts';
 import { listenerText, portOf } from '../../../runtime/readiness/listeners.ts';
 
-const TABLE = 'inet holdfast_paused';
+interface Pause {
+  readonly form: RefusalForm;
+  nft?: NftSession;
+}
 
 /**
  * The kernel completes the handshakes of a frozen server, so a load balancer would keep choosing it. These rules refuse new
- * connections at the addresses that the node has during the pause. They end with their `nft`, which ends with the agent.
+ * connections at the addresses that the node has during the pause. They end with the agent.
  */
 export class Refusals {
-  #pause: { nft?: NftSession } | undefined;
+  readonly #trials: Pick<HostTrials, 'refusalForm'>;
+  #pause: Pause | undefined;
   #hasLease = false;
+
+  constructor(trials: Pick<HostTrials, 'refusalForm'>) {
+    this.#trials = trials;
+  }
 
   followLease(hasLease: boolean): void {
     this.#hasLease = hasLease;
@@ -24,7 +41,7 @@ export class Refusals {
   /** Call it when everything is frozen, and the floating addresses are gone. */
   async begin(): Promise<void> {
     if (this.#pause !== undefined || this.#hasLease) return;
-    const pause: { nft?: NftSession } = {};
+    const pause: Pause = { form: this.#trials.refusalForm };
     this.#pause = pause;
     const sockets = await listeningSockets('tcp').catch(() => []);
     const holders = await allHoldersOf(sockets);
@@ -33,8 +50,8 @@ export class Refusals {
     const own = Object.values(networkInterfaces()).flatMap((all = []) =>
       all.map((it) => it.address),
     );
-    const rules = refusalRules(paused.map(listenerText), own);
-    if (rules.length === 0 || this.#pause !== pause) return;
+    const matches = refusedPlaces(paused.map(listenerText), own);
+    if (matches.length === 0 || this.#pause !== pause) return;
     pause.nft = new NftSession((reason) => {
       if (this.#pause !== pause) return;
       this.end();
@@ -43,16 +60,19 @@ export class Refusals {
         `agent: paused services still accept connections at the addresses of this node: ${reason}`,
       );
     });
-    // The chain comes before NAT, which takes the connections to the published ports of containers.
-    const chain = `add chain ${TABLE} refuse { type filter hook prerouting priority -150; }`;
-    const added = rules.map((rule) => `add rule ${TABLE} refuse ${rule}`);
-    await pause.nft.run([`add table ${TABLE} { flags owner; }`, chain, ...added].join('; '));
+    await pause.nft.run(refusalCommands(pause.form, matches));
+    while (pause.form === 'expiring') {
+      await wait(RENEWAL_MS, undefined, { ref: false });
+      if (this.#pause !== pause) return;
+      await pause.nft.run(renewalCommands);
+    }
   }
 
   end(): void {
-    const nft = this.#pause?.nft;
+    const pause = this.#pause;
     this.#pause = undefined;
-    nft?.close();
+    if (pause?.form === 'expiring') pause.nft?.closeAfter(removalCommands);
+    else pause?.nft?.close();
   }
 }
 
@@ -60,10 +80,7 @@ export class Refusals {
  * Clients on the loopback have no other server to go to, so they may wait for the end of the pause.
  * @param listeners as `listenerText` gives them: `0.0.0.0:80`, `[::]:80`, `*:80`
  */
-export function refusalRules(
-  listeners: readonly string[],
-  own: readonly string[],
-): readonly string[] {
+function refusedPlaces(listeners: readonly string[], own: readonly string[]): readonly string[] {
   return [...new Set(own)].flatMap((address) => {
     const [family, ...hosts] = address.includes(':')
       ? ['ip6', '*', '[::]', `[${address}]`]
@@ -72,7 +89,6 @@ export function refusalRules(
       listeners.filter((it) => hosts.includes(it.replace(/:\d+$/, ''))).map(portOf),
     );
     if (ports.size === 0 || isLoopback(address)) return [];
-    const match = `${family} daddr ${address} tcp dport { ${[...ports].join(', ')} }`;
-    return `${match} tcp flags & (syn | ack) == syn reject with tcp reset`;
+    return `${family} daddr ${address} tcp dport { ${[...ports].join(', ')} }`;
   });
 }

@@ -1,5 +1,5 @@
 import type { PortAround } from '../../../daemon/port.ts';
-import { agentName } from '../../../model/agents/agent-spec.ts';
+import { type AgentSpec, agentName } from '../../../model/agents/agent-spec.ts';
 import { knownAgent } from '../../../model/agents/known-agents.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf, unitOf } from '../../../model/kinds/kinds.ts';
@@ -13,7 +13,6 @@ import {
 import { mustRunOnce } from '../../../model/lease/outlasting.ts';
 import type { Operation } from '../../../model/operation.ts';
 import { works } from '../../../model/status.ts';
-import { freezerFailure } from '../../../runtime/gate/gate-trials.ts';
 import { handedWork } from '../../../runtime/hazards/handed-work.ts';
 import { clientsAmong, ProcessSurvey } from '../../../runtime/hazards/process-hazards.ts';
 
@@ -37,8 +36,6 @@ export class HazardWatch {
   readonly #begun = new Set<InstanceId>();
   readonly #unsurveyed: InstanceId[] = [];
   #isGateOpen = false;
-  /** The hazard of all instances on a host whose freezer does not work. */
-  #ofHost: Hazards | undefined;
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -117,15 +114,29 @@ export class HazardWatch {
         : (watched.reported ?? hazardsOf(state(), instance));
       if (shape === undefined) watched.waitMs = LOOK_MS.first;
       if (shape === undefined || this.#watched.get(instance) !== watched) continue;
-      // A failure is tried again, because it may have been a passing shortage.
-      if (this.#ofHost === undefined || this.#ofHost.stops !== undefined)
-        this.#ofHost = { stops: freezerFailure(this.#around.gate) };
-      const found = joinedHazards([shape, { stops: watched.held }, this.#ofHost]);
+      const found = joinedHazards([
+        shape,
+        { stops: watched.held },
+        hostHazards(this.#around, agent),
+      ]);
       if (watched.reported !== undefined && areSameHazards(watched.reported, found)) continue;
       watched.reported = found;
       feed(hazardProtocol.answer({ instance, ...found }));
     }
   }
+}
+
+/** What follows for an instance from the protections that do not work on this host. */
+function hostHazards({ gate, trials }: PortAround, agent: AgentSpec): Hazards {
+  const isUntied = kindOf(agent).callsStandIns && trials.commands.failure() !== undefined;
+  const outlives = isUntied
+    ? 'this host cannot run the commands that tie the units of its agent to the lease'
+    : undefined;
+  const stops =
+    gate.kind === 'control-groups'
+      ? trials.freezer.failure()
+      : 'holdfast cannot make control groups on this host';
+  return { stops: stops ?? outlives, outlives };
 }
 
 /** The heart follows only the units that a resource agent starts. It does not find containers and machines. */
