@@ -23,6 +23,7 @@ export type FaultTopic =
   | 'mtu'
   | 'port'
   | 'watchdog'
+  | 'protection'
   | 'disk'
   | 'leftover'
   | 'package'

@@ -30,6 +30,8 @@ export interface HostFacts {
   readonly freeMb: Readonly<Record<string, number>>;
   /** NodeDirectories that cannot be written. */
   readonly readOnly: readonly string[];
+  /** What it lacks for the protections of the lease, such as `freezer`. */
+  readonly unprotected: readonly string[];
   /** Set if it is a node of a cluster already. */
   readonly member:
     | {
@@ -87,6 +89,7 @@ export function parseHostFacts(text: string): HostFacts {
     watchdogs: all('watchdog'),
     freeMb: numbers('free'),
     readOnly: all('read-only'),
+    unprotected: all('unprotected'),
     member:
       clusterId === undefined || node === undefined
         ? undefined

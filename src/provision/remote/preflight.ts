@@ -8,6 +8,7 @@ import type { Fault, FaultTopic } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
 import { type InstallationPlan, packagesOf } from './installation-plan.ts';
 import { programPrefix } from './probe-script.ts';
+import { protectionWarnings } from './protection-warnings.ts';
 
 /** A host that answered: its facts, and its clock relative to this one's. */
 export interface SurveyedHost {
@@ -55,6 +56,7 @@ export function preflight(
       ...nameFaults(host, hosts),
       ...networkFaults(host, hosts, question),
       ...diskFaults(host),
+      ...protectionWarnings(host.host, host.facts),
       ...(question.isStateless === true ? [] : watchdogFaults(host)),
       ...leftovers(host, hosts, question),
       ...packageFaults(host, question),
@@ -118,9 +120,9 @@ function systemFaults(host: SurveyedHost, question: PreflightQuestion): readonly
     const text = `runs ${name}, which cannot install the ${source.kind}`;
     const fix = `take the ${manager?.format}, or --repository for hosts of several kinds`;
     faults.push(fault(host, 'distribution', text, fix));
-  } else if (isDebian && Number(distribution.version) < 12) {
+  } else if (isDebian && Number(distribution.version) < 11) {
     const text = `runs Debian ${distribution.version}, which is too old`;
-    faults.push(fault(host, 'distribution', text, 'upgrade it to Debian 12 or later'));
+    faults.push(fault(host, 'distribution', text, 'upgrade it to Debian 11 or later'));
   }
   if (systemd === undefined) {
     const fix = `boot it with systemd: ${managerOn(host).hint('systemd-sysv')}, then reboot`;

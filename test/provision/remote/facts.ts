@@ -29,6 +29,7 @@ export function soundFacts(n: number, more: Partial<HostFacts> = {}): HostFacts 
     watchdogs: ['/dev/watchdog0'],
     freeMb: { '/usr': 5000, '/var/lib': 5000 },
     readOnly: [],
+    unprotected: [],
     member: undefined,
     hasOldLog: false,
     otherStacks: [],

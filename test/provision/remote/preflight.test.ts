@@ -46,8 +46,13 @@ describe('what speaks against a server', () => {
     ],
     [
       'an old Debian',
-      { distribution: { id: 'debian', like: '', version: '11' } },
-      /Debian 11, which is too old/,
+      { distribution: { id: 'debian', like: '', version: '10' } },
+      /Debian 10, which is too old/,
+    ],
+    [
+      'a kernel without a freezer',
+      { unprotected: ['freezer'] },
+      /^host2: warning: .* a network cut stops services/,
     ],
     [
       'another architecture than that of the package',
