@@ -88,7 +88,7 @@ async function begin(
   const heart = new HeartProcess({
     directories,
     node,
-    run: await nextRunWithRoom(directories, leftovers, watchdog),
+    run: await nextRunWithRoom(directories, leftovers, watchdog, manager),
     agentCommand: inOrdinaryTime([process.execPath, ...agentFlags, agentProgram()]),
     onServing: () => manager.ready(),
     onLoading: () => {
@@ -115,20 +115,27 @@ async function begin(
   patience = setTimeout(() => manager.ready(), agentPatienceMs).unref();
 }
 
-/** Without a number of its own no run may send anything (R1): a disk without room is waited for. */
+/** Without a number of its own no run may send anything (R1): a disk without room is waited for, but the boot continues. */
 async function nextRunWithRoom(
   directories: NodeDirectories,
   leftovers: Leftovers,
   watchdog: NodeWatchdog,
+  manager: UnitNotices,
 ): Promise<number> {
+  let isShown = false;
   for (let isFirst = true; ; isFirst = false) {
     try {
       const { run, crashedBeganMsAgo = crashPauseMs } = nextRun(directories);
       if (crashedBeganMsAgo < crashPauseMs) await pause(crashPauseMs);
+      if (isShown) manager.ready('');
       return run;
     } catch (error) {
       if (!isShortage(error)) throw error;
       if (isFirst) journal('error', `heart: waits: ${startProblem(error)}`);
+      if (!isShown && performance.now() > agentPatienceMs) {
+        isShown = true;
+        manager.ready(`waits: ${startProblem(error)}`);
+      }
     }
     await leftovers.end(false);
     watchdog.feed(); // The lease still stands, or nothing exclusive is left.
