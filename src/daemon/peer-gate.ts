@@ -149,11 +149,9 @@ export class PeerGate {
   #openEntry(entry: Entry, isTrusted: boolean): Entry | undefined {
     if (entry?.kind === 'command' && isSealed(entry.command)) {
       const { index, term, kind } = entry;
+      if (!Number.isInteger(index) || !Number.isInteger(term)) return undefined;
       const text = this.#options.cipher()?.open(entry.command.box, placeOf(entry), index);
-      const isPlaced = Number.isInteger(index) && Number.isInteger(term);
-      return text === undefined || !isPlaced
-        ? undefined
-        : { index, term, kind, command: JSON.parse(text) };
+      return text === undefined ? undefined : { index, term, kind, command: JSON.parse(text) };
     }
     if (isTrusted) return entry;
     if (!Number.isInteger(entry?.index) || !Number.isInteger(entry.term)) return undefined;
@@ -173,8 +171,7 @@ export class PeerGate {
   #openSnapshot(from: NodeId, piece: SnapshotMessage): Message | undefined {
     const cipher = this.#options.cipher();
     if (cipher === undefined) return undefined;
-    const isSound = isVoterSet(piece.configuration) && Number.isInteger(piece.configurationIndex);
-    const message = isSound ? this.#snapshots.receive(from, piece, cipher) : undefined;
+    const message = isSoundPiece(piece) ? this.#snapshots.receive(from, piece, cipher) : undefined;
     if (message === undefined) return this.#unreadable(from, 'snapshot');
     if (message.kind === 'snapshot') return { kind: 'raft', message };
     this.#options.transmit(from, { kind: 'raft', message });
@@ -234,6 +231,17 @@ export class PeerGate {
     const cipher = this.#options.cipher();
     return cipher && this.#snapshots.line(witness, line, cipher);
   }
+}
+
+/** A witness can send any JSON, and even the conversion of such a value to a text can throw. */
+function isSoundPiece(piece: SnapshotMessage): boolean {
+  const { term, index, snapshotTerm, configurationIndex, offset } = piece;
+  return (
+    [term, index, snapshotTerm, configurationIndex, offset].every(Number.isInteger) &&
+    typeof piece.text === 'string' &&
+    typeof piece.last === 'boolean' &&
+    isVoterSet(piece.configuration)
+  );
 }
 
 /** With a hash of whole commands, a witness could test guesses of a password. */

@@ -82,7 +82,8 @@ export class SealedSnapshots {
 
   /** Whether a piece belongs to the snapshot of a witness. */
   isSealed(from: NodeId, { offset, text }: SnapshotMessage): boolean {
-    return offset === 0 ? isSealedSnapshot(String(text)) : this.#receiving.has(from);
+    if (offset !== 0) return this.#receiving.has(from);
+    return typeof text === 'string' && isSealedSnapshot(text);
   }
 
   /**

@@ -208,4 +208,26 @@ describe('a shared witness that was taken over', () => {
       expect(gate.receive(witness, message)).toBeUndefined();
     },
   );
+
+  /** JSON that can be converted neither to a text nor to a number. */
+  const odd = { toString: 1, valueOf: 1 };
+
+  it.each(['term', 'index', 'snapshotTerm', 'offset', 'text', 'last'])(
+    'does not end the agent with an object as the %s of a snapshot',
+    (field) => {
+      const { message } = snapshot(sealedSnapshot(fetchLines())) as { message: object };
+      const piece = { kind: 'raft', message: { ...message, [field]: odd } };
+      expect(gate.receive(witness, piece)).toBeUndefined();
+      expect(refused).toEqual(['snapshot']);
+      expect(() => gate.receive(beta, piece)).not.toThrow();
+    },
+  );
+
+  it.each(['index', 'term'])(
+    'does not end the agent with an object as the %s of a box',
+    (field) => {
+      const held = { ...sealed(entry(configure)), [field]: odd };
+      for (const from of [witness, beta]) expect(gate.receive(from, append(held))).toBeUndefined();
+    },
+  );
 });
