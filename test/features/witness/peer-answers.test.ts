@@ -13,6 +13,7 @@ async function answerTo(message: { readonly kind: string }): Promise<{
   const answers = new PeerAnswers({
     self: nodeId('w'),
     send: (_to, answer) => resolve(answer),
+    fail: resolve,
     ask: async (request): Promise<ApiResponse> => {
       asked.push(request);
       return { kind: 'done', changed: true, index: 1, plan: undefined };
@@ -56,6 +57,15 @@ describe('questions of a cluster to a shared witness', () => {
     expect(asked).toEqual([{ kind: 'leave', by: 'root' }]);
     expect(answer).toMatchObject({ response: { kind: 'host', answer: { kind: 'power' } } });
   });
+
+  it.each([undefined, { kind: 'ask-host' }])(
+    'end only the voter of that cluster if the request is %j',
+    async (request) => {
+      const { answer } = await answerTo(question(request as ApiRequest));
+      expect(answer).toBeInstanceOf(TypeError);
+    },
+    2000,
+  );
 
   it('install no package', async () => {
     const offer = { sha256: 'ab', bytes: 3, file: 'holdfast.deb', by: 'root' };

@@ -145,6 +145,7 @@ export class ClusterVoter {
       self: node.node,
       send: (to, message) => this.#streams.send(to, message),
       ask: (request) => this.ask(request),
+      fail: (error) => this.fail(error),
     });
     const now = this.#clock.now();
     const heart = new Heart({

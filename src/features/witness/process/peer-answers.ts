@@ -12,6 +12,8 @@ export interface PeerAnswersOptions {
   readonly send: (to: NodeId, message: Message) => void;
   /** Asks the state machine of this node. */
   readonly ask: (request: ApiRequest) => Promise<ApiResponse>;
+  /** An answer has failed. An unhandled rejection would end the process, which votes for other clusters too. */
+  readonly fail: (error: unknown) => void;
 }
 
 /**
@@ -27,7 +29,7 @@ export class PeerAnswers {
 
   /** Whether the message was a question of this kind. */
   receive(from: NodeId, message: { readonly kind: string }): boolean {
-    if (isQuestion(message)) void this.#answer(from, message);
+    if (isQuestion(message)) void this.#answer(from, message).catch(this.#options.fail);
     else if (isOffer(message)) {
       const { sha256 } = message.offer;
       const state = { sha256, received: 0, state: 'failed', reason: this.#refusal() } as const;
