@@ -44,6 +44,10 @@ const [ONLINK, CLONED, LOCAL_TABLE, KERNEL, NOWHERE, LOCKS] = [0x4, 0x200, 255, 
 /** The position in each of these lists is the kernel's number. */
 const types = ' unicast local broadcast anycast multicast blackhole unreachable prohibit throw';
 const routeTypes = types.split(' ');
+/** Block lists consist of these. They have no device, so only a source can tie one to an address. */
+const rejecting = new Set(
+  ['blackhole', 'unreachable', 'prohibit'].map((it) => routeTypes.indexOf(it)),
+);
 const preferences = ['medium', 'high', '', 'low'];
 const options = `  mtu window rtt rttvar ssthresh cwnd advmss reordering hoplimit initcwnd features rto_min initrwnd quickack congctl fastopen_no_cookie`;
 const routeOptions = options.split(' ');
@@ -51,16 +55,17 @@ const routeOptions = options.split(' ');
 type NameOf = (index: number) => string;
 type IndexOf = (name: string) => number;
 
-/** Undefined: the route is of no interest, because it expires, or the kernel or a routing daemon looks after it. */
+/** Undefined: the route is of no interest, because it expires or only rejects packets, or the kernel or a routing daemon looks after it. */
 export function decodeRoute(body: Buffer, nameOf: NameOf): Route | undefined {
-  const [family, , , , , protocol = 0] = body;
+  const [family, , , , , protocol = 0, , type = 1] = body;
   if (family !== families.ipv4 && family !== families.ipv6) return undefined;
   if (ignoredProtocols.includes(protocol) || body.readUInt32LE(8) & CLONED) return undefined;
   const all = new Attributes(body.subarray(12));
   const table = all.number(RTA.table) ?? body[4] ?? 0;
   const expires = all.bytes(RTA.cache)?.readInt32LE(8) ?? 0;
   if ((table === LOCAL_TABLE && protocol === KERNEL) || expires !== 0) return undefined;
-  const [source, path] = [all.bytes(RTA.source), pathIn(body, all, nameOf)];
+  const source = all.bytes(RTA.source);
+  if (source === undefined && rejecting.has(type)) return undefined;
   const [firstHop] = recordsIn(all.bytes(RTA.hops));
   const index = all.number(RTA.device) ?? firstHop?.readInt32LE(4);
   return {
@@ -71,7 +76,7 @@ export function decodeRoute(body: Buffer, nameOf: NameOf): Route | undefined {
     protocol: routeProtocols.get(protocol) ?? String(protocol),
     source: source && ipText(source),
     device: index ? nameOf(index) : undefined,
-    path,
+    path: pathIn(body, all, nameOf),
   };
 }
 

@@ -91,7 +91,7 @@ describe('routes', () => {
     '10.3.0.0/16 nexthop via 10.99.0.8 dev net0 weight 2 nexthop via 10.99.0.9 dev net0 weight 1',
     '10.4.0.0/16 via inet6 fd99::9 dev net0',
     '10.8.0.0/16 nhid 5',
-    'blackhole 10.9.0.0/16 proto static',
+    'blackhole 10.9.0.0/16 proto static src 10.99.0.1',
     'local 10.10.0.1 dev lo table local proto 77 metric 77',
     'fd01::/64 via fd99::9 dev net0 src fd99::1 metric 5 pref high',
     'fd02::/64 nexthop via fd99::8 dev net0 nexthop via fd99::9 dev net0',
@@ -108,10 +108,18 @@ describe('routes', () => {
     for (const route of routes) ip(`route add ${route}`);
   };
 
-  test('are read in the words of ip, without those of routing daemons', async () => {
-    add([...usual, '10.20.0.0/16 via 10.99.0.9 proto bird', 'fd03::/64 dev net0 expires 600']);
+  test('are read in the words of ip, without those of routing daemons and block lists', async () => {
+    add([
+      ...usual,
+      'prohibit 10.21.0.0/16',
+      'unreachable fd04::/64',
+      '10.20.0.0/16 via 10.99.0.9 proto bird',
+      'fd03::/64 dev net0 expires 600',
+    ]);
     const lines = listed().split('\n');
-    const wanted = lines.filter((it) => !/table local proto kernel|bird|expires/.test(it));
+    const wanted = lines.filter(
+      (it) => !/table local proto kernel|bird|expires|prohibit|unreachable/.test(it),
+    );
     expect(await network.routes()).toEqual(wanted.flatMap((it) => readRoute(it) ?? []));
   });
 
