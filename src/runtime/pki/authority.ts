@@ -200,7 +200,7 @@ const requestPattern =
 const SEQUENCE_TAG = 0x30;
 
 /**
- * Anybody can send a request, and the library can take exponential time to read PEM. So it gets only DER, and only with the
+ * A request needs no valid token to get here, and the library can take exponential time to read PEM. So it gets only DER with the
  * right first byte: it would read other bytes as PEM.
  */
 function requestBytes(requestPem: string): Uint8Array<ArrayBuffer> {
