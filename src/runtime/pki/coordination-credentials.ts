@@ -1,7 +1,7 @@
 import { createPrivateKey, type KeyObject, sign, verify, X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import type { CertificateAndKey } from './authority.ts';
-import { authorityMark, loadCredentials, type NodeCredentials } from './node-credentials.ts';
+import { authorityMark, loadCredentials, type NodeCredentials, uriOf } from './node-credentials.ts';
 import { fileMark, readSecurely, writeSecurely } from './secure-files.ts';
 
 /** Certificate and key in one file, so that they are replaced together. */
@@ -34,10 +34,8 @@ export function nodeBehindUri(uri: string, publicKey: KeyObject): X509Certificat
 
 /** The same for the name and key in the certificate of a coordination process. */
 export function nodeBehind(certificate: X509Certificate): X509Certificate | undefined {
-  const names = certificate.subjectAltName;
-  return names?.startsWith('URI:')
-    ? nodeBehindUri(names.slice(4), certificate.publicKey)
-    : undefined;
+  const uri = uriOf(certificate);
+  return uri === undefined ? undefined : nodeBehindUri(uri, certificate.publicKey);
 }
 
 function signedPart(publicKey: KeyObject): Buffer {

@@ -155,8 +155,18 @@ export function loadCredentials(directory: string): LoadedCredentials {
 
 /** The identity that a certificate names: it must be its only subject alternative name. */
 export function identityOf(certificate: X509Certificate): CertificateIdentity | undefined {
-  const names = certificate.subjectAltName;
-  return names?.startsWith('URI:') ? parseIdentityUri(names.slice(4)) : undefined;
+  const uri = uriOf(certificate);
+  return uri === undefined ? undefined : parseIdentityUri(uri);
+}
+
+/** The subject alternative names without their type, if the first is a URI. The certificate may be that of a stranger. */
+export function uriOf(certificate: X509Certificate): string | undefined {
+  try {
+    const names = certificate.subjectAltName;
+    return names?.startsWith('URI:') ? names.slice(4) : undefined;
+  } catch {
+    return undefined; // The getter throws if the extension is malformed, which does not stop a handshake.
+  }
 }
 
 function parseCertificate(path: string, pem: string): X509Certificate {

@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto';
 import { createServer, type Server, Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -381,6 +382,19 @@ describe('streams and certificates', () => {
     expect([...a.events, ...b.events]).toEqual([]);
     return { a, b };
   }
+
+  it('refuse a caller and a called one whose certificate has unreadable names', async () => {
+    const damaged = (name: string): NodeCredentials => {
+      const raw = Buffer.from(new X509Certificate(of(name).certificatePem).raw);
+      // The byte before the URI is its length.
+      raw[raw.indexOf(`holdfast:${clusterUuid}`) - 1] = 0x7f;
+      return { ...of(name), certificatePem: new X509Certificate(raw).toString() };
+    };
+    const called = await meeting({ b: damaged('beta') });
+    expect(called.a.refused[0]).toMatchObject({ refusal: 'foreign-authority' });
+    const caller = await meeting({ a: damaged('alpha') });
+    expect(caller.b.refused[0]).toMatchObject({ refusal: 'foreign-authority' });
+  });
 
   it.each([
     ['of another authority', 'foreign-authority'],

@@ -47,7 +47,9 @@ function leafIn(bytes: Buffer): X509Certificate | undefined {
   if (blocks === null || blocks.length > CHAIN_MAX) return undefined;
   try {
     const leaf = new X509Certificate(blocks[0]);
-    return leaf.publicKey && leaf; // The getter throws for an unknown type of key.
+    // These getters throw for an unknown type of key, and for malformed names.
+    void [leaf.publicKey, leaf.subjectAltName];
+    return leaf;
   } catch {
     return undefined; // The service's own test reports that.
   }
