@@ -60,7 +60,7 @@ export function readPage(value: unknown, part: TreePart): Page | undefined {
 
 function isAclEntry(entry: unknown): boolean {
   const { rights, scheme, id } = Object(entry);
-  return rights === (rights | 0) && isText(scheme) && isText(id);
+  return typeof rights === 'number' && rights === (rights | 0) && isText(scheme) && isText(id);
 }
 
 function isText(value: unknown): value is string {
