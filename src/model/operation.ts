@@ -101,6 +101,8 @@ export interface OperationResult {
   readonly outside?: Outside | undefined;
   /** Why a stop had to be forced: what the first try answered. */
   readonly forced?: string;
+  /** Processes of the instance can still act after SIGKILL, whatever its resource agent says. */
+  readonly hasSurvivors?: true;
 }
 
 /** Actions that an operator may run at any time, because they change nothing. Only the cluster runs the others. */

@@ -20,7 +20,7 @@ export function isStopped({ status, exitCode }: OperationResult): boolean {
 /**
  * After a failed stop, the remaining processes of the instance are killed, and the agent's stop runs again, because it
  * may have to unmount, or to remove things that are not processes. If that fails too, a probe decides. The order fails,
- * with the first cause, only if the instance still runs after that.
+ * with the first cause, only if the instance still runs after that. It fails immediately if a process has survived the kill.
  * @param first the result of the first operation
  * @param isUnbegun the agent could not even start it, because its tools are missing: then a probe that fails for the
  *   same reason counts as "not running"
@@ -35,7 +35,9 @@ export function afterStop(
     case 'stop':
       return isStopped(result) ? { kind: 'answer', result } : { kind: 'step', step: 'kill' };
     case 'kill':
-      return { kind: 'step', step: 'stop-again' };
+      return result.hasSurvivors
+        ? { kind: 'answer', result }
+        : { kind: 'step', step: 'stop-again' };
     case 'stop-again':
     case 'look': {
       const cause = first ?? result;

@@ -35,6 +35,7 @@ import {
 import { runCommand } from './command.ts';
 import { type AgentPlaces, agentPlaces, findOcfAgents, writableByOthers } from './find-agents.ts';
 import type { Launcher } from './launcher.ts';
+import { notExecutedCodes } from './program-trouble.ts';
 import { commandResult, gateShut, ocf, result } from './result.ts';
 import { servicePath } from './service-command.ts';
 import { standInEnvironment } from './stand-in-environment.ts';
@@ -113,6 +114,11 @@ export class OcfAgents {
     const stdout = redactor.withoutValues(outcome.stdout);
     const stderr = withSafeAdvice(redactor.withoutValues(outcome.stderr));
     const answer = commandResult({ ...outcome, stdout, stderr }, ocfExitCode, operation.timeoutMs);
+    // A sandbox or `noexec` keeps the shell from executing it, so it is as good as missing.
+    const { end } = outcome;
+    const isNotExecuted = end.kind === 'exited' && notExecutedCodes.includes(end.code);
+    if (isNotExecuted && stderr.includes(`exec: ${this.#path(agent)}: `) && /denied/.test(stderr))
+      return result('not-installed', ocf.notInstalled, `${this.#path(agent)} may not be executed`);
     if (operation.action === 'monitor' || answer.exitCode !== ocf.ok) return answer;
     const names = (await reloadable) ?? [];
     return names.length === 0 ? answer : { ...answer, reloadable: names };

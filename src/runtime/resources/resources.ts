@@ -9,6 +9,7 @@ import { staysInGate } from '../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import type { Device } from '../gate/devices.ts';
 import type { Cell, Gate } from '../gate/gate.ts';
+import { isDying } from '../gate/harmless.ts';
 import { Origins } from '../gate/origins.ts';
 import { signalProcess } from '../gate/proc.ts';
 import { isOverloaded } from '../is-overloaded.ts';
@@ -353,6 +354,11 @@ export class Resources {
       this.#noteOrigin(operation, 'own');
     if (works && action === 'release') this.#noteOrigin(operation, undefined);
     if (action === 'start' && !works) return runner.startFailed?.(instance, answer) ?? answer;
+    // These answers count as a stop, but an agent that has been removed has stopped nothing.
+    const isAbsent =
+      status === 'not-installed' || (status === 'done' && exitCode === ocf.notRunning);
+    if (action === 'stop' && isAbsent && this.#hasLeftovers(instance))
+      return result('done', ocf.error, `${answer.reason}, but its processes still run`);
     if (action === 'stop' && works) {
       this.#noteOrigin(operation, undefined);
       this.#systemd.abandon(this.#gate.releaseUnits(instance));
@@ -459,10 +465,12 @@ export class Resources {
     const until = performance.now() + leftoverMs;
     while (filled.some((cell) => !cell.remove())) {
       if (performance.now() > until) {
+        const acting = filled.flatMap((cell) => cell.processes()).filter((pid) => !isDying(pid));
         return {
           ...answer,
           exitCode: ocf.error,
           reason: 'processes are left that cannot be killed',
+          ...(acting.length > 0 && { hasSurvivors: true }),
         };
       }
       await pause(leftoverPollMs);

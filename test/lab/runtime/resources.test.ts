@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { isStopped } from '../../../src/core/executor/forced-stop.ts';
 import type { AgentSpec } from '../../../src/model/agents/agent-spec.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Operation, OperationResult } from '../../../src/model/operation.ts';
@@ -729,6 +730,19 @@ XML
       expect(resources.running()).not.toContain(web); // It may still be asked what it is.
     });
 
+    test.each([
+      ['has been removed', () => rmSync(join(directory.path, 'ocf'), { recursive: true })],
+      ['says that nothing runs', () => {}],
+    ])('a stop must be forced while the daemon runs of an agent that %s', async (_, change) => {
+      const agent = writeAgent('forgetful', `${silent}\n[ "$1" = start ] || exit 7\nsleep 1000 &`);
+      expect(await perform('start', agent, {})).toMatchObject({ exitCode: 0 });
+      change();
+      expect(isStopped(await perform('stop', agent, {}))).toBe(false);
+      await perform('kill', agent, {});
+      expect(gate.cellsOf(web).flatMap((cell) => cell.processes())).toEqual([]);
+      expect(isStopped(await perform('stop', agent, {}))).toBe(true);
+    });
+
     test('a daemon that its agent left behind lives on after a timeout, until the stop', async () => {
       const file = join(directory.path, 'daemon');
       const agent = writeAgent(
@@ -793,6 +807,16 @@ XML
       const { reason, stderr } = await perform('start', agent, {});
       expect(reason).toMatch(/^Do not remove PGSQL.lock.*holdfast resource reinit$/);
       expect(stderr).toBe(`ocf-exit-reason:${reason}\n`);
+    });
+
+    test('an agent that may not be executed counts as missing', async () => {
+      const agent = writeAgent('barred', 'exit 0');
+      // The kernel refuses this with the same error as a file on a mount with noexec.
+      writeFileSync(join(directory.path, 'ocf/resource.d/test/barred'), '#!/etc/passwd\n');
+      expect(await perform('monitor', agent, {})).toMatchObject({
+        status: 'not-installed',
+        reason: expect.stringMatching(/barred may not be executed$/),
+      });
     });
 
     test('a missing agent is told with the nearest one', async () => {
