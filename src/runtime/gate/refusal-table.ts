@@ -12,16 +12,16 @@ const TABLE = 'inet holdfast_paused';
 const LIFE_S = 3;
 export const RENEWAL_MS: number = (LIFE_S * 1000) / 3;
 
-export const renewalCommands: string = `flush set ${TABLE} alive; add element ${TABLE} alive { tcp timeout ${LIFE_S}s }`;
 export const removalCommands: string = `add table ${TABLE}; delete table ${TABLE}`;
 
-/** @param matches the addresses and ports of the services, one text for each rule */
+/** To renew rules that expire, run these commands again. `matches`: the addresses and ports of the services, one text for each rule */
 export function refusalCommands(form: RefusalForm, matches: readonly string[]): string {
   const owned = [`add table ${TABLE} { flags owner; }`];
   const expiring = [
     `add table ${TABLE}`,
     `add set ${TABLE} alive { type inet_proto; flags timeout; }`,
-    renewalCommands,
+    `flush set ${TABLE} alive`,
+    `add element ${TABLE} alive { tcp timeout ${LIFE_S}s }`,
   ];
   const when = form === 'owned' ? '' : 'meta l4proto @alive ';
   return [

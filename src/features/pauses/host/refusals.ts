@@ -8,7 +8,6 @@ import {
   type RefusalForm,
   refusalCommands,
   removalCommands,
-  renewalCommands,
 } from '../../../runtime/gate/refusal-table.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { allHoldersOf, listeningSockets } from '../../../runtime/kernel/sockets.ts';
@@ -60,11 +59,12 @@ export class Refusals {
         `agent: paused services still accept connections at the addresses of this node: ${reason}`,
       );
     });
-    await pause.nft.run(refusalCommands(pause.form, matches));
+    const commands = refusalCommands(pause.form, matches);
+    await pause.nft.run(commands);
     while (pause.form === 'expiring') {
       await wait(RENEWAL_MS, undefined, { ref: false });
       if (this.#pause !== pause) return;
-      await pause.nft.run(renewalCommands);
+      await pause.nft.run(commands); // A reload of the firewall may have deleted the table.
     }
   }
 
