@@ -101,7 +101,8 @@ groups=$(findmnt -fnro TARGET -t cgroup2 -O rw 2>/dev/null)
 if [ -z "$groups" ]; then say unprotected control-groups
 elif [ -d "$groups/init.scope" ] && [ ! -e "$groups/init.scope/cgroup.freeze" ]; then say unprotected freezer; fi
 grep -q '^[0-9]' /proc/uptime 2>/dev/null || say unprotected clock
-if command -v nft >/dev/null && ! nft --check 'add table inet holdfast_trial' >/dev/null 2>&1; then say unprotected nftables; fi
+if ! command -v nft >/dev/null; then say unprotected nft
+elif ! nft --check 'add table inet holdfast_trial' >/dev/null 2>&1; then say unprotected nftables; fi
 if [ -e /etc/holdfast/node.json ]; then
   field() { sed -n "s/^  \\"$1\\": \\"\\([^\\"]*\\)\\".*/\\1/p" /etc/holdfast/node.json | head -n 1; }
   say renamed "$(timeout 10 holdfast status --json 2>/dev/null | sed -n 's/^    "cluster": "\\([^"]*\\)".*/\\1/p' | head -n 1)"

@@ -15,6 +15,10 @@ const lacks: Readonly<Record<string, Pick<Fault, 'text' | 'fix'>>> = {
     text: 'hides /proc/uptime: if holdfast crashes there, a service may run on two nodes',
     fix: 'let root read /proc/uptime',
   },
+  nft: {
+    text: 'lacks nftables: a paused service still accepts connections, and planned moves drop them',
+    fix: 'install the package nftables',
+  },
   nftables: {
     text: 'cannot load rules of nftables: a paused service still accepts connections, and planned moves drop them',
     fix: 'load the module nf_tables; `nft list ruleset` shows the cause',
@@ -22,9 +26,15 @@ const lacks: Readonly<Record<string, Pick<Fault, 'text' | 'fix'>>> = {
 };
 
 /** The protections of the lease that will not work on a host, as far as that can be seen without holdfast. */
-export function protectionWarnings(host: string, { unprotected }: HostFacts): readonly Fault[] {
-  return unprotected.flatMap((name) => {
-    const lack = lacks[name];
-    return lack === undefined ? [] : { host, severity: 'warning', topic: 'protection', ...lack };
-  });
+export function protectionWarnings(
+  host: string,
+  { unprotected, installed }: HostFacts,
+): readonly Fault[] {
+  // The package of holdfast brings nftables along.
+  return unprotected
+    .filter((name) => name !== 'nft' || installed !== undefined)
+    .flatMap((name) => {
+      const lack = lacks[name];
+      return lack === undefined ? [] : { host, severity: 'warning', topic: 'protection', ...lack };
+    });
 }
