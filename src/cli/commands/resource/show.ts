@@ -4,6 +4,7 @@ import { agentName } from '../../../model/agents/agent-spec.ts';
 import { type NodeId, primitiveOf, type ResourceId, resourceId } from '../../../model/ids.ts';
 import { type LeaseClass, leaseClassText } from '../../../model/lease/lease-class.ts';
 import { runNumberOf } from '../../../model/lease/released.ts';
+import { HAZARD_LEVEL } from '../../../model/levels.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
 import { safeText, wrap } from '../../../screen/safe-text.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
@@ -53,15 +54,22 @@ export default class ResourceShow extends ClusterCommand {
     );
     const statement = explanation?.statement;
     if (statement !== undefined) this.log(wrap(safeText(statement), this.width).join('\n'));
-    for (const view of members) this.log(['', ...linesOf(view, this.width)].join('\n'));
+    const isUpgrading = (status.facts.level ?? 1) < HAZARD_LEVEL;
+    for (const view of members)
+      this.log(['', ...linesOf(view, isUpgrading, this.width)].join('\n'));
     return { resource, statement, ...(found?.kind === 'primitive' ? members[0] : { members }) };
   }
 }
 
-function linesOf({ resource, agent, nodes, leaseClass }: PrimitiveView, width: number): string[] {
+function linesOf(
+  { resource, agent, nodes, leaseClass }: PrimitiveView,
+  isUpgrading: boolean,
+  width: number,
+): string[] {
   const row = (label: string, text: string): readonly string[] =>
     wrap(safeText(text), width - 9).map((line, at) => `  ${(at ? '' : label).padEnd(7)}${line}`);
-  const unknown = nodes.length === 0 ? 'known once it runs' : 'known once the upgrade is finished';
+  const unknown =
+    isUpgrading && nodes.length > 0 ? 'known once the upgrade is finished' : 'known once it runs';
   return [
     safeText(resource),
     ...row('agent', agent),
