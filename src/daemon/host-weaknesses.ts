@@ -49,8 +49,8 @@ function controlGroups({ gate }: WeakHost): Weakness | undefined {
   if (gate.kind === 'control-groups') return undefined;
   return {
     kind: 'no-control-groups',
-    text: 'holdfast cannot make control groups: a service that starts through `su -` or forks very fast may still run after a takeover, and containers cannot start',
-    fix: 'mount /sys/fs/cgroup (version 2) writable for holdfast, then systemctl restart holdfast; or use systemd units as resources, or fencing',
+    text: 'holdfast cannot make control groups: a service that starts through `su -` or forks very fast may still run after a takeover, as may any service if holdfast crashes, and containers cannot start',
+    fix: 'mount /sys/fs/cgroup (version 2) writable for holdfast, then systemctl restart holdfast; or use fencing',
   };
 }
 

@@ -21,6 +21,7 @@ import { becomeRealTime, inOrdinaryTime } from './real-time.ts';
 import { ResetNoteFile } from './reset-note-file.ts';
 import { ResetRecord } from './reset-record.ts';
 import { nextRun } from './run-number.ts';
+import { checkSandbox } from './sandbox.ts';
 import { holdAlone } from './sole-heart.ts';
 import { isShortage, startProblem } from './start-problem.ts';
 import { WatchdogMeasure } from './watchdog-measure.ts';
@@ -42,6 +43,7 @@ async function main(): Promise<void> {
   const directories = nodeDirectories(process.env);
   mkdirSync(directories.run, { recursive: true, mode: 0o755 });
   keepJournal(directories.run, 'heart');
+  checkSandbox(); // The guard of the previous heart still ends the lease.
   await holdAlone(directories.run);
   await becomeRealTime(); // All is loaded, and no watchdog is armed yet.
   const resets = new ResetRecord(new ResetNoteFile(directories.state), (line) =>

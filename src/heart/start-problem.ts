@@ -7,6 +7,11 @@ export class AlreadyRunning extends Error {
   override readonly name = 'AlreadyRunning';
 }
 
+/** A restriction of the unit keeps the node from working. */
+export class SandboxError extends Error {
+  override readonly name = 'SandboxError';
+}
+
 const words: ReadonlyMap<string | undefined, string> = new Map([
   ['EACCES', 'not permitted; the agent must run as root'],
   ['EPERM', 'not permitted; the agent must run as root'],
@@ -23,6 +28,7 @@ export function startProblem(error: unknown): string | undefined {
     error instanceof CredentialError ||
     error instanceof PortError ||
     error instanceof WatchdogError ||
+    error instanceof SandboxError ||
     error instanceof AlreadyRunning;
   if (isPlain) return error.message;
   const { code, path } = error as { readonly code?: string; readonly path?: string };

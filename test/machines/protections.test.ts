@@ -58,6 +58,12 @@ test.each([
     text: 'the guard of the lease has failed to stop a process in a trial',
   },
   {
+    what: 'a sandbox without packet sockets',
+    takeAway: `printf '[Service]\\nRestrictAddressFamilies=~AF_PACKET\\n' >${ofHoldfast}/hard.conf; ${restart}`,
+    giveBack: `rm ${ofHoldfast}/hard.conf; ${restart}`,
+    text: 'holdfast cannot open a packet socket',
+  },
+  {
     what: 'a missing nft',
     takeAway: `mv /usr/sbin/nft /usr/sbin/nft.away; ${restart}`,
     giveBack: 'mv /usr/sbin/nft.away /usr/sbin/nft',
@@ -77,6 +83,65 @@ test.each([
   await script(standby, giveBack);
   await expect.poll(warnings, soon).toEqual([]);
   await cluster.settled();
+});
+
+test.each([
+  ['RestrictAddressFamilies=AF_UNIX AF_INET AF_INET6', 'AF_NETLINK are forbidden'],
+  ['ProcSubset=pid', '/proc/sys is hidden'],
+])('an owner with %s refuses to start, and is taken over', async (setting, text) => {
+  const owner = await cluster.activeHost();
+  await script(
+    owner,
+    `printf '[Service]\\n${setting}\\n' >${ofHoldfast}/hard.conf; ${restart} || true`,
+  );
+  expect(await script(owner, 'systemctl show -P ExecMainStatus holdfast')).toMatch(/^78\b/);
+  await expect.poll(() => script(owner, 'journalctl -u holdfast -n 30'), soon).toContain(text);
+  await expect.poll(async () => (await cluster.active()) ?? owner, soon).not.toBe(owner);
+  expect(await owner.exec(['pgrep', 'nginx'])).toMatchObject({ exitCode: 1 });
+  await script(owner, `rm ${ofHoldfast}/hard.conf; ${restart}`);
+  await cluster.settled();
+});
+
+test('a process that survives the kill blocks its resource, although its agent finds none', async () => {
+  // Like `su`, it moves the service out of the control groups of holdfast.
+  const agent = `#!/bin/sh
+case $1 in
+  start) touch /run/slippery; systemd-run -q --scope --uid=daemon setsid -f sleep 4242 >/dev/null 2>&1 ;;
+  stop) rm -f /run/slippery ;;
+  monitor) [ -e /run/slippery ] || exit 7 ;;
+  meta-data) echo '<resource-agent name="slippery"><parameters/></resource-agent>' ;;
+esac`;
+  const directory = '/usr/lib/ocf/resource.d/own';
+  for (const host of cluster.lab.hosts) {
+    await script(host, `mkdir -p ${directory}`);
+    await host.writeFile(`${directory}/slippery`, agent);
+    await script(
+      host,
+      `chmod +x ${directory}/slippery
+       printf '[Service]\\nCapabilityBoundingSet=~CAP_KILL\\n' >${ofHoldfast}/hard.conf; ${restart}`,
+    );
+    await cluster.settled();
+  }
+  await holdfast(
+    standby,
+    'resource',
+    'create',
+    'eel',
+    'ocf:own:slippery',
+    'data=disposable',
+    '--wait',
+  );
+  await expect.poll(warnings, soon).toEqual([expect.stringContaining('may not kill')]);
+  await standby.exec(['holdfast', 'resource', 'stop', 'eel']);
+  const screen = async () => (await standby.exec(['holdfast', 'status'])).stdout;
+  await expect.poll(screen, soon).toContain('eel is blocked');
+  for (const host of cluster.lab.hosts) await script(host, 'pkill -x -f "sleep 4242" || true');
+  await holdfast(standby, 'resource', 'cleanup', 'eel');
+  await holdfast(standby, 'resource', 'delete', 'eel', '--yes', '--wait');
+  for (const host of cluster.lab.hosts) {
+    await script(host, `rm ${ofHoldfast}/hard.conf; ${restart}`);
+    await cluster.settled();
+  }
 });
 
 async function classes(resource) {
@@ -103,7 +168,7 @@ test('without control groups the class is stop, and no screen says paused', asyn
   );
   const screen = async () => (await standby.exec(['holdfast', 'status'])).stdout;
   await expect.poll(screen, soon).toContain('cannot make control groups');
-  await cluster.settled();
+  await expect.poll(warnings, soon).toEqual([expect.stringContaining('the lease has no guard')]);
   await holdfast(standby, 'resource', 'move', 'web', standby.name, '--wait');
   await expect.poll(() => classes('web'), soon).toMatch(/stop.*cannot make control groups/);
   const others = cluster.lab.hosts.flatMap(({ name }) => (name === standby.name ? [] : name));

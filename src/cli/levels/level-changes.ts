@@ -65,6 +65,10 @@ export const levelChanges: readonly LevelChanges[] = [
           'With `noexec` on `/var`, a unit that an OCF agent starts now ends with the lease. A unit that was started before the upgrade does not',
         remedy: 'on such hosts, restart those resources once after the upgrade',
       },
+      {
+        change: 'A node whose unit forbids `AF_NETLINK` refuses to start',
+        remedy: 'remove `RestrictAddressFamilies` from your drop-in of holdfast.service first',
+      },
     ],
   },
   {

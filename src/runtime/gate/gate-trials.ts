@@ -6,6 +6,8 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { InstanceId } from '../../model/ids.ts';
 import { quoted } from '../../model/text/shell-words.ts';
+import { KernelError } from '../kernel/libc.ts';
+import { PacketSocket } from '../kernel/packet-socket.ts';
 import { standInEnvironment } from '../resources/stand-in-environment.ts';
 import { programPath, runProgram } from '../run-program.ts';
 import { makeGroup, removeGroup, writeControl } from './control-group.ts';
@@ -19,6 +21,18 @@ type Groups = Pick<Gate, 'sharedGroup'>;
 const GUARD_MS = 10_000;
 /** A shell ends with this code or a higher one if it cannot run a program. */
 const NOT_EXECUTED = 126;
+
+const hiddenGroups =
+  'a sandbox keeps holdfast from the control groups of this host, and the lease has no guard';
+/** The user without rights. */
+const OTHER_USER = 65_534;
+
+/** Whether systemd has writable control groups, and this process does not. An unprivileged container has none for either. */
+function areGroupsHidden(): boolean {
+  const has = (pid: string): boolean =>
+    /^(\S+ ){5}rw\b.* - cgroup2 /m.test(readText(`/proc/${pid}/mountinfo`) ?? '');
+  return has('1') && !has('self');
+}
 
 /** Undefined without control groups, which is reported by itself. No resource has a name with a dot at its start. */
 function trialGroup(gate: Groups, name: string): string | undefined {
@@ -38,6 +52,39 @@ export function freezerFailure(gate: Groups): string | undefined {
     return 'this host cannot make a control group';
   } finally {
     removeGroup(group);
+  }
+}
+
+/** Control groups do not hold a process that `su` has moved to a login session, so only a signal ends it. */
+export async function signalFailure(): Promise<string | undefined> {
+  try {
+    const stdio = ['pipe', 'ignore', 'ignore'] as const;
+    const target = spawn('/bin/sh', ['-c', 'read -r _'], {
+      stdio: [...stdio],
+      uid: OTHER_USER,
+      cwd: '/',
+    });
+    await once(target, 'spawn');
+    try {
+      if (target.pid !== undefined) process.kill(target.pid, 0);
+      return undefined;
+    } catch {
+      return 'holdfast may not kill the processes of other users';
+    } finally {
+      target.stdin?.destroy();
+    }
+  } catch {
+    return undefined; // It cannot start a process of another user either.
+  }
+}
+
+export function announcementFailure(): string | undefined {
+  try {
+    new PacketSocket().close();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof KernelError)) throw error;
+    return `holdfast cannot open a packet socket (${error.message})`;
   }
 }
 
@@ -61,7 +108,7 @@ export async function guardFailure(
   runDirectory: string,
 ): Promise<string | undefined> {
   const group = trialGroup(gate, 'guard');
-  if (group === undefined) return undefined;
+  if (group === undefined) return areGroupsHidden() ? hiddenGroups : undefined;
   const directory = join(runDirectory, 'trial');
   makeGroup(group);
   // It ends by itself when its input is closed, also if this process dies.

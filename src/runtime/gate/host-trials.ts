@@ -1,5 +1,11 @@
 import type { Gate } from './gate.ts';
-import { commandFailure, freezerFailure, guardFailure } from './gate-trials.ts';
+import {
+  announcementFailure,
+  commandFailure,
+  freezerFailure,
+  guardFailure,
+  signalFailure,
+} from './gate-trials.ts';
 import { type RefusalForm, refusalFailure } from './refusal-table.ts';
 
 type Failure = string | undefined;
@@ -49,6 +55,8 @@ export class HostTrials {
   readonly guard: Trial;
   /** The commands that resource agents find first in their PATH. */
   readonly commands: Trial;
+  readonly signals: Trial = new Trial(signalFailure);
+  readonly announcements: Trial = new Trial(announcementFailure);
   readonly refusals: Trial;
   #refusalForm: RefusalForm = 'owned';
 

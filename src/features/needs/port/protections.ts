@@ -7,7 +7,7 @@ import { excludedOn, type NodeFacts } from '../../../model/readiness/node-needs.
 import { primitivesOf } from '../../../model/resources/resources.ts';
 
 interface Protection extends Pick<UnmetNeed, 'grade' | 'fix'> {
-  readonly trial: 'freezer' | 'guard' | 'commands' | 'refusals';
+  readonly trial: 'freezer' | 'guard' | 'commands' | 'signals' | 'announcements' | 'refusals';
   readonly concerns: (primitive: PrimitiveConfig, config: ClusterConfig) => boolean;
   /** What happens without it, as a clause. */
   readonly effect: string;
@@ -42,6 +42,20 @@ const protections: readonly Protection[] = [
     effect:
       'resource agents cannot set promotion scores, and units that they start may outlive the lease',
     fix: 'install holdfast again, or let this host run the programs in /usr/lib/holdfast',
+  },
+  {
+    trial: 'signals',
+    concerns: ({ agent }) => kindOf(agent).callsStandIns === true,
+    grade: 'risk',
+    effect: 'a service that starts through su cannot be stopped by force',
+    fix: hardening,
+  },
+  {
+    trial: 'announcements',
+    concerns: ({ agent }) => kindOf(agent).setsAddresses === true,
+    grade: 'risk',
+    effect: 'the neighbours do not learn that a floating address has moved here',
+    fix: hardening,
   },
   {
     trial: 'refusals',
