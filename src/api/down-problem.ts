@@ -10,8 +10,8 @@ import type { MemberStatus } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
 import { awayAdvice, partnerRemedies, switchOn } from './away-advice.ts';
 import type { StatusReport } from './requests.ts';
-import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { isOutdated } from './view/seen-status.ts';
 
 /**
  * Another node is down. Its silence does not show why, so the text says only as much about its resources as the proof

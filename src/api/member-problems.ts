@@ -9,8 +9,8 @@ import { downProblem } from './down-problem.ts';
 import { missingPartner } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
-import { isJoinAwaited, isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { isJoinAwaited, isOutdated } from './view/seen-status.ts';
 
 /** After a start the voters wait for `detect.max` before they declare a node lost, and then need this long at most. */
 const FIRST_LOSSES_MS = 5000;

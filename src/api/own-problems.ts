@@ -6,11 +6,11 @@ import { listText } from '../model/reason-text.ts';
 import { type InstanceStatus, isAlive } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
 import { namedCause } from './behind-problems.ts';
-import { ownPause } from './own-pause.ts';
 import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { ownPause } from './view/own-pause.ts';
 
 /** A node that joins has its first lease long before this, or something is wrong. */
 const FIRST_LEASE_MS = 5000;

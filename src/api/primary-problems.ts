@@ -12,8 +12,8 @@ import { mayHaveOutlived, unreportedRuns } from '../model/runs/run-record.ts';
 import { type InstanceStatus, works } from '../model/status.ts';
 import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
-import { isOutdated } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { isOutdated } from './view/seen-status.ts';
 
 /** Reasons for which a user wants no primary in this cluster. */
 const wishes: readonly Reason['rule'][] = ['intended-role', 'ticket'];

@@ -45,12 +45,12 @@ import {
 import { missingNodeProblems } from './redundancy.ts';
 import type { StatusReport } from './requests.ts';
 import { resourceProblems } from './resource-problems.ts';
-import { seenStatus } from './seen-status.ts';
 import { slowDiskProblems } from './slow-disks.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { timeProblems } from './time-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
 import { updateProblems } from './update-problems.ts';
+import { seenStatus } from './view/seen-status.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
 

@@ -24,8 +24,8 @@ import type { BegunCommand } from './host-commands.ts';
 import type { HostResponse } from './host-questions.ts';
 import type { AssumedReport, PairReport } from './pair-report.ts';
 import type { ProgressReport } from './progress-report.ts';
-import type { OwnReport } from './seen-status.ts';
 import type { TwoNodeReport } from './two-node-report.ts';
+import type { OwnReport } from './view/seen-status.ts';
 
 /** Version of the control API: grows when an answer loses or changes a field. */
 export const API_VERSION = 1;

@@ -42,9 +42,9 @@ import { endOfMaintenance, unseenResources } from './disarm-problems.ts';
 import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
-import { isRunAlone } from './seen-explanation.ts';
-import { isOutdated, sightsOf, unseenPlaces } from './seen-status.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { isRunAlone } from './view/seen-explanation.ts';
+import { isOutdated, sightsOf, unseenPlaces } from './view/seen-status.ts';
 import { serverlessProblems } from './warm-problems.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */

@@ -2,7 +2,7 @@ import { sortedBy } from '../base/order.ts';
 import type { NodeId } from '../model/ids.ts';
 import { siteOf } from '../model/nodes/sites.ts';
 import type { StatusReport } from './requests.ts';
-import { nodesInReach } from './seen-status.ts';
+import { nodesInReach } from './view/seen-status.ts';
 
 /** The nodes of a cluster that have the same attribute `site`, as the asked node sees them. */
 export interface SiteView {

@@ -1,7 +1,7 @@
 import type { StatusReport } from '../api/requests.ts';
+import type { NodeView } from '../api/view/node-view.ts';
+import type { ResourceView } from '../api/view/resource-view.ts';
 import { counted } from '../model/reason-text.ts';
-import type { NodeView } from './node-view.ts';
-import type { ResourceView } from './resource-view.ts';
 
 /** What the status of a large cluster shows of its nodes and resources. */
 export interface Brief {

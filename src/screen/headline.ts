@@ -2,7 +2,7 @@ import { missingPartner, silentVoter } from '../api/partner-problems.ts';
 import { isAtRisk, presentSurvival } from '../api/present-survival.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { nodesInReach } from '../api/seen-status.ts';
+import { nodesInReach } from '../api/view/seen-status.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { counted, listText } from '../model/reason-text.ts';
 import type { OrderAction } from '../model/status.ts';

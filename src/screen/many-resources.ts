@@ -1,6 +1,6 @@
 import type { StatusProblem } from '../api/status-problem.ts';
+import type { ResourceView } from '../api/view/resource-view.ts';
 import { needsAttention } from './brief-tables.ts';
-import type { ResourceView } from './resource-view.ts';
 
 /** With more rows than this, `status` leaves out the members of healthy groups. */
 export const ROWS_MAX = 24;

@@ -3,12 +3,12 @@ import { problemsOf } from '../api/problems.ts';
 import { causeOf, type ProgressReport } from '../api/progress-report.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { seenStatus } from '../api/seen-status.ts';
+import { nodeViews } from '../api/view/node-view.ts';
+import { resourceViews } from '../api/view/resource-view.ts';
+import { seenStatus } from '../api/view/seen-status.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { loadKinds } from '../model/nodes/load.ts';
 import { fitResources } from '../model/resources/fitness.ts';
-import { nodeViews } from './node-view.ts';
-import { resourceViews } from './resource-view.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,12 +1,12 @@
 import type { StatusReport } from '../api/requests.ts';
-import { sightsOf } from '../api/seen-status.ts';
+import type { ResourceView } from '../api/view/resource-view.ts';
+import { sightsOf } from '../api/view/seen-status.ts';
 import type { PrimitiveConfig } from '../model/config.ts';
 import { isFloatingAddress } from '../model/config-file/checks/check-addresses.ts';
 import { addressIdentity } from '../model/network/address-identity.ts';
 import { listText } from '../model/reason-text.ts';
 import { allPrimitives } from '../model/resources/resources.ts';
 import { attributeOfCheck } from '../model/rules/check-attribute.ts';
-import type { ResourceView } from './resource-view.ts';
 
 /** Which node of a stateless pair has each floating address, and whether the other one could take it over. */
 export function addressTexts(

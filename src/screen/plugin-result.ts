@@ -1,9 +1,9 @@
 import { problemsOf } from '../api/problems.ts';
 import { presentNodes } from '../api/redundancy.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { nodesInReach, seenStatus } from '../api/seen-status.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
-import { resourceViews } from './resource-view.ts';
+import { resourceViews } from '../api/view/resource-view.ts';
+import { nodesInReach, seenStatus } from '../api/view/seen-status.ts';
 
 /** A figure as plugins print it: `'label'=1;warn;crit;min;max`. */
 interface PluginFigure {

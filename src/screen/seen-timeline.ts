@@ -1,5 +1,5 @@
 import type { StatusReport } from '../api/requests.ts';
-import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
+import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/view/seen-status.ts';
 import { isExclusive, primitiveOf } from '../model/ids.ts';
 import { primitiveById } from '../model/resources/resources.ts';
 import { mayHaveOutlived } from '../model/runs/run-record.ts';

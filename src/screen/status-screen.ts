@@ -3,9 +3,17 @@ import { missingPartner } from '../api/partner-problems.ts';
 import { problemsOf } from '../api/problems.ts';
 import { abstainingNodes, quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
-import { seenStatus } from '../api/seen-status.ts';
 import { siteViews } from '../api/site-views.ts';
 import type { StatusProblem } from '../api/status-problem.ts';
+import { type NodeState, type NodeView, nodeViews, runsText } from '../api/view/node-view.ts';
+import {
+  placesText,
+  type ResourceState,
+  type ResourceView,
+  resourceViews,
+  stateText,
+} from '../api/view/resource-view.ts';
+import { seenStatus } from '../api/view/seen-status.ts';
 import { resourceId } from '../model/ids.ts';
 import { highestLoad, loadText } from '../model/nodes/load.ts';
 import { patienceCause, secondsText } from '../model/patience/patience-text.ts';
@@ -16,16 +24,8 @@ import { briefOf } from './brief-tables.ts';
 import { copyLines } from './copy-lines.ts';
 import { headlineOf, isWatching } from './headline.ts';
 import { fewRows, ROWS_MAX } from './many-resources.ts';
-import { type NodeState, type NodeView, nodeViews, runsText } from './node-view.ts';
 import type { Mood, Paint } from './paint.ts';
 import { addressTexts, foldedChecks } from './pair-lines.ts';
-import {
-  placesText,
-  type ResourceState,
-  type ResourceView,
-  resourceViews,
-  stateText,
-} from './resource-view.ts';
 import { cut, safeText, wrap } from './safe-text.ts';
 import { siteTable } from './site-table.ts';
 import { remedyLines } from './survival-lines.ts';

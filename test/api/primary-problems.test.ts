@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
+import { resourceViews, stateText } from '../../src/api/view/resource-view.ts';
 import { upgradeObstacle } from '../../src/cli/upgrade/upgrade-plan.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import type { ClusterState } from '../../src/core/store/cluster-state.ts';
@@ -12,7 +13,6 @@ import type { Happening } from '../../src/model/event.ts';
 import { happeningText } from '../../src/model/event-text.ts';
 import { instanceId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { firstStarts } from '../../src/model/resources/first-start.ts';
-import { resourceViews, stateText } from '../../src/screen/resource-view.ts';
 import { calm, failure, running } from '../cli/support/status-fixture.ts';
 import { exampleFile } from '../e2e/services/example.ts';
 import { configOf, freshState, untilRest, wallMs } from '../forecast/sample.ts';

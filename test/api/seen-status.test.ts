@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { PeerReport, StatusReport } from '../../src/api/requests.ts';
-import { sightsOf } from '../../src/api/seen-status.ts';
+import { nodeViews, runsText } from '../../src/api/view/node-view.ts';
+import { resourceViews } from '../../src/api/view/resource-view.ts';
+import { sightsOf } from '../../src/api/view/seen-status.ts';
 import { nodeId } from '../../src/model/ids.ts';
-import { nodeViews, runsText } from '../../src/screen/node-view.ts';
-import { resourceViews } from '../../src/screen/resource-view.ts';
 import { calm, peer, running } from '../cli/support/status-fixture.ts';
 
 const bravo = nodeId('bravo');

@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { linkProblems } from '../../src/api/link-problems.ts';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { nodesInReach } from '../../src/api/seen-status.ts';
+import { nodeViews } from '../../src/api/view/node-view.ts';
+import { nodesInReach } from '../../src/api/view/seen-status.ts';
 import { linkLines } from '../../src/cli/commands/link-commands.ts';
 import { linkId, nodeId } from '../../src/model/ids.ts';
-import { nodeViews } from '../../src/screen/node-view.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
 import { calm, member, peer } from '../cli/support/status-fixture.ts';
 

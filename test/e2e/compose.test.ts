@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { resourceViews, stateText } from '../../src/screen/resource-view.ts';
+import { resourceViews, stateText } from '../../src/api/view/resource-view.ts';
 import { agentPid } from '../bench/bench-cluster.ts';
 import type { Host } from '../lab/host.ts';
 import { floatingIp, holdfast, TestCluster } from './cluster.ts';

@@ -1,5 +1,6 @@
 import { promotionProblems } from '../../api/primary-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { partsOf, resourceViews } from '../../api/view/resource-view.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ResourceConfig } from '../../model/config.ts';
 import { primitiveOf } from '../../model/ids.ts';
@@ -7,7 +8,6 @@ import type { PlannedAction } from '../../model/plan.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { isWarm, serversOf } from '../../model/resources/warm-standby.ts';
 import { type Failure, works } from '../../model/status.ts';
-import { partsOf, resourceViews } from '../../screen/resource-view.ts';
 import { missingResources } from '../resources/missing-resources.ts';
 
 /** Something that a change should have brought about, or left as it was, and that is not so. */

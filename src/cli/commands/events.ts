@@ -1,12 +1,12 @@
 import { integer, string } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
+import { partsOf } from '../../api/view/resource-view.ts';
 import type { EventsAnswer } from '../../client/control-client.ts';
 import type { ClusterEvent } from '../../model/event.ts';
 import { inOrderOfTime } from '../../model/event-order.ts';
 import { eventText } from '../../model/event-text.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { namesOneOf } from '../../model/text/names-in-text.ts';
-import { partsOf } from '../../screen/resource-view.ts';
 import { safeJson } from '../../screen/safe-text.ts';
 import { knownEvents } from '../../timeline/timeline.ts';
 import { ClusterCommand } from '../cluster-command.ts';

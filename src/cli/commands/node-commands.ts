@@ -1,6 +1,7 @@
 import { string } from '@oclif/core/args';
 import { needsGoneWord } from '../../api/gone-partner.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { type NodeView, nodeViews } from '../../api/view/node-view.ts';
 import { defined } from '../../base/assert.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { type NodeId, nodeId } from '../../model/ids.ts';
@@ -8,7 +9,6 @@ import { whyNotRemoved } from '../../model/local-data/data-refusals.ts';
 import { isVoteNeeded } from '../../model/quorum/needed-vote.ts';
 import { listText } from '../../model/reason-text.ts';
 import { instancesAt } from '../../model/runs/run-record.ts';
-import { type NodeView, nodeViews } from '../../screen/node-view.ts';
 import { nodeLines } from '../../screen/status-screen.ts';
 import {
   type ChangeOptions,

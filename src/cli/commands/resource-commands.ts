@@ -1,7 +1,8 @@
 import { string } from '@oclif/core/args';
 import { lacksThatMatter } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { withAssumed } from '../../api/seen-status.ts';
+import { resourceViews } from '../../api/view/resource-view.ts';
+import { withAssumed } from '../../api/view/seen-status.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { nodeId, resourceId } from '../../model/ids.ts';
 import { UPDATE_LEVEL } from '../../model/levels.ts';
@@ -12,7 +13,6 @@ import { primitivesOf } from '../../model/resources/resources.ts';
 import { switchoverNodes } from '../../model/resources/switchover.ts';
 import { movesWith, moveTarget } from '../../model/rules/move-target.ts';
 import { banId } from '../../model/rules/rule-names.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
 import { changeConfig, type Done } from '../changes/change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
 import { stopGuard, withConfig, withoutResource } from '../changes/guarded.ts';

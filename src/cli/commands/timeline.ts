@@ -1,9 +1,9 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import { partsOf } from '../../api/view/resource-view.ts';
 import { type MeasuredOutage, measuredOutages } from '../../model/health/measured-outages.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
 import { spanText } from '../../model/text/duration.ts';
-import { partsOf } from '../../screen/resource-view.ts';
 import { seenTimeline } from '../../screen/seen-timeline.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { type Row, tableLines } from '../../screen/table.ts';

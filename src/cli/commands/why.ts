@@ -4,6 +4,7 @@ import { endOfMaintenance } from '../../api/disarm-problems.ts';
 import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { updateProblem, updatesIn } from '../../api/update-problems.ts';
+import { nodeViews } from '../../api/view/node-view.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
 import { explained } from '../../explain/explain.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
@@ -17,7 +18,6 @@ import { lackNotices, lacksAbout, type NodeLack } from '../../model/readiness/la
 import { reasonText } from '../../model/reason-text.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { sparedText } from '../../model/standing/harm.ts';
-import { nodeViews } from '../../screen/node-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import { remedyLines } from '../../screen/survival-lines.ts';
 import { ClusterCommand } from '../cluster-command.ts';

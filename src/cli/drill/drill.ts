@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { resourceViews } from '../../api/view/resource-view.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
 import type { ChangeOptions } from '../changes/change.ts';
 import { type Asked, guarded } from '../changes/guarded.ts';
 import { switchNode } from '../nodes/switch-node.ts';

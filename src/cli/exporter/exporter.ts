@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { StatusReport } from '../../api/requests.ts';
+import { resourceViews } from '../../api/view/resource-view.ts';
 import { unansweringCopies } from '../../model/health/health-status.ts';
 import { isName, primitiveOf } from '../../model/ids.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
@@ -10,7 +11,6 @@ import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../runtime/service/rare-journal.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
 import { metricsText } from '../../screen/metrics-text.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
 import { hasCurrentView } from '../has-current-view.ts';
 import { UserError } from '../user-error.ts';
 

@@ -1,10 +1,10 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { nodeViews } from '../../api/view/node-view.ts';
+import { type ResourceState, resourceViews } from '../../api/view/resource-view.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { type Relation, relationsOf } from '../../model/rules/relations.ts';
-import { nodeViews } from '../../screen/node-view.ts';
-import { type ResourceState, resourceViews } from '../../screen/resource-view.ts';
 
 /** The cluster as boxes and arrows. */
 export interface ClusterGraph {

@@ -1,4 +1,4 @@
-import type { ResourceState } from '../../screen/resource-view.ts';
+import type { ResourceState } from '../../api/view/resource-view.ts';
 import type { GraphArrow } from './cluster-graph.ts';
 
 export const stateColours: Readonly<Record<ResourceState, string>> = {

@@ -1,6 +1,6 @@
+import type { NodeState, NodeView } from '../../api/view/node-view.ts';
+import type { ResourceState } from '../../api/view/resource-view.ts';
 import type { TurnPhase } from '../../model/updates/update-status.ts';
-import type { NodeState, NodeView } from '../../screen/node-view.ts';
-import type { ResourceState } from '../../screen/resource-view.ts';
 import type { TicketView } from '../render/ticket-lines.ts';
 
 type Words = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
 import { isUnwatched } from '../../api/unwatched-nodes.ts';
+import { resourceViews } from '../../api/view/resource-view.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import { resourceId } from '../../model/ids.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
 import type { NodeLine } from './line-source.ts';
 import { type JournalClient, NodeJournal } from './node-journal.ts';
 

@@ -1,8 +1,8 @@
 import { resetProblems } from '../../api/host-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import type { NodeView } from '../../api/view/node-view.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { explainNodes, type NodeVerdict } from '../../explain/explain-nodes.ts';
-import type { NodeView } from '../../screen/node-view.ts';
 
 /** Each resource takes one request, so a large cluster gets only its first ones. */
 const RESOURCES_MAX = 20;

@@ -1,14 +1,14 @@
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
+import { nodeViews, runsText } from '../../api/view/node-view.ts';
+import { placesText, resourceViews, stateText } from '../../api/view/resource-view.ts';
+import { seenStatus, sightsOf } from '../../api/view/seen-status.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/nodes/load.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import { shownFailure } from '../../model/stored-texts.ts';
 import { spanText } from '../../model/text/duration.ts';
-import { nodeViews, runsText } from '../../screen/node-view.ts';
-import { placesText, resourceViews, stateText } from '../../screen/resource-view.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 

@@ -1,9 +1,9 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { partsOf, type ResourceView, resourceViews } from '../../api/view/resource-view.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
 import { switchoverNodes } from '../../model/resources/switchover.ts';
 import { warmGroupOf } from '../../model/resources/warm-standby.ts';
-import { partsOf, type ResourceView, resourceViews } from '../../screen/resource-view.ts';
 import {
   type ChangeOptions,
   type ChangeResult,

@@ -1,8 +1,8 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { partsOf, resourceViews } from '../../api/view/resource-view.ts';
 import { neededBy } from '../../explain/obstacles.ts';
 import type { Reason } from '../../model/reason.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
-import { partsOf, resourceViews } from '../../screen/resource-view.ts';
 
 /** With these reasons a resource is meant not to run. */
 const meant: ReadonlySet<Reason['rule']> = new Set([

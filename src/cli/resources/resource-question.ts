@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { type ResourceView, resourceViews } from '../../screen/resource-view.ts';
+import { type ResourceView, resourceViews } from '../../api/view/resource-view.ts';
 import { hasCurrentView } from '../has-current-view.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { UserError } from '../user-error.ts';

@@ -1,10 +1,10 @@
 import type { StatusReport } from '../../api/requests.ts';
-import { withAssumed } from '../../api/seen-status.ts';
+import { partsOf } from '../../api/view/resource-view.ts';
+import { withAssumed } from '../../api/view/seen-status.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { type HeldStop, heldStops } from '../../model/resources/by-hand.ts';
-import { partsOf } from '../../screen/resource-view.ts';
 import { UserError } from '../user-error.ts';
 
 /** How long a member of a group waits for the one before it, without --wait. */

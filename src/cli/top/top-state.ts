@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { nodeViews } from '../../api/view/node-view.ts';
+import { resourceViews } from '../../api/view/resource-view.ts';
 import type { ClusterEvent } from '../../model/event.ts';
-import { nodeViews } from '../../screen/node-view.ts';
-import { resourceViews } from '../../screen/resource-view.ts';
 
 /** Something on the screen that can be chosen. */
 export interface Item {

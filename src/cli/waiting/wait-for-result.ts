@@ -1,6 +1,7 @@
 import { awaitsPromotion, lacksPrimary } from '../../api/primary-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { withAssumed } from '../../api/seen-status.ts';
+import { partsOf } from '../../api/view/resource-view.ts';
+import { withAssumed } from '../../api/view/seen-status.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf, resourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
@@ -8,7 +9,6 @@ import { listText } from '../../model/reason-text.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import type { Failure } from '../../model/status.ts';
-import { partsOf } from '../../screen/resource-view.ts';
 import { ChangeEffects, PROVEN_MS, type Shortfall } from '../changes/change-effects.ts';
 import { commandFeatures } from '../feature-commands.ts';
 import type { RelationBranch } from '../render/relation-lines.ts';

@@ -1,7 +1,7 @@
 import { quorumState } from '../../api/quorum.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { withAssumed } from '../../api/seen-status.ts';
 import { updateProblems } from '../../api/update-problems.ts';
+import { withAssumed } from '../../api/view/seen-status.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { nextTryText } from '../../model/next-try.ts';

@@ -1,7 +1,7 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { isOutdated, seenStatus, sightsOf } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { isOutdated, seenStatus, sightsOf } from '../../api/view/seen-status.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { works } from '../../model/status.ts';

@@ -1,6 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
-import { isOutdated } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import {
   type HealthStatus,
   type Incident,

@@ -1,8 +1,8 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import { lacksPrimary } from '../../api/primary-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { isOutdated } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';

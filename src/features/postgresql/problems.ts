@@ -1,5 +1,5 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
-import { isOutdated } from '../../api/seen-status.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import { partsOfDatabase } from './model/database.ts';
 import type { DatabaseReport } from './model/database-report.ts';
 import {

@@ -1,6 +1,6 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
-import { isOutdated } from '../../api/seen-status.ts';
 import { problem } from '../../api/status-problem.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import type { NodeId } from '../../model/ids.ts';
 
 /** A node has nothing to do, while another one runs several resources that nothing keeps there. */

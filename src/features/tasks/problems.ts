@@ -1,7 +1,7 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
-import { isOutdated } from '../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { counted } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';

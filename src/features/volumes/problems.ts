@@ -1,5 +1,5 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
-import { isOutdated } from '../../api/seen-status.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
 import { isReplaced, volumeProblems } from './problems/volume-problems.ts';
 import { volumeMetrics, volumeProgress, volumeTable } from './problems/volume-views.ts';
 

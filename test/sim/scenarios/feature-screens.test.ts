@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { resourceViews, stateText } from '../../../src/api/view/resource-view.ts';
 import { farmRow, farmViews } from '../../../src/features/farms/cli/farm-lines.ts';
 import { ReportSchedule } from '../../../src/features/farms/core/report-schedule.ts';
 import { instanceRows } from '../../../src/features/services/cli/instance-rows.ts';
@@ -7,7 +8,6 @@ import { taskLines } from '../../../src/features/tasks/cli/task-lines.ts';
 import { whySentences } from '../../../src/features/tasks/cli/why-task.ts';
 import type { TaskStatus } from '../../../src/features/tasks/model.ts';
 import { defaultNode } from '../../../src/model/config.ts';
-import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { farmName, withAllFeatures } from '../all-features.ts';
 import { Balancers } from '../balancers.ts';
 import type { Host } from '../host.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { resourceViews, stateText } from '../../../src/api/view/resource-view.ts';
 import { happeningText } from '../../../src/model/event-text.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
-import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { frontGroup, hostNames, primitive } from '../sample-cluster.ts';
 import { Cluster, services, statusOf, stopsWithLease } from '../support/cluster.ts';
 

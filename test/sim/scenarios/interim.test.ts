@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
 import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { defaultOptions } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import type { Operation } from '../../../src/model/operation.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
-import { nodeViews } from '../../../src/screen/node-view.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../../src/screen/status-screen.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { agesOf, nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
+import { agesOf, nodesInReach, sightsOf } from '../../../src/api/view/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
-import { nodeViews } from '../../../src/screen/node-view.ts';
 import { grayFaults, onAll } from '../gray-faults.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { seenStatus } from '../../../src/api/seen-status.ts';
+import { seenStatus } from '../../../src/api/view/seen-status.ts';
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { seenStatus } from '../../../src/api/seen-status.ts';
+import { seenStatus } from '../../../src/api/view/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';

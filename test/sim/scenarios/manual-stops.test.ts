@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { resourceViews, stateText } from '../../../src/api/view/resource-view.ts';
 import { rebalanceMoves } from '../../../src/forecast/rebalance.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { primitiveOf } from '../../../src/model/ids.ts';
 import { gateNameOf } from '../../../src/model/lease/gate-number.ts';
-import { resourceViews, stateText } from '../../../src/screen/resource-view.ts';
 import { downtimesOf, knownEvents } from '../../../src/timeline/timeline.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { grayFaults } from '../gray-faults.ts';

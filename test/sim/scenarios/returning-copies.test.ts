@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
+import { resourceViews } from '../../../src/api/view/resource-view.ts';
 import {
   type CloneConfig,
   defaultMeta,
@@ -8,8 +10,6 @@ import {
 } from '../../../src/model/config.ts';
 import { eventText } from '../../../src/model/event-text.ts';
 import { primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { nodeViews } from '../../../src/screen/node-view.ts';
-import { resourceViews } from '../../../src/screen/resource-view.ts';
 import type { Host } from '../host.ts';
 import { Observer } from '../observer.ts';
 import { goodAgents } from '../operation-script.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { nodesInReach, sightsOf } from '../../../src/api/seen-status.ts';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
+import { resourceViews } from '../../../src/api/view/resource-view.ts';
+import { nodesInReach, sightsOf } from '../../../src/api/view/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, primitiveOf, resourceId } from '../../../src/model/ids.ts';
-import { nodeViews } from '../../../src/screen/node-view.ts';
-import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { withAllFeatures } from '../all-features.ts';
 import type { Host } from '../host.ts';
 import { calmPath } from '../network.ts';

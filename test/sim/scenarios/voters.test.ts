@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { sightsOf } from '../../../src/api/seen-status.ts';
+import { sightsOf } from '../../../src/api/view/seen-status.ts';
 import { type ClusterConfig, defaultNode, defaultOptions } from '../../../src/model/config.ts';
 import type { Host } from '../host.ts';
 import { Cluster, services, statusOf } from '../support/cluster.ts';

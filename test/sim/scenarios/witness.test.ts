@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { presentSurvival } from '../../../src/api/present-survival.ts';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { sightsOf } from '../../../src/api/seen-status.ts';
+import { sightsOf } from '../../../src/api/view/seen-status.ts';
 import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Host } from '../host.ts';

@@ -5,7 +5,9 @@
 
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
-import { seenStatus } from '../../../src/api/seen-status.ts';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
+import { resourceViews } from '../../../src/api/view/resource-view.ts';
+import { seenStatus } from '../../../src/api/view/seen-status.ts';
 import type { Explanation } from '../../../src/explain/explain.ts';
 import type { ClusterEvent } from '../../../src/model/event.ts';
 import { primitiveOf, type ResourceId } from '../../../src/model/ids.ts';
@@ -15,9 +17,7 @@ import { warmGroupOf } from '../../../src/model/resources/warm-standby.ts';
 import { works } from '../../../src/model/status.ts';
 import { headlineOf } from '../../../src/screen/headline.ts';
 import { metricsText } from '../../../src/screen/metrics-text.ts';
-import { nodeViews } from '../../../src/screen/node-view.ts';
 import { checkedCluster } from '../../../src/screen/plugin-result.ts';
-import { resourceViews } from '../../../src/screen/resource-view.ts';
 import { seenTimeline } from '../../../src/screen/seen-timeline.ts';
 import { nodeTable, resourceTable } from '../../../src/screen/status-screen.ts';
 import type { Row } from '../../../src/screen/table.ts';

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlagInput } from '@oclif/core/interfaces';
 import { replacementObstacle } from '../../../api/authority-problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { nodesInReach } from '../../../api/seen-status.ts';
+import { nodesInReach } from '../../../api/view/seen-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { clientsOfAuthority, keyKeepers } from '../../../model/security/authority.ts';

@@ -1,6 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { ownPause } from '../../../api/own-pause.ts';
+import { ownPause } from '../../../api/view/own-pause.ts';
 import type { DebugAnswer } from '../../../client/control-client.ts';
 import { utcText } from '../../../model/text/utc-time.ts';
 import { safeText } from '../../../screen/safe-text.ts';

@@ -1,4 +1,4 @@
-import { type ResourceView, resourceViews } from '../../../screen/resource-view.ts';
+import { type ResourceView, resourceViews } from '../../../api/view/resource-view.ts';
 import { resourceLines } from '../../../screen/status-screen.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 

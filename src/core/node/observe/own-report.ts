@@ -1,4 +1,4 @@
-import type { OwnReport } from '../../../api/seen-status.ts';
+import type { OwnReport } from '../../../api/view/seen-status.ts';
 import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Command } from '../../../model/command.ts';
 import { type InstanceId, isExclusive } from '../../../model/ids.ts';

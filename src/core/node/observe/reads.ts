@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../api/requests.ts';
-import { isRunAlone, seenExplanation } from '../../../api/seen-explanation.ts';
+import { isRunAlone, seenExplanation } from '../../../api/view/seen-explanation.ts';
 import { explain } from '../../../explain/explain.ts';
 import { completed } from '../../../model/feature-model.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';

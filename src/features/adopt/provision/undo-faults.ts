@@ -1,4 +1,4 @@
-import { sightsOf, unseenPlaces } from '../../../api/seen-status.ts';
+import { sightsOf, unseenPlaces } from '../../../api/view/seen-status.ts';
 import { unprovenOn } from '../../../model/fencing/awaiting-proof.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';

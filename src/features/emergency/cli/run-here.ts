@@ -2,7 +2,7 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { quorumState } from '../../../api/quorum.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { seenStatus } from '../../../api/seen-status.ts';
+import { seenStatus } from '../../../api/view/seen-status.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm, confirmOff } from '../../../cli/confirm.ts';
 import { dryRunFlag, switchFlag, typedFlag, yesFlag } from '../../../cli/flags.ts';

@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { seenStatus } from '../../../api/seen-status.ts';
+import { seenStatus } from '../../../api/view/seen-status.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
 import type { InstanceStatus } from '../../../model/status.ts';

@@ -1,10 +1,10 @@
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import type { StatusProblem } from '../../../api/status-problem.ts';
+import { resourceViews } from '../../../api/view/resource-view.ts';
 import { upgradeObstacle } from '../../../cli/upgrade/upgrade-plan.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { markText } from '../../../model/nodes/behind.ts';
-import { resourceViews } from '../../../screen/resource-view.ts';
 import type { Baseline } from '../model.ts';
 
 /**

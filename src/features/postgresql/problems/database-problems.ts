@@ -1,6 +1,6 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { isOutdated } from '../../../api/seen-status.ts';
 import { problem, type StatusProblem } from '../../../api/status-problem.ts';
+import { isOutdated } from '../../../api/view/seen-status.ts';
 import { instanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import type { InstanceStatus } from '../../../model/status.ts';

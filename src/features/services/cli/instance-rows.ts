@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { type Sight, sightsOf } from '../../../api/seen-status.ts';
+import { type Sight, sightsOf } from '../../../api/view/seen-status.ts';
 import { primitiveOf } from '../../../model/ids.ts';
 import { addressText } from '../../../model/network/address-port.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';

@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { type Sight, sightsOf } from '../../../api/seen-status.ts';
+import { type Sight, sightsOf } from '../../../api/view/seen-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { spanText } from '../../../model/text/duration.ts';
 import { utcText } from '../../../model/text/utc-time.ts';

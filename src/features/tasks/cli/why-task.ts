@@ -1,5 +1,5 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { sightsOf } from '../../../api/seen-status.ts';
+import { sightsOf } from '../../../api/view/seen-status.ts';
 import type { FeatureWhy } from '../../../cli/feature-commands.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { awaitsFencing } from '../model/awaits-fencing.ts';

@@ -2,7 +2,7 @@
 
 import type { FeatureTable } from '../../../api/feature-status.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { isOutdated } from '../../../api/seen-status.ts';
+import { isOutdated } from '../../../api/view/seen-status.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { SectionMetric } from '../../../model/section-metric.ts';
 import { bytesText } from '../../../model/text/amount.ts';

@@ -1,4 +1,5 @@
 import type { LinkReport, StatusReport } from '../../../../api/requests.ts';
+import { type ResourceView, resourceViews } from '../../../../api/view/resource-view.ts';
 import { sortedTexts } from '../../../../base/order.ts';
 import {
   brokenRow,
@@ -6,7 +7,6 @@ import {
   nodesWithPaths,
   otherPaths,
 } from '../../../../screen/broken-paths.ts';
-import { type ResourceView, resourceViews } from '../../../../screen/resource-view.ts';
 import { nodeTable, noResources, resourceTable } from '../../../../screen/status-screen.ts';
 import type { Row } from '../../../../screen/table.ts';
 import type { ClusterAnswer } from './cluster-view.ts';

@@ -1,3 +1,4 @@
+import { resourceViews } from '../../../../api/view/resource-view.ts';
 import { sortedTexts } from '../../../../base/order.ts';
 import type { ClusterEvent } from '../../../../model/event.ts';
 import { inOrderOfTime } from '../../../../model/event-order.ts';
@@ -8,7 +9,6 @@ import { primitivesOf } from '../../../../model/resources/resources.ts';
 import { addressesOf, isWarm } from '../../../../model/resources/warm-standby.ts';
 import { spanText } from '../../../../model/text/duration.ts';
 import { eventMoods } from '../../../../screen/event-moods.ts';
-import { resourceViews } from '../../../../screen/resource-view.ts';
 import { servingOf } from '../../../../timeline/timeline.ts';
 import type { Stretch } from '../../../../timeline/track.ts';
 import type { ClusterAnswer } from './cluster-view.ts';

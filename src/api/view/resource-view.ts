@@ -1,19 +1,22 @@
-import { missingPartner } from '../api/partner-problems.ts';
-import { lacksPrimary, lostPrimary } from '../api/primary-problems.ts';
-import type { StatusReport } from '../api/requests.ts';
-import { isRunAlone } from '../api/seen-explanation.ts';
-import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from '../api/seen-status.ts';
-import { sortedTexts } from '../base/order.ts';
-import { agentName } from '../model/agents/agent-spec.ts';
-import type { PrimitiveConfig, ResourceConfig } from '../model/config.ts';
-import { type NodeId, primitiveOf } from '../model/ids.ts';
-import { kindOf } from '../model/kinds/kinds.ts';
-import { isReleasedAndDown } from '../model/lease/released.ts';
-import { chainSettings, partsOf as partsOfResource } from '../model/resources/resource-settings.ts';
-import { addressesOf, isWarm, type WarmGroup } from '../model/resources/warm-standby.ts';
-import { concernedBy } from '../model/runs/rivals.ts';
-import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
-import { type InstanceStatus, type MemberStatus, type Order, works } from '../model/status.ts';
+import { sortedTexts } from '../../base/order.ts';
+import { agentName } from '../../model/agents/agent-spec.ts';
+import type { PrimitiveConfig, ResourceConfig } from '../../model/config.ts';
+import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
+import { isReleasedAndDown } from '../../model/lease/released.ts';
+import {
+  chainSettings,
+  partsOf as partsOfResource,
+} from '../../model/resources/resource-settings.ts';
+import { addressesOf, isWarm, type WarmGroup } from '../../model/resources/warm-standby.ts';
+import { concernedBy } from '../../model/runs/rivals.ts';
+import { isOutside, unreportedRuns } from '../../model/runs/run-record.ts';
+import { type InstanceStatus, type MemberStatus, type Order, works } from '../../model/status.ts';
+import { missingPartner } from '../partner-problems.ts';
+import { lacksPrimary, lostPrimary } from '../primary-problems.ts';
+import type { StatusReport } from '../requests.ts';
+import { isRunAlone } from './seen-explanation.ts';
+import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
 
 /** How a resource is, in one word of the glossary. */
 export type ResourceState =

@@ -1,14 +1,14 @@
-import { type Explanation, explained } from '../explain/explain.ts';
-import { mayOverlap } from '../model/fencing/takeover-needs.ts';
-import { isExclusive, primitiveOf, type ResourceId } from '../model/ids.ts';
-import { listText } from '../model/reason-text.ts';
-import { settingsOf } from '../model/resources/resource-settings.ts';
-import { primitivesOf, resourceById } from '../model/resources/resources.ts';
-import { isWarm } from '../model/resources/warm-standby.ts';
-import { mayHaveOutlived } from '../model/runs/run-record.ts';
-import { type InstanceStatus, works } from '../model/status.ts';
+import { type Explanation, explained } from '../../explain/explain.ts';
+import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
+import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { listText } from '../../model/reason-text.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
+import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
+import { isWarm } from '../../model/resources/warm-standby.ts';
+import { mayHaveOutlived } from '../../model/runs/run-record.ts';
+import { type InstanceStatus, works } from '../../model/status.ts';
+import type { StatusReport } from '../requests.ts';
 import { ownPause } from './own-pause.ts';
-import type { StatusReport } from './requests.ts';
 import { isOutdated, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
 
 /** Whether the asked node continues alone, and decides about this resource by itself. */

@@ -1,13 +1,13 @@
-import { abstainingNodes } from '../api/quorum.ts';
-import type { StatusReport } from '../api/requests.ts';
-import { agesOf, isSilent, type Sight, seenStatus, sightsOf } from '../api/seen-status.ts';
-import { isUnwatched } from '../api/unwatched-nodes.ts';
-import { sortedBy, sortedTexts } from '../base/order.ts';
-import { primitiveOf } from '../model/ids.ts';
-import { loadIn, type NodeLoad } from '../model/nodes/load.ts';
-import { AGE_LIMIT_MS } from '../model/nodes/progress.ts';
-import { type InstanceStatus, isAlive, type MemberStatus } from '../model/status.ts';
-import { spanText } from '../model/text/duration.ts';
+import { sortedBy, sortedTexts } from '../../base/order.ts';
+import { primitiveOf } from '../../model/ids.ts';
+import { loadIn, type NodeLoad } from '../../model/nodes/load.ts';
+import { AGE_LIMIT_MS } from '../../model/nodes/progress.ts';
+import { type InstanceStatus, isAlive, type MemberStatus } from '../../model/status.ts';
+import { spanText } from '../../model/text/duration.ts';
+import { abstainingNodes } from '../quorum.ts';
+import type { StatusReport } from '../requests.ts';
+import { isUnwatched } from '../unwatched-nodes.ts';
+import { agesOf, isSilent, type Sight, seenStatus, sightsOf } from './seen-status.ts';
 
 /** How a node is, in one word of the glossary. */
 export type NodeState =

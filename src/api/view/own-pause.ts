@@ -1,8 +1,8 @@
-import { sortedTexts } from '../base/order.ts';
-import { primitiveOf, type ResourceId } from '../model/ids.ts';
-import { kindOf } from '../model/kinds/kinds.ts';
-import { primitiveById } from '../model/resources/resources.ts';
-import type { StatusReport } from './requests.ts';
+import { sortedTexts } from '../../base/order.ts';
+import { primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { kindOf } from '../../model/kinds/kinds.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
+import type { StatusReport } from '../requests.ts';
 import { seenStatus } from './seen-status.ts';
 
 /** What the pause of the asked node has done to its primitives. Both lists are empty while the node has its lease. */

@@ -3,25 +3,30 @@
  * its own table, and each other node as far as that has stated that the log is complete (docs/dev/adr/0107).
  */
 
-import { beyondLease } from '../model/agents/beyond-lease.ts';
-import { mayOverlap, mayStillRun } from '../model/fencing/takeover-needs.ts';
+import { beyondLease } from '../../model/agents/beyond-lease.ts';
+import { mayOverlap, mayStillRun } from '../../model/fencing/takeover-needs.ts';
 import {
   type InstanceId,
   isExclusive,
   type NodeId,
   primitiveOf,
   type ResourceId,
-} from '../model/ids.ts';
-import { AGE_LIMIT_MS } from '../model/nodes/progress.ts';
-import { settingsOf } from '../model/resources/resource-settings.ts';
-import { primitiveById } from '../model/resources/resources.ts';
-import { concernedBy } from '../model/runs/rivals.ts';
-import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
-import { type InstanceStatus, type MemberStatus, type Order, openStarts } from '../model/status.ts';
-import { isCurrent } from './progress-report.ts';
-import { quorumState } from './quorum.ts';
-import { presentNodes } from './redundancy.ts';
-import type { PeerReport, StatusReport } from './requests.ts';
+} from '../../model/ids.ts';
+import { AGE_LIMIT_MS } from '../../model/nodes/progress.ts';
+import { settingsOf } from '../../model/resources/resource-settings.ts';
+import { primitiveById } from '../../model/resources/resources.ts';
+import { concernedBy } from '../../model/runs/rivals.ts';
+import { isOutside, unreportedRuns } from '../../model/runs/run-record.ts';
+import {
+  type InstanceStatus,
+  type MemberStatus,
+  type Order,
+  openStarts,
+} from '../../model/status.ts';
+import { isCurrent } from '../progress-report.ts';
+import { quorumState } from '../quorum.ts';
+import { presentNodes } from '../redundancy.ts';
+import type { PeerReport, StatusReport } from '../requests.ts';
 
 /** The instances and unanswered orders of the asked node, as it knows them itself. */
 export interface OwnReport {
