@@ -140,6 +140,8 @@ class NodeOnline extends NodeCommand {
 
 class NodeMaintenance extends NodeCommand {
   static override summary = 'Put a node into maintenance: nothing is started or stopped there.';
+  static override description =
+    'A network cut still pauses its services, and a takeover then ends them. To prevent that too, use holdfast maintenance on.';
   static override examples = ['node maintenance alpha', 'node maintenance alpha --off'];
   static override flags = {
     off: switchFlag('end the maintenance'),

@@ -308,6 +308,8 @@ class ResourceManage extends ResourceCommand {
 
 class ResourceUnmanage extends ResourceCommand {
   static override summary = 'Stop managing a resource: it is monitored only.';
+  static override description =
+    'A network cut still pauses it, and a takeover then ends it. To prevent that too, use holdfast resource maintenance.';
   static override examples = ['resource unmanage web'];
 
   async run(): Promise<ChangeReport> {
