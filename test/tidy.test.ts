@@ -151,6 +151,14 @@ describe('floors', () => {
     expect(complaints(startsProcesses, inDirectory)).toEqual([]);
   });
 
+  test('screens read the instances only through the view (api/view/cluster-view.ts)', () => {
+    const screens =
+      /^src\/(api\/(?!view\/)|screen\/|tui\/|cli\/(changes|commands|doctor|render|waiting)\/|features\/[^/]+\/problems)/;
+    const raw = /\b(facts|own\??)\.instances\b|\binstances\b[^;=]*\} = (\w+\.)?(facts|own)\b/;
+    const found = product.filter(({ path, text }) => screens.test(path) && raw.test(text));
+    expect(found.map(({ path }) => path)).toEqual([]);
+  });
+
   test('the product imports nothing of its tests', () => {
     const found = product.filter(({ imports }) =>
       imports.some(({ target }) => /^(?:test|build)\//.test(target)),

@@ -6,16 +6,19 @@ import { spanText } from '../model/text/duration.ts';
 import { lacksThatMatter } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
 
 /**
  * Nodes on which a resource is no longer started, because it failed there. It runs elsewhere, with one node less for
  * the next failure. For resources that do not run or are blocked, this is reported with their other causes.
  */
 export function banProblems(status: StatusReport): readonly StatusProblem[] {
-  const { bans = [], assignments, facts, wallMs } = status;
+  const { bans = [], assignments, wallMs } = status;
   const reported = new Set<string>([
     ...assignments.filter(({ node }) => node === undefined).map(({ instance }) => instance),
-    ...facts.instances.filter((item) => item.blocked).map(({ instance }) => primitiveOf(instance)),
+    ...viewOf(status).instances.flatMap((it) =>
+      it.state === 'blocked' ? primitiveOf(it.instance) : [],
+    ),
   ]);
   // A cleanup does not help while the node lacks something, and is not needed after the repair.
   const lacks = lacksThatMatter(status);

@@ -1,10 +1,10 @@
 import type { CloneConfig } from '../model/config.ts';
-import { primitiveOf } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
 import { primitivesOf } from '../model/resources/resources.ts';
 import { spanText } from '../model/text/duration.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
 
 /** Clones with `replace-after` that have more or fewer copies than they should have. */
 export function copyProblems(status: StatusReport): readonly StatusProblem[] {
@@ -32,13 +32,12 @@ export function copyProblems(status: StatusReport): readonly StatusProblem[] {
   });
 }
 
-function countRunning(clone: CloneConfig, { facts }: StatusReport): number {
+function countRunning(clone: CloneConfig, status: StatusReport): number {
   const [first] = primitivesOf(clone);
   const joined = new Set(
-    facts.members.filter(({ presence }) => presence === 'joined').map(({ node }) => node),
+    status.facts.members.filter(({ presence }) => presence === 'joined').map(({ node }) => node),
   );
-  return facts.instances.filter(
-    ({ instance, node, role }) =>
-      role !== 'stopped' && joined.has(node) && primitiveOf(instance) === first?.id,
-  ).length;
+  return viewOf(status)
+    .of(first?.id ?? '')
+    .filter(({ node, last }) => last !== 'stopped' && joined.has(node)).length;
 }

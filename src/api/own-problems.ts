@@ -3,13 +3,15 @@ import { primitiveOf } from '../model/ids.ts';
 import { pauseMaxMsOf } from '../model/lease/lease-lost.ts';
 import { mustRunOnce } from '../model/lease/outlasting.ts';
 import { listText } from '../model/reason-text.ts';
-import { type InstanceStatus, isAlive } from '../model/status.ts';
+import type { InstanceStatus } from '../model/status.ts';
 import { spanText } from '../model/text/duration.ts';
 import { namedCause } from './behind-problems.ts';
 import { silentVoter } from './partner-problems.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
+import { type InstanceView, wasThere } from './view/instance-view.ts';
 import { ownPause } from './view/own-pause.ts';
 
 /** A node that joins has its first lease long before this, or something is wrong. */
@@ -40,20 +42,21 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
   }
   const isDisarmed =
     facts.disarmed?.unarmed.includes(self) && !facts.disarmed.holding.includes(self);
-  const isBound = (it: InstanceStatus): boolean =>
+  const { instances } = viewOf(status);
+  const isBound = (it: InstanceView): boolean =>
     it.node === self && (it.assignment ?? it.outside?.isPending) !== undefined;
-  if (isDisarmed || (options.maintenance && facts.released && !facts.instances.some(isBound))) {
+  if (isDisarmed || (options.maintenance && facts.released && !instances.some(isBound))) {
     if (silentVoter(status) !== undefined) return []; // Nothing stops, and the cause is a problem itself.
     const text = `${lossText(self, UNHEARD)}. It keeps its resources, because the cluster is ${isDisarmed ? 'disarmed' : 'in maintenance'}`;
     return [problem('critical', 'lease-lost', self, text, 'holdfast link status')];
   }
-  const own = facts.instances.filter(
+  const own = instances.filter(
     ({ instance, node }) => node === self && mustRunOnce(status, primitiveOf(instance)),
   );
   const stopped = own.filter(
-    ({ role, assignment }) => role === 'stopped' && assignment !== undefined,
+    ({ last, assignment }) => last === 'stopped' && assignment !== undefined,
   );
-  const paused = facts.instances.filter(({ isPaused }) => isPaused);
+  const paused = instances.filter(({ state }) => state === 'paused');
   if (paused[0] !== undefined) {
     const leftMs = Math.max(0, paused[0].sinceMs + pauseMaxMsOf(status) - wallMs);
     const { frozen, removed } = ownPause(status);
@@ -78,7 +81,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     ({ instance, node, action }) =>
       node === self && action === 'start' && mustRunOnce(status, primitiveOf(instance)),
   );
-  const left = [...own.filter(isAlive), ...starting];
+  const left = [...own.filter(wasThere), ...starting];
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
     keep: 'starts nothing, and does not stop what already runs on it',

@@ -1,11 +1,11 @@
 import { sortedTexts } from '../base/order.ts';
 import { type NodeId, primitiveOf } from '../model/ids.ts';
 import { listText } from '../model/reason-text.ts';
-import { works } from '../model/status.ts';
 import { awayAdvice, partnerRemedies } from './away-advice.ts';
 import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
 
 /** The partner in a stateless pair, if it is silent and the asked node continues without it. `status`: from `seenStatus`. */
 export function missingPartner(status: StatusReport): NodeId | undefined {
@@ -38,11 +38,11 @@ export function partnerProblem(status: StatusReport): StatusProblem | undefined 
 }
 
 function consequence(status: StatusReport): string {
-  const { self, facts, interim, pair } = status;
+  const { self, interim, pair } = status;
   if (interim === undefined && missingPartner(status) === undefined) {
     return `Until it is back, ${self} cannot start or change anything, and this status may be out of date`;
   }
-  const own = facts.instances.filter((item) => item.node === self && works(item));
+  const own = viewOf(status).instances.filter((it) => it.node === self && it.last === 'working');
   const names = sortedTexts(
     new Set(interim?.resources ?? own.map(({ instance }) => primitiveOf(instance))),
   );

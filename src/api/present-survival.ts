@@ -38,6 +38,7 @@ export function presentSurvival(status: StatusReport, namedMax?: number): Surviv
       isTwoNode,
       canFence: nodes.every((node) => nodes.some((other) => canPowerOff(status, other, node))),
       config: status,
+      internalParts: status.internalParts,
       level: facts.level ?? 1,
     },
     namedMax,

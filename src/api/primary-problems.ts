@@ -9,10 +9,11 @@ import { reasonText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resources/resource-settings.ts';
 import { primitivesOf } from '../model/resources/resources.ts';
 import { mayHaveOutlived, unreportedRuns } from '../model/runs/run-record.ts';
-import { type InstanceStatus, works } from '../model/status.ts';
 import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
+import type { InstanceView } from './view/instance-view.ts';
 import { isOutdated } from './view/seen-status.ts';
 
 /** Reasons for which a user wants no primary in this cluster. */
@@ -43,10 +44,11 @@ function promotedByHand(status: StatusReport, clone: ResourceConfig): StatusProb
   const { facts, options } = status;
   const isMember = (node: NodeId): boolean =>
     facts.members.some((it) => it.node === node && it.presence === 'joined');
-  const copy = facts.instances.find(
+  const copy = viewOf(status).instances.find(
     (it) =>
       isPartOf(clone, it.instance) &&
-      it.role === 'started' &&
+      it.last !== 'stopped' &&
+      !it.isPromoted &&
       isFoundPromoted(it.failed) &&
       isMember(it.node),
   );
@@ -68,33 +70,34 @@ export function lacksPrimary(status: StatusReport, clone: ResourceConfig): boole
       settingsOf(status, resource).targetRole === 'unpromoted',
   );
   if (isUnwanted || own.every(({ node }) => node === undefined)) return false;
-  const copies = facts.instances.filter(
-    ({ instance, node, role }) =>
-      role !== 'stopped' &&
-      isPartOf(clone, instance) &&
+  const all = primitivesOf(clone).flatMap(({ id }) => viewOf(status).of(id));
+  const copies = all.filter(
+    ({ node, last }) =>
+      last !== 'stopped' &&
       facts.members.some((member) => member.node === node && member.presence === 'joined'),
   );
-  const isDemoted = ({ instance, node }: InstanceStatus): boolean =>
+  const isDemoted = ({ instance, node }: InstanceView): boolean =>
     facts.orders.some(
       (order) => order.action === 'demote' && order.instance === instance && order.node === node,
     );
-  const isPrimary = (copy: InstanceStatus): boolean =>
-    copy.role === 'promoted' && works(copy) && !isDemoted(copy);
+  const isPrimary = (copy: InstanceView): boolean =>
+    copy.isPromoted && copy.last === 'working' && !isDemoted(copy);
   // The asked node knows what it runs outside the lease, also while it is no member.
   const here =
-    status.own?.instances.filter((it) => it.outside && isPartOf(clone, it.instance)) ?? [];
+    status.own === undefined ? [] : all.filter((it) => it.outside && it.node === status.self);
   return copies.length > 0 && ![...copies, ...here].some(isPrimary);
 }
 
 /** The node of a promoted copy that is lost, and not yet known to have stopped it. */
-export function lostPrimary({ facts }: StatusReport, clone: ResourceConfig): NodeId | undefined {
+export function lostPrimary(status: StatusReport, clone: ResourceConfig): NodeId | undefined {
+  const { facts } = status;
   const lost = facts.members.filter(({ presence }) => presence === 'lost').map(({ node }) => node);
   const unseen = [...unreportedRuns(facts), ...(facts.runs ?? []).filter(mayHaveOutlived)];
   const outside = unseen.find((it) => it.isPromoted && isPartOf(clone, it.instance));
   if (outside !== undefined) return outside.node;
-  return facts.instances.find(
-    ({ instance, node, role }) =>
-      role === 'promoted' && lost.includes(node) && isPartOf(clone, instance),
+  return viewOf(status).instances.find(
+    ({ instance, node, isPromoted }) =>
+      isPromoted && lost.includes(node) && isPartOf(clone, instance),
   )?.node;
 }
 

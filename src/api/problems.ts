@@ -50,6 +50,7 @@ import { type ProblemCode, problem, type Severity, type StatusProblem } from './
 import { timeProblems } from './time-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
 import { updateProblems } from './update-problems.ts';
+import { withUsableAdvice } from './usable-advice.ts';
 import { seenStatus } from './view/seen-status.ts';
 
 const severities: readonly Severity[] = ['critical', 'warning', 'note'];
@@ -125,7 +126,8 @@ export function problemsOf(report: StatusReport): readonly StatusProblem[] {
     ...weaknessProblems(status),
     ...timeProblems(status),
   ];
-  return inOrderOfUrgency(found.filter(isKept), status);
+  const usable = found.filter(isKept).map((item) => withUsableAdvice(item, status));
+  return inOrderOfUrgency(usable, status);
 }
 
 function quorumProblems(status: StatusReport): readonly StatusProblem[] {

@@ -7,6 +7,7 @@ import type { Reason } from '../model/reason.ts';
 import { chainTo } from '../model/resources/resource-settings.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
 
 /** Nodes on which resources could not start if they had to. */
 export function readinessProblems(lacks: readonly NodeLack[]): readonly StatusProblem[] {
@@ -47,8 +48,8 @@ export function hostLacks(status: StatusReport): readonly NodeLack[] {
       .map(({ resource }) => resource),
   );
   const running = new Set(
-    facts.instances
-      .filter(({ role }) => role !== 'stopped')
+    viewOf(status)
+      .instances.filter(({ last }) => last !== 'stopped')
       .map(({ instance, node }) => `${primitiveOf(instance)} ${node}`),
   );
   const ties = dataTies(status, facts).filter(({ user }) => !user.isUnique);

@@ -357,6 +357,8 @@ export interface StatusReport {
   readonly options: ClusterConfig['options'];
   readonly nodes: ClusterConfig['nodes'];
   readonly resources: ClusterConfig['resources'];
+  /** Those of them that a feature has made of another entry, so that commands cannot change them. Absent: none. */
+  readonly internalParts?: readonly ResourceId[];
   readonly defaults?: DefaultsConfig;
   readonly facts: ClusterStatus;
   /** Set while the asked node knows more about its own resources than the facts (`seenStatus`). */
@@ -367,6 +369,11 @@ export interface StatusReport {
   readonly spared?: readonly SparedNode[];
   /** Other members that may run instances from before their last join, which the facts lack until they are probed. */
   readonly unprobed?: readonly NodeId[];
+  /** The new resources that a member has yet to probe: a person may have started them there. Absent: none. */
+  readonly newcomers?: readonly {
+    readonly node: NodeId;
+    readonly resources: readonly ResourceId[];
+  }[];
   /**
    * Members that are leaving and still move their resources away. Undefined: an older agent, which does not report it.
    */

@@ -26,14 +26,7 @@ import { chainTo, settingsOf } from '../model/resources/resource-settings.ts';
 import { primitiveById, primitivesOf, promotedMaxOf } from '../model/resources/resources.ts';
 import { unboundServers } from '../model/resources/warm-standby.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
-import {
-  type InstanceStatus,
-  isAlive,
-  type MemberStatus,
-  openStarts,
-  runningCodes,
-  works,
-} from '../model/status.ts';
+import { type MemberStatus, openStarts, runningCodes } from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
@@ -43,8 +36,10 @@ import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
-import { isRunAlone } from './view/seen-explanation.ts';
-import { isOutdated, sightsOf, unseenPlaces } from './view/seen-status.ts';
+import { unseenPlaces, viewOf } from './view/cluster-view.ts';
+import { type InstanceView, wasThere } from './view/instance-view.ts';
+import { isRunAlone } from './view/run-alone.ts';
+import { isOutdated } from './view/seen-status.ts';
 import { serverlessProblems } from './warm-problems.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
@@ -101,7 +96,7 @@ function unboundProblems(status: StatusReport): readonly StatusProblem[] {
 
 function instanceProblems(status: StatusReport): readonly StatusProblem[] {
   return [
-    ...status.facts.instances.flatMap((instance) => instanceProblem(instance, status)),
+    ...viewOf(status).instances.flatMap((instance) => instanceProblem(instance, status)),
     ...manualStopProblems(status),
     ...fitnessProblems(status.facts),
   ];
@@ -115,7 +110,7 @@ function manualStopProblems(status: StatusReport): readonly StatusProblem[] {
   });
 }
 
-function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProblem[] {
+function instanceProblem(item: InstanceView, status: StatusReport): StatusProblem[] {
   const { instance, node, failed, blocked, degraded } = item;
   const resource = instance.split(':')[0] ?? instance;
   if (blocked !== undefined) {
@@ -145,12 +140,12 @@ function instanceProblem(item: InstanceStatus, status: StatusReport): StatusProb
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
 
-function unitBehind({ instance }: InstanceStatus, status: StatusReport): string | undefined {
+function unitBehind({ instance }: InstanceView, status: StatusReport): string | undefined {
   const agent = primitiveById(status, primitiveOf(instance))?.agent;
   return agent && fullUnitOf(agent);
 }
 
-function releasedAndDown(item: InstanceStatus, status: StatusReport): StatusProblem {
+function releasedAndDown(item: InstanceView, status: StatusReport): StatusProblem {
   const { instance, node } = item;
   const id = primitiveOf(instance);
   const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
@@ -170,10 +165,9 @@ function releasedAndDown(item: InstanceStatus, status: StatusReport): StatusProb
 
 /** In maintenance a person can promote a second copy, and the cluster demotes neither. */
 function surplusPrimaries(status: StatusReport): readonly StatusProblem[] {
-  const promoted = status.facts.instances.filter(
-    (it) => it.role === 'promoted' && it.outside && works(it),
+  const known = viewOf(status).instances.filter(
+    (it) => it.state === 'running' && it.isPromoted && it.outside,
   );
-  const known = promoted.filter(({ node }) => sightsOf(status).get(node) === 'known');
   return [...Map.groupBy(known, ({ instance }) => primitiveOf(instance))].flatMap(
     ([id, copies]) => {
       if (copies.length <= promotedMaxOf(status, id)) return [];
@@ -184,28 +178,28 @@ function surplusPrimaries(status: StatusReport): readonly StatusProblem[] {
 }
 
 /** Whether an instance that the cluster does not own is known to run on another node too. */
-function runsTwice(item: InstanceStatus, status: StatusReport): boolean {
+function runsTwice(item: InstanceView, status: StatusReport): boolean {
   if (item.outside === undefined || item.assignment !== undefined) return false;
-  const sights = sightsOf(status);
+  const { sights, of } = viewOf(status);
   const isKnown = (node: NodeId): boolean => sights.get(node) === 'known';
-  const places = status.facts.instances.filter(
-    (other) => other.instance === item.instance && isAlive(other) && isKnown(other.node),
+  const places = of(primitiveOf(item.instance)).filter(
+    (other) => other.instance === item.instance && wasThere(other) && isKnown(other.node),
   );
   return isKnown(item.node) && places.length > 1;
 }
 
 /** A copy that is left alone may be serving clients. To stop anything else there is safe: what else runs of it is on another node. */
-function startedOutside(
-  { instance, node }: InstanceStatus,
-  { facts, resources, actions }: StatusReport,
-): StatusProblem {
+function startedOutside({ instance, node }: InstanceView, status: StatusReport): StatusProblem {
+  const { resources, actions } = status;
   const id = primitiveOf(instance);
-  const other = facts.instances.find(
-    (item) =>
-      item.instance === instance &&
-      item.node !== node &&
-      (item.assignment ?? item.outside) !== undefined,
-  );
+  const other = viewOf(status)
+    .of(id)
+    .find(
+      (item) =>
+        item.instance === instance &&
+        item.node !== node &&
+        (item.assignment ?? item.outside) !== undefined,
+    );
   if (
     other === undefined &&
     !isExclusive(instance) &&
@@ -286,7 +280,8 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
     if (isCopy && reason.rule === 'location' && assigned.has(primitive)) continue;
     // Other copies do the work, and a node that cannot run one is reported as such: it must not block its own removal.
     if (isCopy && reason.rule === 'unusable' && assigned.has(primitive)) continue;
-    const blocked = status.facts.instances.some((i) => i.instance === instance && i.blocked);
+    const places = viewOf(status).of(primitive);
+    const blocked = places.some((it) => it.instance === instance && it.state === 'blocked');
     // Nothing stops the copies of a former clone that the cluster leaves alone.
     const hasCopies = (): boolean => running.values().some((it) => it.startsWith(`${primitive}:`));
     if (blocked || (status.options.maintenance && (isCopy || hasCopies()))) continue;
@@ -339,17 +334,17 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
 function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
   const { resources, assignments, facts, own, lease } = status;
   // The asked node stops a dead instance before the log has its failure.
-  const unreported = (own?.instances ?? []).filter(
-    ({ role, assignment }) => lease.standing && role === 'stopped' && assignment !== undefined,
+  const { instances } = viewOf(status);
+  const unreported = (own !== undefined && lease.standing ? instances : []).filter(
+    ({ node, last, assignment }) =>
+      node === status.self && last === 'stopped' && assignment !== undefined,
   );
   const recovering = [...facts.failures, ...unreported];
   if (recovering.length === 0) return [];
   const unitOfInstance = (instance: InstanceId): ResourceId | undefined =>
     chainTo(resources, primitiveOf(instance)).at(-1)?.id;
   const units = new Set(recovering.map(({ instance }) => unitOfInstance(instance)));
-  const failing = facts.instances.filter(
-    ({ failed, blocked }) => (failed ?? blocked) !== undefined,
-  );
+  const failing = instances.filter(({ failed, blocked }) => (failed ?? blocked) !== undefined);
   // These have a problem already.
   for (const instance of [...failing.map((it) => it.instance), ...pausedInstances(status)])
     units.delete(unitOfInstance(instance));
@@ -379,14 +374,15 @@ function awaitsFirstPrimary(status: StatusReport, cause: Reason): boolean {
 }
 
 /** Instances that run, or may still run on a lost node. On a node that is down, only those outside the lease do. */
-function runningInstances({ facts }: StatusReport): ReadonlySet<string> {
+function runningInstances(status: StatusReport): ReadonlySet<string> {
+  const { facts } = status;
   const ended = new Set<string>(
     facts.members
       .filter(({ presence }) => presence !== 'joined' && presence !== 'lost')
       .map(({ node }) => node),
   );
-  const running = facts.instances.filter(
-    ({ role, node }) => role !== 'stopped' && !ended.has(node),
+  const running = viewOf(status).instances.filter(
+    ({ last, node }) => last !== 'stopped' && !ended.has(node),
   );
   const unanswered = openStarts(facts).filter((order) =>
     facts.members.some(({ node, presence }) => node === order.node && presence === 'lost'),
@@ -413,11 +409,13 @@ const pauses: ReadonlySet<Reason['rule'] | undefined> = new Set([
 ] as const);
 
 /** Instances that have a node, and wait for their start there. */
-function pausedInstances({ actions, facts }: StatusReport): ReadonlySet<InstanceId> {
+function pausedInstances(status: StatusReport): ReadonlySet<InstanceId> {
   const failed = new Set<string>(
-    facts.instances.filter((item) => item.failed !== undefined).map(({ instance }) => instance),
+    viewOf(status)
+      .instances.filter((item) => item.failed !== undefined)
+      .map(({ instance }) => instance),
   );
-  const paused = actions.filter(({ blockedBy }) => pauses.has(blockedBy?.rule));
+  const paused = status.actions.filter(({ blockedBy }) => pauses.has(blockedBy?.rule));
   return new Set(paused.map(({ instance }) => instance).filter((name) => !failed.has(name)));
 }
 

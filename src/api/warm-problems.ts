@@ -1,10 +1,11 @@
 import type { PrimitiveConfig } from '../model/config.ts';
 import { primitiveOf } from '../model/ids.ts';
 import { addressesOf, isWarm, serversOf } from '../model/resources/warm-standby.ts';
-import { type InstanceStatus, works } from '../model/status.ts';
 import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
+import { viewOf } from './view/cluster-view.ts';
+import type { InstanceView } from './view/instance-view.ts';
 
 /** In maintenance a stopped copy is no problem, unless the address of a warm standby leads clients to it. */
 export function serverlessProblems(status: StatusReport): readonly StatusProblem[] {
@@ -12,14 +13,12 @@ export function serverlessProblems(status: StatusReport): readonly StatusProblem
   // A cluster that watches another manager does not see every kind of server.
   if (!options.maintenance || facts.disarmed?.manager !== undefined) return [];
   const joined = new Set(facts.members.flatMap((it) => (it.presence === 'joined' ? it.node : [])));
-  const statusesOf = (members: readonly PrimitiveConfig[]): readonly InstanceStatus[] =>
-    facts.instances.filter(
-      (it) => joined.has(it.node) && members.some(({ id }) => id === primitiveOf(it.instance)),
-    );
+  const statusesOf = (members: readonly PrimitiveConfig[]): readonly InstanceView[] =>
+    members.flatMap(({ id }) => viewOf(status).of(id)).filter(({ node }) => joined.has(node));
   return resources.filter(isWarm).flatMap((group) => {
-    const address = statusesOf(addressesOf(group)).find(works);
+    const address = statusesOf(addressesOf(group)).find(({ state }) => state === 'running');
     const server = statusesOf(serversOf(group)).find(
-      (it) => it.node === address?.node && (it.role === 'stopped' || it.degraded?.isStoppedByHand),
+      (it) => it.node === address?.node && (it.state === 'stopped' || it.degraded?.isStoppedByHand),
     );
     if (address === undefined || server === undefined) return [];
     const text = `${address.instance} is on ${address.node}, where its server ${primitiveOf(server.instance)} is stopped`;

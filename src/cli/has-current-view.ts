@@ -1,5 +1,5 @@
 import type { StatusReport } from '../api/requests.ts';
-import { isRunAlone } from '../api/view/seen-explanation.ts';
+import { isRunAlone } from '../api/view/run-alone.ts';
 import { resourceId } from '../model/ids.ts';
 import { chainSettings, chainTo } from '../model/resources/resource-settings.ts';
 import { warmGroupOf } from '../model/resources/warm-standby.ts';

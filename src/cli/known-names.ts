@@ -1,4 +1,5 @@
 import type { StatusReport } from '../api/requests.ts';
+import { viewOf } from '../api/view/cluster-view.ts';
 import { nearestWord } from '../base/nearest-word.ts';
 import type { ClusterConfig, ResourceConfig } from '../model/config.ts';
 import { featureModels } from '../model/feature-model.ts';
@@ -15,9 +16,9 @@ export function resourceNames(resources: readonly ResourceConfig[]): readonly st
 }
 
 /** The names include resources that were deleted from the configuration but could not be stopped: they may need a cleanup. */
-export function cleanableNames({ resources, facts }: StatusReport): readonly string[] {
-  const left = facts.instances.map(({ instance }) => primitiveOf(instance));
-  return [...new Set([...resourceNames(resources), ...left])];
+export function cleanableNames(status: StatusReport): readonly string[] {
+  const left = viewOf(status).instances.map(({ instance }) => primitiveOf(instance));
+  return [...new Set([...resourceNames(status.resources), ...left])];
 }
 
 export function nodeNames(status: StatusReport): readonly string[] {

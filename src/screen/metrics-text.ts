@@ -3,6 +3,7 @@ import { problemsOf } from '../api/problems.ts';
 import { causeOf, type ProgressReport } from '../api/progress-report.ts';
 import { quorumState } from '../api/quorum.ts';
 import type { StatusReport } from '../api/requests.ts';
+import { viewOf } from '../api/view/cluster-view.ts';
 import { nodeViews } from '../api/view/node-view.ts';
 import { resourceViews } from '../api/view/resource-view.ts';
 import { seenStatus } from '../api/view/seen-status.ts';
@@ -241,9 +242,9 @@ function resourceMetrics(status: StatusReport): readonly Metric[] {
 
 function fitSamples(status: StatusReport): readonly Sample[] {
   const checked = fitResources(status);
-  return status.facts.instances.flatMap(({ instance, node, role, unfit }): readonly Sample[] => {
+  return viewOf(status).instances.flatMap(({ instance, node, last, unfit }): readonly Sample[] => {
     const resource = primitiveOf(instance);
-    if (role === 'stopped' || !checked.has(resource)) return [];
+    if (last === 'stopped' || !checked.has(resource)) return [];
     return [{ labels: { resource, node }, value: flag(unfit === undefined) }];
   });
 }

@@ -1,9 +1,9 @@
 import type { StatusReport } from '../api/requests.ts';
-import { isOutdated, seenStatus, sightsOf, unseenPlaces } from '../api/view/seen-status.ts';
-import { isExclusive, primitiveOf } from '../model/ids.ts';
+import { viewOf } from '../api/view/cluster-view.ts';
+import { isWorking } from '../api/view/instance-view.ts';
+import { seenStatus } from '../api/view/seen-status.ts';
+import { primitiveOf } from '../model/ids.ts';
 import { primitiveById } from '../model/resources/resources.ts';
-import { mayHaveOutlived } from '../model/runs/run-record.ts';
-import { works } from '../model/status.ts';
 import type { TimelineSpan } from '../timeline/timeline.ts';
 
 /**
@@ -15,9 +15,8 @@ export function seenTimeline(
   spans: readonly TimelineSpan[],
 ): readonly TimelineSpan[] {
   const { wallMs } = status;
-  const { instances, orders, runs = [] } = seenStatus(status).facts;
-  const sights = sightsOf(status);
-  const isOld = isOutdated(status) && sights.size > 1;
+  const { orders } = seenStatus(status).facts;
+  const { of, sights } = viewOf(status);
   return spans.flatMap((span): readonly TimelineSpan[] => {
     const { instance, node, also = [], untilMs } = span;
     const id = primitiveOf(instance);
@@ -25,7 +24,7 @@ export function seenTimeline(
     const last = node === undefined ? [] : [node, ...also];
     // During an operation the events say more than the status: a stay ends with the order to stop it.
     const busy = orders.filter((order) => order.instance === instance).map((order) => order.node);
-    const running = instances.filter((item) => item.instance === instance && works(item));
+    const running = of(id).filter((item) => item.instance === instance && isWorking(item));
     const places = [
       ...last.filter((place) => busy.includes(place)),
       ...running.map((item) => item.node).filter((place) => !busy.includes(place)),
@@ -33,10 +32,10 @@ export function seenTimeline(
     const [first, ...others] = places;
     const isUnknown =
       first === undefined &&
-      (isOld ||
-        runs.some((run) => run.instance === instance && mayHaveOutlived(run)) ||
-        last.some((place) => sights.get(place) === 'unknown') ||
-        (isExclusive(instance) && unseenPlaces(status, id).length > 0));
+      (last.some((place) => sights.get(place) === 'unknown') ||
+        of(id).some(
+          (it) => it.state === 'unknown' && (it.instance === instance || it.cause === 'no-quorum'),
+        ));
     const isSame = places.length === last.length && places.every((place) => last.includes(place));
     if (isSame && (!isUnknown || span.isUnknown)) return [span];
     const why =

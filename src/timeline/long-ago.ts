@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../model/event.ts';
 import type { InstanceId } from '../model/ids.ts';
-import { type InstanceStatus, works } from '../model/status.ts';
+import type { InstanceStatus } from '../model/status.ts';
 import type { TimelineSpan } from './timeline.ts';
 
 /**
@@ -22,19 +22,23 @@ export function earlierEventsOf(
   });
 }
 
+type LastReport = Pick<InstanceStatus, 'instance' | 'node' | 'sinceMs' | 'lastStop'> & {
+  readonly isWorking: boolean;
+};
+
 /** Adds the present span of each of these instances that has run, and of which no event is left. */
 export function withPresentSpans(
   spans: readonly TimelineSpan[],
-  statuses: readonly InstanceStatus[],
+  statuses: readonly LastReport[],
 ): readonly TimelineSpan[] {
   const shown = new Set(spans.map(({ instance }) => instance));
   const newestFirst = statuses
-    .filter((item) => !shown.has(item.instance) && (works(item) || item.lastStop !== undefined))
-    .toSorted((a, b) => Number(works(b)) - Number(works(a)) || b.sinceMs - a.sinceMs);
+    .filter((item) => !shown.has(item.instance) && (item.isWorking || item.lastStop !== undefined))
+    .toSorted((a, b) => Number(b.isWorking) - Number(a.isWorking) || b.sinceMs - a.sinceMs);
   const present = [...Map.groupBy(newestFirst, ({ instance }) => instance)].flatMap(
     ([instance, [status]]): readonly TimelineSpan[] => {
       if (status === undefined) return [];
-      const node = works(status) ? status.node : undefined;
+      const node = status.isWorking ? status.node : undefined;
       const why = 'the status shows this, and the events do not';
       return [{ instance, fromMs: status.sinceMs, untilMs: undefined, node, why }];
     },

@@ -56,7 +56,7 @@ describe('words for states', () => {
     ['features/farms/model/farm-status.ts', /type BackEndState =[^;]+/],
     ['features/coordination/model/coordination-status.ts', /type CoordinationState =[^;]+/],
     ['features/services/model/catalog.ts', /type ServiceStatus =[^;]+/],
-    ['screen/resource-view.ts', /function stateText\(.*?\n\}/s],
+    ['api/view/resource-view.ts', /function stateText\(.*?\n\}/s],
   ])('holdfast help explains each state in %s', async (file, declaration) => {
     const source = readFileSync(new URL(`../../src/${file}`, import.meta.url), 'utf8');
     const states = [...(declaration.exec(source)?.[0] ?? '').matchAll(/'([^']+)'/g)];

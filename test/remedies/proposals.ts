@@ -16,7 +16,7 @@ import {
 /** The commands, and the parts of the agent that answer them with a remedy. */
 const entries: readonly string[] = [
   ...['status', 'why', 'doctor'].map((name) => `src/cli/commands/${name}.ts`),
-  'src/api/seen-explanation.ts',
+  'src/api/view/seen-explanation.ts',
   'src/runtime/readiness/find-lacks.ts',
 ];
 

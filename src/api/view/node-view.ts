@@ -2,12 +2,14 @@ import { sortedBy, sortedTexts } from '../../base/order.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { loadIn, type NodeLoad } from '../../model/nodes/load.ts';
 import { AGE_LIMIT_MS } from '../../model/nodes/progress.ts';
-import { type InstanceStatus, isAlive, type MemberStatus } from '../../model/status.ts';
+import type { MemberStatus } from '../../model/status.ts';
 import { spanText } from '../../model/text/duration.ts';
 import { abstainingNodes } from '../quorum.ts';
 import type { StatusReport } from '../requests.ts';
 import { isUnwatched } from '../unwatched-nodes.ts';
-import { agesOf, isSilent, type Sight, seenStatus, sightsOf } from './seen-status.ts';
+import { viewOf } from './cluster-view.ts';
+import { type InstanceView, wasThere } from './instance-view.ts';
+import { agesOf, isSilent, type Sight, seenStatus } from './seen-status.ts';
 
 /** How a node is, in one word of the glossary. */
 export type NodeState =
@@ -27,6 +29,8 @@ export interface NodeView {
   readonly state: NodeState;
   readonly vote: 'leader' | 'voter' | 'learner' | 'witness' | '-';
   readonly runs: readonly string[];
+  /** It may also run these resources, which it has yet to probe. */
+  readonly unprobed?: readonly string[];
   /** It may run more than `runs`: the asked node has no news of it, or it has not been probed since its join. */
   readonly runsUnknown?: true;
   /** `runs` was complete this long ago, in ms. Undefined: this is the asked node, no member, or one that has not stated that. */
@@ -44,11 +48,10 @@ export interface NodeView {
 /** The nodes of a cluster with their state, by name. */
 export function nodeViews(report: StatusReport): readonly NodeView[] {
   const status = seenStatus(report);
-  const sights = sightsOf(status);
+  const { instances, sights } = viewOf(status);
   const ages = agesOf(status);
   const links = Map.groupBy(status.links, ({ peer }) => peer);
-  const alive = status.facts.instances.filter((it) => isAlive(it) && !it.degraded?.isStoppedByHand);
-  const started = Map.groupBy(alive, ({ node }) => node);
+  const byNode = Map.groupBy(instances, ({ node }) => node);
   return sortedBy(status.facts.members, ({ node }) => node).map((member) =>
     nodeView(
       status,
@@ -56,7 +59,7 @@ export function nodeViews(report: StatusReport): readonly NodeView[] {
       sights.get(member.node),
       ages.get(member.node),
       links.get(member.node),
-      started.get(member.node),
+      byNode.get(member.node),
     ),
   );
 }
@@ -67,17 +70,23 @@ function nodeView(
   sight: Sight | undefined,
   ageMs: number | undefined,
   links: StatusReport['links'] = [],
-  started: readonly InstanceStatus[] = [],
+  instances: readonly InstanceView[] = [],
 ): NodeView {
   const { node } = member;
   const here = sight === 'known';
   const state = stateOf(status, member, sight);
+  const unprobed = instances.filter(
+    ({ cause }) => here && cause !== undefined && cause !== 'no-quorum',
+  );
   return {
     node,
     self: node === status.self,
     state,
     vote: voteOf(status, member),
-    runs: here ? sortedTexts(new Set(started.map(runningName))) : [],
+    runs: here ? sortedTexts(new Set(instances.filter(wasThere).map(runningName))) : [],
+    ...(unprobed.length > 0 && {
+      unprobed: sortedTexts(new Set(unprobed.map((it) => primitiveOf(it.instance)))),
+    }),
     ...(sight === 'unknown' || status.unprobed?.includes(node) ? { runsUnknown: true } : {}),
     ...(sight === 'gone' || ageMs === undefined ? {} : { ageMs }),
     sinceMs: state === 'silent' ? silentSinceMs(status, node) : member.sinceMs,
@@ -93,13 +102,14 @@ function nodeView(
 
 /** The resources of a node as a screen shows them: with their age, unless they are as fresh as usual. */
 export function runsText(
-  { runs, runsUnknown, ageMs = 0, vote }: NodeView,
+  { runs, unprobed, runsUnknown, ageMs = 0, vote }: NodeView,
   separator: string,
   none: string,
 ): string {
   const age = ageMs > AGE_LIMIT_MS ? spanText(ageMs) : undefined;
   if (runsUnknown) return age === undefined ? 'unknown' : `unknown for ${age}`;
-  const text = runs.join(separator) || none;
+  const known = runs.join(separator);
+  const text = unprobed === undefined ? known || none : `${known} (not all probed)`.trim();
   return age === undefined || vote === 'witness' ? text : `${text} (${age} ago)`;
 }
 
@@ -109,8 +119,8 @@ function silentSinceMs({ peers, wallMs }: StatusReport, node: string): number {
   return peer === undefined || peer.heard ? 0 : wallMs - peer.forMs;
 }
 
-function runningName({ instance, role }: InstanceStatus): string {
-  return role === 'promoted' ? `${primitiveOf(instance)} (promoted)` : primitiveOf(instance);
+function runningName({ instance, isPromoted }: InstanceView): string {
+  return isPromoted ? `${primitiveOf(instance)} (promoted)` : primitiveOf(instance);
 }
 
 function stateOf(

@@ -3,7 +3,7 @@ import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import type { StatusReport } from '../requests.ts';
-import { seenStatus } from './seen-status.ts';
+import { viewOf } from './cluster-view.ts';
 
 /** What the pause of the asked node has done to its primitives. Both lists are empty while the node has its lease. */
 export interface OwnPause {
@@ -14,7 +14,7 @@ export interface OwnPause {
 }
 
 export function ownPause(status: StatusReport): OwnPause {
-  const paused = seenStatus(status).facts.instances.filter(({ isPaused }) => isPaused);
+  const paused = viewOf(status).instances.filter(({ state }) => state === 'paused');
   const ids = sortedTexts(new Set(paused.map(({ instance }) => primitiveOf(instance))));
   const isAddress = (id: ResourceId): boolean => {
     const agent = primitiveById(status, id)?.agent;

@@ -1,22 +1,28 @@
 import { sortedTexts } from '../../base/order.ts';
 import { agentName } from '../../model/agents/agent-spec.ts';
 import type { PrimitiveConfig, ResourceConfig } from '../../model/config.ts';
-import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { isReleasedAndDown } from '../../model/lease/released.ts';
 import {
   chainSettings,
+  chainTo,
   partsOf as partsOfResource,
 } from '../../model/resources/resource-settings.ts';
 import { addressesOf, isWarm, type WarmGroup } from '../../model/resources/warm-standby.ts';
-import { concernedBy } from '../../model/runs/rivals.ts';
-import { isOutside, unreportedRuns } from '../../model/runs/run-record.ts';
-import { type InstanceStatus, type MemberStatus, type Order, works } from '../../model/status.ts';
+import type { InstanceStatus } from '../../model/status.ts';
 import { missingPartner } from '../partner-problems.ts';
 import { lacksPrimary, lostPrimary } from '../primary-problems.ts';
 import type { StatusReport } from '../requests.ts';
-import { isRunAlone } from './seen-explanation.ts';
-import { isOutdated, type Sight, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
+import { viewOf } from './cluster-view.ts';
+import {
+  type InstanceState,
+  type InstanceView,
+  isWorking,
+  type UnknownCause,
+} from './instance-view.ts';
+import { isRunAlone } from './run-alone.ts';
+import { seenStatus } from './seen-status.ts';
 
 /** How a resource is, in one word of the glossary. */
 export type ResourceState =
@@ -42,6 +48,8 @@ export interface ResourceView {
   readonly runningOn: readonly string[];
   /** The state on those of `nodes` where it does not simply run; absent: all of them have its `state`. */
   readonly stateOn?: Readonly<Record<string, ResourceState>> | undefined;
+  /** With the state `unknown`: the nodes on which it may be running, and why. */
+  readonly unknownOn?: Readonly<Record<string, UnknownCause>> | undefined;
   /** The nodes where it is promoted. */
   readonly promoted: readonly string[];
   /** For a promotable clone and its parts: copies run, and the promoted one is missing. */
@@ -65,32 +73,17 @@ export interface ResourceView {
   readonly managed: boolean;
 }
 
-interface Seen extends StatusReport {
-  readonly sights: ReadonlyMap<NodeId, Sight>;
-  readonly isOld: boolean;
-  /** The primitives that may run outside the lease on a node that is away or not probed, also under a former name. */
-  readonly unreported: ReadonlySet<string>;
-  readonly members: ReadonlyMap<NodeId, MemberStatus>;
-  readonly instancesOf: ReadonlyMap<string, readonly InstanceStatus[]>;
-}
-
 /** The resources of a cluster with their state, in the order of the configuration. */
 export function resourceViews(report: StatusReport): readonly ResourceView[] {
-  const seen = seenStatus(report);
-  const unprobed = seen.facts.runs?.filter((run) => run.isUnprobed && isOutside(run)) ?? [];
-  const unreported = [...unreportedRuns(seen.facts), ...unprobed];
-  const status = {
-    ...seen,
-    sights: sightsOf(report),
-    isOld: isOutdated(report),
-    unreported: new Set([
-      ...unreported.flatMap((run) => [...concernedBy(run)]),
-      ...(seen.own?.unknown ?? []).map(primitiveOf),
-    ]),
-    members: new Map(seen.facts.members.map((member) => [member.node, member])),
-    instancesOf: Map.groupBy(seen.facts.instances, ({ instance }) => primitiveOf(instance)),
-  };
+  const status = seenStatus(report);
   return status.resources.flatMap((resource) => viewsOf(status, resource, []));
+}
+
+/** The same for one of them. */
+export function resourceView(report: StatusReport, id: ResourceId): ResourceView | undefined {
+  const status = seenStatus(report);
+  const [resource, ...holders] = chainTo(status.resources, id);
+  return resource && viewsOf(status, resource, holders)[0];
 }
 
 /** The effective setting of a resource, its own or inherited. */
@@ -107,7 +100,7 @@ function heldBy(status: StatusReport, chain: readonly ResourceConfig[]): Held {
 
 /** `holders`: its groups and clones, innermost first. */
 function viewsOf(
-  status: Seen,
+  status: StatusReport,
   resource: ResourceConfig,
   holders: readonly ResourceConfig[],
 ): readonly ResourceView[] {
@@ -125,49 +118,31 @@ function viewsOf(
 }
 
 function primitiveView(
-  status: Seen,
+  status: StatusReport,
   { id, agent }: PrimitiveConfig,
   depth: number,
   held: Held,
 ): ResourceView {
-  const facts = status.instancesOf.get(id) ?? [];
-  const all = status.facts.orders.filter(({ instance }) => primitiveOf(instance) === id);
-  const { members } = status;
-  const isKnown = ({ node }: { readonly node: NodeId }): boolean =>
-    status.sights.get(node) === 'known';
-  const isUnknown = (node: NodeId): boolean =>
-    status.sights.get(node) === 'unknown' ||
-    (status.sights.get(node) === 'gone' && members.get(node)?.outlasting?.includes(id) === true);
-  const orders = all.filter(isKnown);
-  const mayRunElsewhere =
-    status.unreported.has(id) ||
-    (status.isOld && members.size > 1 && !held.stoppedByWish) ||
-    facts.some(({ role, node }) => role !== 'stopped' && isUnknown(node)) ||
-    (status.facts.members.length === 2 && unseenPlaces(status, id).length > 0) ||
-    all.some(({ action, node }) => action === 'start' && isUnknown(node));
-  const state = stateOf(facts, facts.filter(isKnown), orders, mayRunElsewhere);
-  const mayRunOn = (node: NodeId): boolean =>
-    isKnown({ node }) || (isUnknown(node) && state !== 'running');
-  const started = facts.filter(({ role, node }) => role !== 'stopped' && mayRunOn(node));
-  // Instances that a node took down with it stopped then, and not when it was started.
-  const times = facts.map(({ role, node, sinceMs }) =>
-    role === 'stopped' || mayRunOn(node) ? sinceMs : (members.get(node)?.sinceMs ?? sinceMs),
-  );
+  const all = viewOf(status).of(id);
+  const state = stateOf(all);
+  const started = all.filter((it) => isShownAsStarted(it, state));
+  const having = (wanted: InstanceState): readonly InstanceView[] =>
+    all.filter((it) => it.state === wanted);
+  // Other copies run on while one starts.
+  const at = state === 'starting' ? [...having('starting'), ...started] : started;
+  const troubled = all.filter((it) => (it.blocked ?? it.failed) !== undefined);
+  const nodes = nodesOf(at.length === 0 && state !== 'stopped' ? troubled : at);
+  const stateAt = (node: string): ResourceState => stateOf(all.filter((it) => it.node === node));
+  const isPaused = state !== 'running' && having('paused').length > 0;
   const byHandMs = started.flatMap(({ degraded }) =>
     degraded?.isStoppedByHand ? degraded.sinceMs : [],
   );
-  // Other copies run on while one starts.
-  const starting = orders.filter(({ action }) => action === 'start');
-  const at = state === 'starting' ? [...starting, ...started] : started;
-  const troubled = facts.filter((fact) => fact.blocked !== undefined || fact.failed !== undefined);
-  const places = at.length === 0 && state !== 'stopped' ? troubled : at;
-  const nodes = sortedTexts(new Set(places.map(({ node }) => node)));
-  const stateAt = (node: string): ResourceState => {
-    const isHere = (item: { readonly node: NodeId }): boolean => item.node === node;
-    const here = facts.filter(isHere);
-    return stateOf(here, here.filter(isKnown), orders.filter(isHere), true);
-  };
-  const isPaused = state !== 'running' && facts.some((fact) => fact.isPaused);
+  // Instances that a node took down with it stopped then, and not when they were started.
+  const stoppedMs = ({ state, last, node, sinceMs }: InstanceView): number =>
+    state === 'stopped' && last !== 'stopped'
+      ? (status.facts.members.find((it) => it.node === node)?.sinceMs ?? sinceMs)
+      : sinceMs;
+  const unknown = having('unknown').flatMap(({ node, cause }) => (cause ? [[node, cause]] : []));
   return {
     name: id,
     depth,
@@ -176,17 +151,9 @@ function primitiveView(
     state,
     nodes,
     ...differences(state, nodes, stateAt),
-    runningOn: sortedTexts(
-      new Set(
-        facts
-          .filter(isKnown)
-          .filter(works)
-          .map(({ node }) => node),
-      ),
-    ),
-    promoted: sortedTexts(
-      new Set(started.filter(({ role }) => role === 'promoted').map(({ node }) => node)),
-    ),
+    ...(state === 'unknown' && { unknownOn: Object.fromEntries(unknown) }),
+    runningOn: nodesOf(all.filter(isWorking)),
+    promoted: nodesOf(started.filter(({ isPromoted }) => isPromoted)),
     ...(state === 'running' && started.every(({ finishedMs }) => finishedMs !== undefined)
       ? { isFinished: true }
       : {}),
@@ -197,15 +164,28 @@ function primitiveView(
       state === 'stopped'
         ? byHandMs.length > 0
           ? byHandMs
-          : times
+          : all.map(stoppedMs)
         : started.map(({ finishedMs, sinceMs }) => finishedMs ?? sinceMs),
     ),
     ...held,
   };
 }
 
+/** A resource that runs lists only the nodes on which it is known to run. Another one also lists where it was last. */
+function isShownAsStarted({ state, last }: InstanceView, whole: ResourceState): boolean {
+  return whole === 'running' ? state === 'running' : last !== 'stopped' && state !== 'stopped';
+}
+
+function nodesOf(instances: readonly InstanceView[]): readonly string[] {
+  return sortedTexts(new Set(instances.map(({ node }) => node)));
+}
+
 /** A node that continues alone, or after `run-here`, shows its own state of a resource, although a node that is only cut off may run it. */
-function whileAlone(status: Seen, { id }: PrimitiveConfig, view: ResourceView): ResourceView {
+function whileAlone(
+  status: StatusReport,
+  { id }: PrimitiveConfig,
+  view: ResourceView,
+): ResourceView {
   if (view.isStoppedByHand || (view.state !== 'unknown' && view.state !== 'stopped')) return view;
   const isAlone = status.interim?.assumed
     ? isRunAlone(status, id)
@@ -240,25 +220,16 @@ function newestOf(times: readonly number[]): number | undefined {
   return times.length === 0 ? undefined : Math.max(...times);
 }
 
-/** `known` and `orders`: of the nodes whose state is known. */
-function stateOf(
-  facts: readonly InstanceStatus[],
-  known: readonly InstanceStatus[],
-  orders: readonly Order[],
-  mayRunElsewhere: boolean,
-): ResourceState {
-  if (facts.some(({ blocked }) => blocked !== undefined)) return 'blocked';
-  if (orders.some(({ action }) => action === 'start')) return 'starting';
-  if (orders.some(({ action }) => action === 'stop')) return 'stopping';
-  const started = known.filter(({ role }) => role !== 'stopped');
-  if (started.some(hasFailed)) return 'failed';
-  if (started.length > 0) return started.every(works) ? 'running' : 'stopped';
-  if (mayRunElsewhere) return 'unknown';
-  return facts.some(hasFailed) ? 'failed' : 'stopped';
-}
+/** The first of these that any instance has is the state of its primitive. */
+const deciding = ['blocked', 'starting', 'stopping', 'failed', 'running'] as const;
 
-function hasFailed(status: InstanceStatus): boolean {
-  return status.failed !== undefined && !isReleasedAndDown(status);
+function stateOf(instances: readonly InstanceView[]): ResourceState {
+  const has = (wanted: InstanceState): boolean => instances.some(({ state }) => state === wanted);
+  const state = deciding.find(has);
+  if (state !== undefined) return state;
+  if (has('held')) return 'stopped';
+  if (has('unknown')) return 'unknown';
+  return instances.some((it) => it.failed && !isReleasedAndDown(it)) ? 'failed' : 'stopped';
 }
 
 /** The states from worst to best: a group or clone is as bad as its worst part. */
@@ -305,6 +276,9 @@ function holderView(
       paused.every((it) => it.isAddressRemoved) && { isAddressRemoved: true }),
     ...(state === 'stopped' && parts.some((it) => it.isStoppedByHand) && { isStoppedByHand: true }),
     ...(state === 'unknown' && parts.some((it) => it.isStoppedHere) && { isStoppedHere: true }),
+    ...(state === 'unknown' && {
+      unknownOn: Object.assign({}, ...parts.map((it) => it.unknownOn)),
+    }),
     sinceMs: undefined,
     ...held,
   };

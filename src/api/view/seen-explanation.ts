@@ -1,49 +1,76 @@
 import { type Explanation, explained } from '../../explain/explain.ts';
-import { mayOverlap } from '../../model/fencing/takeover-needs.ts';
 import { isExclusive, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
-import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { primitivesOf, resourceById } from '../../model/resources/resources.ts';
 import { isWarm } from '../../model/resources/warm-standby.ts';
 import { mayHaveOutlived } from '../../model/runs/run-record.ts';
-import { type InstanceStatus, works } from '../../model/status.ts';
+import { works } from '../../model/status.ts';
 import type { StatusReport } from '../requests.ts';
+import { viewOf } from './cluster-view.ts';
+import { type InstanceView, isWorking } from './instance-view.ts';
 import { ownPause } from './own-pause.ts';
-import { isOutdated, seenStatus, sightsOf, unseenPlaces } from './seen-status.ts';
+import { partsOf, type ResourceState, type ResourceView, resourceView } from './resource-view.ts';
+import { isRunAlone } from './run-alone.ts';
+import { isOutdated } from './seen-status.ts';
 
-/** Whether the asked node continues alone, and decides about this resource by itself. */
-export function isRunAlone(status: StatusReport, resource: ResourceId): boolean {
-  const config = resourceById(status, resource);
-  if (status.interim === undefined || config === undefined) return false;
-  if (status.pair !== undefined) return true;
-  if (config.kind === 'clone') return false;
-  return primitivesOf(config).every(({ id }) =>
-    mayOverlap(settingsOf(status, id), status.facts.level),
-  );
-}
+type State = Explanation['state'];
 
-/** The explanation of a plan, corrected by what the asked node knows of itself, and does not know of others. */
+/** The state of `why` for each state of `status`. */
+const states: Readonly<Record<ResourceState, State>> = {
+  running: 'running',
+  starting: 'changing',
+  stopping: 'changing',
+  stopped: 'stopped',
+  failed: 'waiting',
+  blocked: 'waiting',
+  unknown: 'unknown',
+};
+
+/** The plan gives the reasons, and the view gives the state, so `why` agrees with `status`. */
 export function seenExplanation(
   status: StatusReport,
   resource: ResourceId,
   planned: Explanation,
 ): Explanation {
-  const { self } = status;
+  const view = resourceView(status, resource);
   const config = resourceById(status, resource);
-  if (config === undefined) return planned;
+  if (view === undefined || config === undefined) return planned;
   const parts = primitivesOf(config).map(({ id }) => id);
-  const isPart = ({ instance }: InstanceStatus): boolean => parts.includes(primitiveOf(instance));
-  const { instances, orders } = seenStatus(status).facts;
-  const own = instances.filter((item) => item.node === self && isPart(item) && works(item));
-  // A copy keeps its role in the log until the other copies are notified of its stop.
-  const isStopping = own.some(({ instance }) =>
-    orders.some(
-      (item) => item.node === self && item.instance === instance && item.action === 'stop',
-    ),
+  const instances = parts.flatMap((id) => viewOf(status).of(id));
+  const found = outdatedPlan(
+    { status, resource, parts, instances, isWarm: isWarm(config) },
+    planned,
   );
+  const worded = found ?? (planned.state === 'stopped' ? doubted(status, view, planned) : planned);
+  const state = agreed(worded.state, states[view.state]);
+  if (state === worded.state) return worded;
+  return { ...worded, state, causes: state === 'running' && found ? [] : worded.causes };
+}
+
+/** `changing` and `waiting` are about the plan, and do not say whether it runs. The same is true of a view with these states. */
+function agreed(planned: State, seen: State): State {
+  const isAboutPlan = (state: State): boolean => state === 'changing' || state === 'waiting';
+  return isAboutPlan(planned) || (isAboutPlan(seen) && planned !== 'unknown') ? planned : seen;
+}
+
+interface Asked {
+  readonly status: StatusReport;
+  readonly resource: ResourceId;
+  readonly parts: readonly ResourceId[];
+  readonly instances: readonly InstanceView[];
+  readonly isWarm: boolean;
+}
+
+/** What to say in place of a plan that was made from old facts. Undefined: its facts are current. */
+function outdatedPlan(asked: Asked, planned: Explanation): Explanation | undefined {
+  const { status, resource, parts, instances } = asked;
+  const { self } = status;
+  const own = instances.filter((it) => it.node === self && it.last === 'working');
+  // A copy keeps its role in the log until the other copies are notified of its stop.
+  const isStopping = own.some(({ state }) => state === 'stopping');
   const isHere =
     !isStopping && parts.every((id) => own.some(({ instance }) => primitiveOf(instance) === id));
-  const say = (state: Explanation['state'], text: string, command?: string): Explanation => ({
+  const say = (state: State, text: string, command?: string): Explanation => ({
     ...explained(state, planned.reason, text, command),
     causes: state === 'running' ? [] : planned.causes,
   });
@@ -52,67 +79,63 @@ export function seenExplanation(
     if (isHere)
       return say('running', `${alone} and ${resource} may overlap, so ${resource} runs on ${self}`);
     const assumed = say(planned.state, `${alone}: ${planned.statement}`, planned.command);
-    return planned.state === 'stopped' ? doubted(status, parts, assumed) : assumed;
+    const view = planned.state === 'stopped' ? resourceView(status, resource) : undefined;
+    return view === undefined ? assumed : doubted(status, view, assumed);
   }
   const absent = `it does not run on ${self}${pauseText(status, parts)}`;
   const here = own.length > 0 ? `a part of it runs on ${self}` : absent;
   const fact = isStopping ? `it is being stopped on ${self}` : isHere ? `it runs on ${self}` : here;
-  // A warm standby is where its addresses are.
-  const isPlace = ({ instance }: InstanceStatus): boolean =>
-    !isWarm(config) || isExclusive(instance);
-  const isOnlyHere = isHere && own.filter(isPlace).every(({ instance }) => isExclusive(instance));
   if (!status.raft.quorate || isOutdated(status)) {
     const text = status.raft.quorate
       ? `${self} has no current decision about ${resource}`
       : planned.statement;
-    return say(isOnlyHere ? 'running' : 'unknown', `${text}; ${fact}`, 'holdfast quorum status');
+    return say('unknown', `${text}; ${fact}`, 'holdfast quorum status');
   }
-  const logged = status.facts.instances.filter((item) => isPart(item) && works(item));
+  const logged = status.facts.instances.filter(
+    (it) => it.node === self && parts.includes(primitiveOf(it.instance)) && works(it),
+  );
   // A plan does not count what a node that is no member runs outside the lease.
   const isOverlooked = planned.state === 'stopped' && isHere && own.every(({ outside }) => outside);
-  if (isOverlooked || logged.filter(({ node }) => node === self).length !== own.length) {
+  if (isOverlooked || logged.length !== own.length) {
     const text = `the log of the cluster does not show the present state of ${resource} yet; ${fact}`;
-    return say(isOnlyHere ? 'running' : 'unknown', text, 'holdfast status');
+    return say('unknown', text, 'holdfast status');
   }
-  const sights = sightsOf(status);
-  const silent = status.facts.members
-    .filter(({ node, presence }) => presence === 'joined' && sights.get(node) === 'unknown')
-    .map(({ node }) => node)
-    .filter((node) =>
-      logged.some((item) => item.node === node && isPlace(item) && !item.isGivenUp),
-    );
-  if (silent.length === 0)
-    return planned.state === 'stopped' ? doubted(status, parts, planned) : planned;
+  const silent = silentNodes(asked);
+  if (silent.length === 0) return undefined;
   const text = `${resource} last ran on ${listText(silent)}, and ${self} has no current reports from there; ${fact}`;
   return say('unknown', text, 'holdfast status');
 }
 
-/** The cluster does not run it, but a node that is cut off may. */
-function doubted(
-  status: StatusReport,
-  parts: readonly ResourceId[],
-  planned: Explanation,
-): Explanation {
-  // A node that is alone plans without the other one, also while that is heard again.
-  const ignored =
-    status.interim === undefined
-      ? []
-      : status.facts.instances.filter(
-          (item) =>
-            item.node !== status.self && parts.includes(primitiveOf(item.instance)) && works(item),
-        );
-  const unseen = parts.flatMap((id) => unseenPlaces(status, id));
-  const nodes = [...new Set([...unseen, ...ignored.map(({ node }) => node)])];
-  const unprobed = status.facts.runs?.find(
+/** The members on which the plan counts it as running, although they have not reported lately. A warm standby is where its addresses are. */
+function silentNodes({ status, instances, isWarm }: Asked): readonly string[] {
+  const isSilent = (it: InstanceView): boolean =>
+    it.last === 'working' &&
+    !isWorking(it) &&
+    !it.isGivenUp &&
+    (!isWarm || isExclusive(it.instance));
+  return status.facts.members
+    .filter(({ presence }) => presence === 'joined')
+    .map(({ node }) => node)
+    .filter((node) => instances.some((it) => it.node === node && isSilent(it)));
+}
+
+/** The cluster does not run it, but a node may. */
+function doubted(status: StatusReport, view: ResourceView, planned: Explanation): Explanation {
+  const doubts = Object.entries(view.unknownOn ?? {});
+  if (doubts.length === 0) return planned;
+  const parts = partsOf(status, view.name);
+  const returned = status.facts.runs?.find(
     (run) => mayHaveOutlived(run) && parts.includes(primitiveOf(run.instance)),
   );
-  if (unprobed !== undefined) {
-    const text = `${unprobed.instance} last ran on ${unprobed.node} outside the lease, and has not been probed since that node returned`;
+  if (returned !== undefined) {
+    const text = `${returned.instance} last ran on ${returned.node} outside the lease, and has not been probed since that node returned`;
     return { ...planned, ...explained('unknown', planned.reason, text, 'holdfast status') };
   }
-  if (nodes.length === 0) return planned;
-  const statement = `${planned.statement}; but ${listText(nodes)} may be running it without contact with the cluster`;
-  return { ...planned, state: 'unknown', statement };
+  const nodes = listText(doubts.map(([node]) => node));
+  const doubt = doubts.every(([, cause]) => cause === 'not-probed')
+    ? `it has not been probed on ${nodes}`
+    : `${nodes} may be running it without contact with the cluster`;
+  return { ...planned, statement: `${planned.statement}; but ${doubt}` };
 }
 
 function pauseText(status: StatusReport, parts: readonly ResourceId[]): string {

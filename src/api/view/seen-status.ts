@@ -4,25 +4,12 @@
  */
 
 import { beyondLease } from '../../model/agents/beyond-lease.ts';
-import { mayOverlap, mayStillRun } from '../../model/fencing/takeover-needs.ts';
-import {
-  type InstanceId,
-  isExclusive,
-  type NodeId,
-  primitiveOf,
-  type ResourceId,
-} from '../../model/ids.ts';
+import { type InstanceId, isExclusive, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { AGE_LIMIT_MS } from '../../model/nodes/progress.ts';
 import { settingsOf } from '../../model/resources/resource-settings.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
-import { concernedBy } from '../../model/runs/rivals.ts';
-import { isOutside, unreportedRuns } from '../../model/runs/run-record.ts';
-import {
-  type InstanceStatus,
-  type MemberStatus,
-  type Order,
-  openStarts,
-} from '../../model/status.ts';
+import { isOutside } from '../../model/runs/run-record.ts';
+import type { InstanceStatus, MemberStatus, Order } from '../../model/status.ts';
 import { isCurrent } from '../progress-report.ts';
 import { quorumState } from '../quorum.ts';
 import { presentNodes } from '../redundancy.ts';
@@ -36,8 +23,17 @@ export interface OwnReport {
   readonly unknown?: readonly InstanceId[];
 }
 
+/** Made once for each report, so that all its readers share one view. */
+const merged = new WeakMap<StatusReport, StatusReport>();
+
 /** The status with the asked node's own knowledge in place of what the log says about that node. */
 export function seenStatus(report: StatusReport): StatusReport {
+  const seen = merged.get(report) ?? withOwn(report);
+  merged.set(report, seen).set(seen, seen);
+  return seen;
+}
+
+function withOwn(report: StatusReport): StatusReport {
   const status = withAssumed(report);
   const { own = guessedOwn(status), self, facts } = status;
   if (own === undefined) return status;
@@ -120,51 +116,6 @@ export function agesOf({ progress = [], self }: StatusReport): ReadonlyMap<NodeI
       node === self || ageMs === undefined ? [] : [[node, ageMs]],
     ),
   );
-}
-
-/**
- * The other nodes on which a resource may be running although the asked node has no news of that: it ran there last, or
- * outlasts a lease, or the other one of two nodes may have started it alone.
- */
-export function unseenPlaces(status: StatusReport, id: ResourceId): readonly NodeId[] {
-  const { members, instances, level, halt } = status.facts;
-  const sights = sightsOf(status);
-  const settings = settingsOf(status, id);
-  const mayBeAlone =
-    members.length === 2 && mayOverlap(settings, level) && settings.targetRole !== 'stopped';
-  const unreported = unreportedRuns(status.facts).filter((run) => concernedBy(run).has(id));
-  const ranOn = (node: NodeId): boolean =>
-    unreported.some((run) => run.node === node) ||
-    instances.some(
-      (item) => item.node === node && primitiveOf(item.instance) === id && item.role !== 'stopped',
-    ) ||
-    openStarts(status.facts).some(
-      (item) => item.node === node && primitiveOf(item.instance) === id,
-    );
-  // A node may have missed the stop of the cluster, and the asked one its end.
-  const isHalted = ({ presence, sinceMs }: MemberStatus): boolean =>
-    halt !== undefined && presence === 'left' && sinceMs >= halt.sinceMs && !isOutdated(status);
-  const mayHaveBooted = (member: MemberStatus): boolean =>
-    !isHalted(member) &&
-    status.peers.some((peer) => peer.node === member.node && mayStillBeAlone(peer));
-  return members
-    .filter((member) => {
-      const { node, outlasting, keeps } = member;
-      const sight = sights.get(node);
-      if (node === status.self || sight === 'known') return false;
-      if (sight === 'unknown' ? ranOn(node) : outlasting?.includes(id) === true) return true;
-      return (
-        mayBeAlone &&
-        keeps?.includes(id) === true &&
-        (sight === 'unknown' || mayStillRun(member, id, false) || mayHaveBooted(member))
-      );
-    })
-    .map(({ node }) => node);
-}
-
-/** A node that has booted alone stops its resources only when it has found a leader. */
-function mayStillBeAlone({ heard, forMs, isOutside, reportsLate }: PeerReport): boolean {
-  return !heard || reportsLate === true || (isOutside === true && forMs < AGE_LIMIT_MS);
 }
 
 /** Whether a member is heard without the incarnation that the log still has, and not because that is new. */

@@ -1,5 +1,6 @@
 import { promotionProblems } from '../../api/primary-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import { partsOf, resourceViews } from '../../api/view/resource-view.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ResourceConfig } from '../../model/config.ts';
@@ -7,7 +8,7 @@ import { primitiveOf } from '../../model/ids.ts';
 import type { PlannedAction } from '../../model/plan.ts';
 import { primitivesOf } from '../../model/resources/resources.ts';
 import { isWarm, serversOf } from '../../model/resources/warm-standby.ts';
-import { type Failure, works } from '../../model/status.ts';
+import type { Failure } from '../../model/status.ts';
 import { missingResources } from '../resources/missing-resources.ts';
 
 /** Something that a change should have brought about, or left as it was, and that is not so. */
@@ -93,10 +94,13 @@ export class ChangeEffects {
   }
 
   get #hasUnprovenStart(): boolean {
-    const { facts, wallMs } = this.#now;
+    const { wallMs } = this.#now;
     const failed = new Set(this.failures.map(({ instance }) => instance));
-    return facts.instances.some(
-      (it) => failed.has(it.instance) && works(it) && Math.abs(wallMs - it.sinceMs) < PROVEN_MS,
+    return viewOf(this.#now).instances.some(
+      (it) =>
+        failed.has(it.instance) &&
+        it.last === 'working' &&
+        Math.abs(wallMs - it.sinceMs) < PROVEN_MS,
     );
   }
 
@@ -113,8 +117,8 @@ export class ChangeEffects {
   }
 
   #blocked(): readonly Shortfall[] {
-    const old = new Set(this.#before.facts.instances.map(({ blocked }) => failureKey(blocked)));
-    return this.#now.facts.instances.flatMap(({ instance, blocked: failure }) => {
+    const old = new Set(viewOf(this.#before).instances.map(({ blocked }) => failureKey(blocked)));
+    return viewOf(this.#now).instances.flatMap(({ instance, blocked: failure }) => {
       const resource = primitiveOf(instance);
       if (failure === undefined) return [];
       const isOurs = this.#changed.has(resource) || !old.has(failureKey(failure));
@@ -197,10 +201,9 @@ function brokenInMaintenance(status: StatusReport): readonly string[] {
     .flatMap((ids) => (ids.some((id) => failed.has(id)) ? ids : []));
 }
 
-function healthyInstances({ facts }: StatusReport): readonly Place[] {
-  return facts.instances.filter(
-    ({ role, failed, blocked }) =>
-      role !== 'stopped' && failed === undefined && blocked === undefined,
+function healthyInstances(status: StatusReport): readonly Place[] {
+  return viewOf(status).instances.filter(
+    ({ last, failed, blocked }) => last !== 'stopped' && (failed ?? blocked) === undefined,
   );
 }
 

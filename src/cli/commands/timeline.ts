@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import { partsOf } from '../../api/view/resource-view.ts';
 import { type MeasuredOutage, measuredOutages } from '../../model/health/measured-outages.ts';
 import { type InstanceId, primitiveOf } from '../../model/ids.ts';
@@ -46,7 +47,9 @@ export default class Timeline extends ClusterCommand {
     const parts = new Set([args.resource, ...partsOf(status, args.resource)]);
     const isAsked = (instance: InstanceId): boolean => parts.has(primitiveOf(instance));
     const events = [...earlierEventsOf(answer.earlier ?? [], isAsked), ...recent];
-    const statuses = status.facts.instances.filter(({ instance }) => isAsked(instance));
+    const statuses = viewOf(status)
+      .instances.filter(({ instance }) => isAsked(instance))
+      .map((it) => ({ ...it, isWorking: it.last === 'working' }));
     const spans = seenTimeline(status, withPresentSpans(timelineOf(events, isAsked), statuses));
     const unanswered = measuredOutages(recent, status.facts).filter(({ resource }) =>
       [resource, ...partsOf(status, resource)].some((id) => parts.has(id)),

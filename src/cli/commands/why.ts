@@ -4,6 +4,7 @@ import { endOfMaintenance } from '../../api/disarm-problems.ts';
 import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { updateProblem, updatesIn } from '../../api/update-problems.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import { nodeViews } from '../../api/view/node-view.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
 import { explained } from '../../explain/explain.ts';
@@ -84,10 +85,10 @@ export default class Why extends ClusterCommand {
     const more = { allNodes: flags['all-nodes'], scores: flags.scores, width: this.width, lacks };
     this.log(whyLines(answer, resources, more).join('\n'));
     for (const spared of status.spared ?? []) {
-      const isThere = status.facts.instances.some(
+      const isThere = viewOf(status).instances.some(
         (it) =>
           it.node === spared.node &&
-          it.role !== 'stopped' &&
+          it.last !== 'stopped' &&
           parts.includes(primitiveOf(it.instance)),
       );
       if (isThere) this.log(wrap(safeText(sparedText(spared)), this.width).join('\n'));

@@ -33,7 +33,8 @@ const resources: Readonly<Record<ResourceState, string>> = {
   failed: 'an operation failed, or its process died. The cluster is recovering it.',
   blocked:
     'it could not be stopped and may still be running, so it is started nowhere. Stop it by hand, then run `holdfast resource cleanup`.',
-  unknown: 'it may be running on a node of which this one has no news.',
+  unknown:
+    'it may be running on a node of which this one has no news, or which has not probed it yet.',
 };
 
 const tickets: Readonly<Record<Exclude<TicketView['state'], 'standby'>, string>> = {

@@ -1,12 +1,13 @@
 import { problemsOf } from '../../api/problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { watchesOnlyVoters } from '../../api/unwatched-nodes.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import type { InstanceView } from '../../api/view/instance-view.ts';
 import { nodeViews, runsText } from '../../api/view/node-view.ts';
 import { placesText, resourceViews, stateText } from '../../api/view/resource-view.ts';
 import { seenStatus, sightsOf } from '../../api/view/seen-status.ts';
 import { type NodeId, primitiveOf } from '../../model/ids.ts';
 import { loadText } from '../../model/nodes/load.ts';
-import type { InstanceStatus } from '../../model/status.ts';
 import { shownFailure } from '../../model/stored-texts.ts';
 import { spanText } from '../../model/text/duration.ts';
 import { safeText, wrap } from '../../screen/safe-text.ts';
@@ -77,7 +78,7 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
         ...facts.map((fact): Fact => {
           const { role, sinceMs } = fact.degraded?.isStoppedByHand
             ? { ...fact.degraded, role: 'stopped by hand' }
-            : fact;
+            : { ...fact, role: lastRole(fact) };
           const since = sinceMs > 0 ? ` for ${spanText(status.wallMs - sinceMs)}` : '';
           const doubt = doubtText(status, fact.node);
           return [`  ${fact.instance}`, `${role} on ${fact.node}${since}${doubt}`];
@@ -95,6 +96,10 @@ export function resourceDetail(status: StatusReport, name: string, screen: Scree
   ].join('\n');
 }
 
+function lastRole({ last, isPromoted }: InstanceView): string {
+  return last === 'stopped' ? last : isPromoted ? 'promoted' : 'started';
+}
+
 function doubtText(status: StatusReport, node: NodeId): string {
   if (sightsOf(status).get(node) !== 'unknown') return '';
   const isLost = status.facts.members.some(
@@ -104,14 +109,16 @@ function doubtText(status: StatusReport, node: NodeId): string {
 }
 
 /** Where a resource runs or may run. If it runs nowhere, only its last place. */
-function placesOf(status: StatusReport, parts: readonly string[]): readonly InstanceStatus[] {
-  const sights = sightsOf(status);
-  const facts = seenStatus(status).facts.instances.filter(
-    ({ instance, node }) =>
-      (sights.get(node) ?? 'gone') !== 'gone' && parts.includes(primitiveOf(instance)),
+function placesOf(status: StatusReport, parts: readonly string[]): readonly InstanceView[] {
+  const { instances, sights } = viewOf(status);
+  const matters = ({ last, failed, blocked }: InstanceView): boolean =>
+    last !== 'stopped' || failed !== undefined || blocked !== undefined;
+  const facts = instances.filter(
+    (it) =>
+      (sights.get(it.node) ?? 'gone') !== 'gone' &&
+      parts.includes(primitiveOf(it.instance)) &&
+      (matters(it) || it.state !== 'unknown'),
   );
-  const matters = ({ role, failed, blocked }: InstanceStatus): boolean =>
-    role !== 'stopped' || failed !== undefined || blocked !== undefined;
   const active = facts.filter(matters);
   if (active.length > 0) return active;
   const latest = facts.toSorted((a, b) => b.sinceMs - a.sinceMs)[0];

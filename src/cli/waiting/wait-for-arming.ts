@@ -1,4 +1,5 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { listText } from '../../model/reason-text.ts';
 import { UserError } from '../user-error.ts';
@@ -38,7 +39,7 @@ export function untilArmed(client: Client, timeoutMs: number): Promise<StatusRep
     if (status === undefined || status.facts.disarmed !== undefined) return undefined;
     const isStopping = (instance: string): boolean =>
       status.actions.some((action) => action.instance === instance && !action.blockedBy);
-    const isOpen = status.facts.instances.some(
+    const isOpen = viewOf(status).instances.some(
       ({ instance, outside, assignment, failed }) =>
         outside !== undefined && (failed ? isStopping(instance) : assignment !== undefined),
     );

@@ -1,12 +1,13 @@
 import { outsideProblems } from '../../api/disarm-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import type { InstanceView } from '../../api/view/instance-view.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { primitiveOf } from '../../model/ids.ts';
 import { pendingReleases } from '../../model/lease/released.ts';
 import { RELEASE_LEVEL } from '../../model/levels.ts';
 import { listText } from '../../model/reason-text.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
-import { type InstanceStatus, works } from '../../model/status.ts';
 import type { ChangeResult } from '../changes/change.ts';
 import { UserError } from '../user-error.ts';
 import { poll } from './wait-until-settled.ts';
@@ -42,11 +43,14 @@ export async function maintenanceNotes(
     return [
       'until `holdfast cluster upgrade --finish`, a node that loses its lease still pauses or stops its resources. To prevent that: holdfast maintenance on --disarm',
     ];
-  const isMeant = ({ instance }: InstanceStatus): boolean =>
+  const isMeant = ({ instance }: InstanceView): boolean =>
     resource === undefined ||
     chainTo(status.resources, primitiveOf(instance)).some(({ id }) => id === resource);
-  const bound = status.facts.instances
-    .filter((it) => isMeant(it) && works(it) && (it.outside === undefined || it.outside.isPending))
+  const bound = viewOf(status)
+    .instances.filter(
+      (it) =>
+        isMeant(it) && it.last === 'working' && (it.outside === undefined || it.outside.isPending),
+    )
     .filter(({ node }) =>
       status.facts.members.some((it) => it.node === node && it.presence === 'joined'),
     )
@@ -59,8 +63,9 @@ export async function maintenanceNotes(
     : [`a node that is cut off still pauses or stops these: ${listText(bound)}`];
 }
 
-function isChanging({ facts, actions, awaitsVerdicts }: StatusReport): boolean {
-  const { released = [], members, instances } = facts;
+function isChanging(status: StatusReport): boolean {
+  const { facts, actions, awaitsVerdicts } = status;
+  const { released = [], members } = facts;
   const working = members.flatMap((it) => (it.presence === 'joined' && !it.behind ? it.node : []));
   return (
     awaitsVerdicts ||
@@ -71,7 +76,7 @@ function isChanging({ facts, actions, awaitsVerdicts }: StatusReport): boolean {
         (reason.rule === 'probe-again' ||
           (inFlight && action !== 'probe' && released.includes(primitiveOf(instance)))),
     ) ||
-    instances.some(
+    viewOf(status).instances.some(
       (it) => working.includes(it.node) && it.outside && it.assignment !== undefined && !it.failed,
     )
   );

@@ -1,5 +1,6 @@
 import { awaitsPromotion, lacksPrimary } from '../../api/primary-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import { partsOf } from '../../api/view/resource-view.ts';
 import { withAssumed } from '../../api/view/seen-status.ts';
 import type { ControlClient } from '../../client/control-client.ts';
@@ -92,11 +93,11 @@ export async function waitForResult(
 
 /** Whether a server has been started that may still die of its configuration on that node. */
 function hasNewServer(before: StatusReport, now: StatusReport, moved = ''): boolean {
-  const known = new Set(before.facts.instances.map(({ assignment }) => assignment));
+  const known = new Set(viewOf(before).instances.map(({ assignment }) => assignment));
   const servers = chainTo(now.resources, resourceId(moved))
     .flatMap(primitivesOf)
     .flatMap(({ id, agent }) => (kindOf(agent).startsUnproven ? id : []));
-  return now.facts.instances.some(
+  return viewOf(now).instances.some(
     ({ instance, assignment }) =>
       assignment !== undefined && !known.has(assignment) && servers.includes(primitiveOf(instance)),
   );

@@ -95,7 +95,7 @@ import { markSilent, withoutGivenUp } from './silent.ts';
 import { SnapshotText } from './snapshot-text.ts';
 import { emptyState, type State } from './state.ts';
 import { dataOf, fromImage, fromSnapshot, stateOf, toImage, toSnapshot } from './state-data.ts';
-import { hasUnprobed, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
+import { hasUnprobed, lackingProbes, lacksProbes, unconfirmedOf } from './unconfirmed.ts';
 import { againstFailedDefinition } from './updates/failed-definitions.ts';
 import { instanceRevisions, isChangedNow } from './updates/instance-revisions.ts';
 import { needsOfJobs, preparationsOn, prepared } from './updates/preparations.ts';
@@ -407,6 +407,10 @@ export class ClusterState {
 
   hasUnprobed(node: NodeId): boolean {
     return hasUnprobed(this.#state, node);
+  }
+
+  lackingProbes(node: NodeId): readonly ResourceId[] {
+    return lackingProbes(this.#state, node);
   }
 
   lacksProbes(node: NodeId): boolean {

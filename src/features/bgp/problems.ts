@@ -1,10 +1,10 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { seenStatus, sightsOf } from '../../api/view/seen-status.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import { sightsOf } from '../../api/view/seen-status.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
-import { works } from '../../model/status.ts';
 import { durationText } from '../../model/text/duration.ts';
 import { type Session, type Speaker, speakerIn } from './model/speaker.ts';
 import {
@@ -101,8 +101,9 @@ function speakersOf(status: StatusReport): readonly NodeSpeaker[] {
 }
 
 function nodesWith(status: StatusReport, resource: string): readonly NodeId[] {
-  return seenStatus(status)
-    .facts.instances.filter((it) => primitiveOf(it.instance) === resource && works(it))
+  return viewOf(status)
+    .of(resource)
+    .filter(({ last }) => last === 'working')
     .map(({ node }) => node);
 }
 

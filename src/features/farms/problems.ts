@@ -1,10 +1,11 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
-import { isOutdated, seenStatus, sightsOf } from '../../api/view/seen-status.ts';
-import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import { isWorking } from '../../api/view/instance-view.ts';
+import { isOutdated } from '../../api/view/seen-status.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { listText } from '../../model/reason-text.ts';
-import { works } from '../../model/status.ts';
 import { type BackEnd, type BalancerStatus, NO_INSTANCE, NOT_SHARED } from './model/farm-status.ts';
 import { balancerName } from './model.ts';
 
@@ -58,16 +59,11 @@ const FIRST_REPORT_MS = 2000;
 export function seenFarms(report: StatusReport): readonly SeenFarm[] {
   const { farms = [] } = report;
   if (farms.length === 0) return [];
-  const { instances, members } = seenStatus(report).facts;
-  const sights = sightsOf(report);
+  const { of, sights } = viewOf(report);
   const isOld = isOutdated(report);
   const addressOf = ({ address, resource }: FarmAddressReport): SeenAddress => {
-    const places = instances.filter(
-      (item) => primitiveOf(item.instance) === resource && works(item),
-    );
-    const node = places.find((item) => sights.get(item.node) === 'known')?.node;
-    const mayRun =
-      (isOld && members.length > 1) || places.some((item) => sights.get(item.node) === 'unknown');
+    const node = of(resource).find(isWorking)?.node;
+    const mayRun = of(resource).some(({ state }) => state === 'unknown');
     return { address, node, ...(node === undefined && mayRun ? { isUnknown: true } : {}) };
   };
   return farms.map(({ name, named, addresses, balancers }) => ({
@@ -78,12 +74,10 @@ export function seenFarms(report: StatusReport): readonly SeenFarm[] {
       const { farm, node, sinceMs } = balancer;
       const sight = sights.get(node) ?? 'gone';
       if (sight === 'gone') return { farm, node, sinceMs };
-      const copy = instances.find(
-        (item) => item.node === node && primitiveOf(item.instance) === balancerName(farm),
-      );
+      const copy = of(balancerName(farm)).find((item) => item.node === node);
       // Its report of that may be late.
       const { backEnds: _, ...idle } = balancer;
-      if (copy?.role === 'stopped' && sight === 'known') return idle;
+      if (copy?.last === 'stopped' && sight === 'known') return idle;
       // The reports of the asked node also need the log.
       const isLate =
         isOld || (node === report.self && (!report.lease.standing || report.own !== undefined));

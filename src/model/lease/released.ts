@@ -27,12 +27,14 @@ export type ReleaseCommand =
 export const claimProtocol: PortProtocol<never, InstanceId> = new PortProtocol('starts');
 
 /** The number by which checks distinguish one run from the next. Undefined: the instance is neither owned nor released. */
-export function runNumberOf(status: InstanceStatus | undefined): number | undefined {
+export function runNumberOf(
+  status: Pick<InstanceStatus, 'assignment' | 'outside'> | undefined,
+): number | undefined {
   return status?.assignment ?? status?.outside?.run;
 }
 
 /** A released unit is down, and its node may start it again without asking. */
-export function isReleasedAndDown(status: InstanceStatus): boolean {
+export function isReleasedAndDown(status: Pick<InstanceStatus, 'outside' | 'failed'>): boolean {
   return status.outside?.run !== undefined && status.failed?.exitCode === NOT_RUNNING;
 }
 

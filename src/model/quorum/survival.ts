@@ -5,6 +5,7 @@ import { mayOverlap } from '../fencing/takeover-needs.ts';
 import { nodeId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
 import { listText } from '../reason-text.ts';
+import { internalParts } from '../resources/internal-parts.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
 import { attributeOfCheck } from '../rules/check-attribute.ts';
@@ -51,6 +52,8 @@ export interface SurvivalFacts {
   /** Each of two nodes has a device with which the other one can switch it off. */
   readonly canFence: boolean;
   readonly config: Pick<ClusterConfig, 'options' | 'nodes' | 'resources' | 'defaults'>;
+  /** The resources that commands cannot change. */
+  readonly internalParts?: readonly string[] | undefined;
   /** The feature level of the cluster. */
   readonly level: number;
 }
@@ -120,6 +123,7 @@ export function plannedFacts(
     isTwoNode,
     canFence,
     config,
+    internalParts: internalParts(config),
     level: FEATURE_LEVEL,
   };
 }
@@ -200,9 +204,10 @@ const twoNodeMode: Remedy = {
   command: 'holdfast set two-node=true takeover=fencing on-lease-lost=keep',
 };
 
-function twoNodeRemedies({ config, canFence }: SurvivalFacts, namedMax: number): readonly Remedy[] {
+function twoNodeRemedies(facts: SurvivalFacts, namedMax: number): readonly Remedy[] {
+  const { config, canFence } = facts;
   const ids = config.resources
-    .filter((resource) => couldOverlap(resource, config))
+    .filter((it) => couldOverlap(it, config) && !facts.internalParts?.includes(it.id))
     .slice(0, namedMax)
     .map(({ id }) => id);
   const stateless = {

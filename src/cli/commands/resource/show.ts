@@ -1,5 +1,6 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput } from '@oclif/core/interfaces';
+import { viewOf } from '../../../api/view/cluster-view.ts';
 import { agentName } from '../../../model/agents/agent-spec.ts';
 import { type NodeId, primitiveOf, type ResourceId, resourceId } from '../../../model/ids.ts';
 import { type LeaseClass, leaseClassText } from '../../../model/lease/lease-class.ts';
@@ -41,7 +42,7 @@ export default class ResourceShow extends ClusterCommand {
     const { explanation, leaseClasses = [] } = await this.client.ask('why', { resource });
     const found = resourceById(status, resource);
     const joined = status.facts.members.filter(({ presence }) => presence === 'joined');
-    const owned = status.facts.instances.filter(
+    const owned = viewOf(status).instances.filter(
       (it) => runNumberOf(it) !== undefined && joined.some(({ node }) => node === it.node),
     );
     const members = (found === undefined ? [] : primitivesOf(found)).map(

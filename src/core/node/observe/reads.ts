@@ -1,5 +1,6 @@
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../api/requests.ts';
-import { isRunAlone, seenExplanation } from '../../../api/view/seen-explanation.ts';
+import { isRunAlone } from '../../../api/view/run-alone.ts';
+import { seenExplanation } from '../../../api/view/seen-explanation.ts';
 import { explain } from '../../../explain/explain.ts';
 import { completed } from '../../../model/feature-model.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';

@@ -15,6 +15,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
 import { firstStarts } from '../../../model/resources/first-start.ts';
 import { withUnfitReasons } from '../../../model/resources/fitness.ts';
+import { internalParts } from '../../../model/resources/internal-parts.ts';
 import { heldByStorm } from '../../fencing/fence-step.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
@@ -72,6 +73,7 @@ export function statusReport(
     ({ section, state: own }) => section.metrics?.(own) ?? [],
   );
   const pair = planned && pairReport(context, planned);
+  const internal = state.config === undefined ? [] : internalParts(state.config);
   const logged: StatusReport = {
     apiVersion: API_VERSION,
     version: context.version,
@@ -96,6 +98,7 @@ export function statusReport(
     options,
     nodes: state.config?.nodes ?? {},
     resources: state.config?.resources ?? [],
+    ...(internal.length > 0 && { internalParts: internal }),
     ...(state.config?.defaults === undefined ? {} : { defaults: state.config.defaults }),
     facts: withUnfitReasons(state.facts()),
     leaving: state.leaving,
@@ -107,6 +110,7 @@ export function statusReport(
     ...sparedNodes(progress, context),
     ...firstStartReport(context),
     ...unprobedReport(context, planned?.settled === false),
+    ...newcomerReport(context),
     fencing: fencingReport(context),
     ...featureReports(context, assumed),
     ...(metrics.length === 0 ? {} : { metrics }),
@@ -142,6 +146,16 @@ function unprobedReport(
     return node !== self && presence === 'joined' && (isPlanned || behind !== undefined);
   });
   return unprobed.length === 0 ? {} : { unprobed };
+}
+
+function newcomerReport({ state }: NodeContext): Pick<StatusReport, 'newcomers'> {
+  if (state.newcomers.size === 0) return {};
+  const newcomers = state.members().flatMap(({ node, presence }) => {
+    const lacking = presence === 'joined' ? state.lackingProbes(node) : [];
+    const resources = lacking.filter((id) => state.newcomers.has(id));
+    return resources.length === 0 ? [] : { node, resources };
+  });
+  return newcomers.length === 0 ? {} : { newcomers };
 }
 
 function featureReports(

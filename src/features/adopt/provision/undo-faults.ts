@@ -1,4 +1,5 @@
-import { sightsOf, unseenPlaces } from '../../../api/view/seen-status.ts';
+import { unseenPlaces } from '../../../api/view/cluster-view.ts';
+import { sightsOf } from '../../../api/view/seen-status.ts';
 import { unprovenOn } from '../../../model/fencing/awaiting-proof.ts';
 import { canBeFenced } from '../../../model/fencing/fencing.ts';
 import { mayOverlap } from '../../../model/fencing/takeover-needs.ts';

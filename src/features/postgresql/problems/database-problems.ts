@@ -1,9 +1,10 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { problem, type StatusProblem } from '../../../api/status-problem.ts';
+import { viewOf } from '../../../api/view/cluster-view.ts';
+import type { InstanceView } from '../../../api/view/instance-view.ts';
 import { isOutdated } from '../../../api/view/seen-status.ts';
 import { instanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
-import type { InstanceStatus } from '../../../model/status.ts';
 import { partId } from '../model/database.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
 import { riskTexts } from '../model/risks.ts';
@@ -124,11 +125,11 @@ function restartProblem({ name, copies }: DatabaseReport): StatusProblem | undef
 }
 
 /** The replicas that systemctl cannot start again. */
-function wipedCopies(database: DatabaseReport, status: StatusReport): readonly InstanceStatus[] {
+function wipedCopies(database: DatabaseReport, status: StatusReport): readonly InstanceView[] {
   if (database.primary === undefined || !isTended(database.name, status)) return [];
-  const { replicaSets, instances } = status.facts;
+  const { replicaSets } = status.facts;
   const set = replicaSets?.find((it) => it.resource === partId(database, 'server'));
-  return instances.filter(({ instance, node, degraded }) => {
+  return viewOf(status).instances.filter(({ instance, node, degraded }) => {
     const { data, state } = set?.copies[node] ?? {};
     return (
       degraded?.isStoppedByHand &&
@@ -161,7 +162,7 @@ export function isReplaced({ code, about = '' }: StatusProblem, status: StatusRe
     if (code === 'stopped-by-hand')
       return wipedCopies(database, status).some((it) => it.instance === about);
     if (code !== 'resource-unfit') return false;
-    const node = status.facts.instances.find((it) => it.instance === about && it.unfit)?.node;
+    const node = viewOf(status).instances.find((it) => it.instance === about && it.unfit)?.node;
     return database.copies.some(
       (it) => it.node === node && it.isStarted && copyProblem(database, it),
     );

@@ -1,9 +1,8 @@
 import type { StatusReport } from '../../../api/requests.ts';
+import { viewOf } from '../../../api/view/cluster-view.ts';
 import { type Sight, sightsOf } from '../../../api/view/seen-status.ts';
-import { primitiveOf } from '../../../model/ids.ts';
 import { addressText } from '../../../model/network/address-port.ts';
 import { primitivesOf, resourceById } from '../../../model/resources/resources.ts';
-import { works } from '../../../model/status.ts';
 import type { Cell, Row } from '../../../screen/table.ts';
 import type { ServiceInstance } from '../model/catalog.ts';
 import { troubleOf } from '../problems.ts';
@@ -55,9 +54,10 @@ function hasStoppedHere({ service, node, tags }: ServiceInstance, status: Status
   const resource = id === undefined ? undefined : resourceById(status, id);
   if (node !== self || own === undefined || resource === undefined) return false;
   const parts = primitivesOf(resource).map((part) =>
-    own.instances.filter((item) => primitiveOf(item.instance) === part.id && works(item)),
+    viewOf(status)
+      .of(part.id)
+      .filter((it) => it.node === self && it.last === 'working'),
   );
-  const isDemoted =
-    tags.includes('promoted') && !parts.flat().some(({ role }) => role === 'promoted');
+  const isDemoted = tags.includes('promoted') && !parts.flat().some(({ isPromoted }) => isPromoted);
   return isDemoted || parts.some((copies) => copies.length === 0);
 }
