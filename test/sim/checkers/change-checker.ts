@@ -104,8 +104,8 @@ function outdated(
   if (secret !== undefined && secret.id !== state.sections.of(secrets).get(secret.name)?.id) {
     return [about(running, 'old-secret', `with a former value of ${secret.name}`)];
   }
-  // The cluster has not found it in time, for example on a witness, and leaves it to the person who has started it.
-  if (marks.byHand === 'unprotected') return [];
+  // The cluster does not probe a witness, so it leaves a service there to the person who has started it.
+  if (marks.byHand !== undefined && state.config?.nodes[host.id]?.role === 'witness') return [];
   const isOutside = isExclusive(instance) && world.kernel(host.index).isOutside(instance);
   return isOutside ? [about(running, 'unprotected', 'outside the lease')] : [];
 }

@@ -5,6 +5,7 @@
 
 import { problemsOf } from '../../../src/api/problems.ts';
 import type { StatusReport } from '../../../src/api/requests.ts';
+import { viewOf } from '../../../src/api/view/cluster-view.ts';
 import { nodeViews } from '../../../src/api/view/node-view.ts';
 import { resourceViews } from '../../../src/api/view/resource-view.ts';
 import { seenStatus } from '../../../src/api/view/seen-status.ts';
@@ -103,9 +104,22 @@ export function whyStatements(
   if (only !== undefined && second === undefined && isSingle(status, only)) {
     if (state === 'running') claims.push({ kind: 'somewhere', resource: only });
     if (state === 'stopped' && steady.length > 0) claims.push({ kind: 'nowhere', resource: only });
-    if (state === 'unknown' && steady.length > 0) claims.push({ kind: 'unknown', resource: only });
+    if (state === 'unknown' && steady.length > 0) claims.push(unknownClaim(status, only));
   }
   return claims.map((claim) => ({ said: `why ${resource}: "${statement}"`, claim }));
+}
+
+/** Why `status` and `why` contradict each other about a resource; undefined: they do not. */
+export function disagreement(
+  status: StatusReport,
+  resource: string,
+  { state, statement }: Explanation,
+): string | undefined {
+  const shown = resourceViews(status).find(({ name }) => name === resource)?.state ?? state;
+  const facts: readonly string[] = ['running', 'stopped', 'unknown'];
+  const isWrong = facts.includes(shown) ? facts.includes(state) : state === 'unknown';
+  if (shown === state || !isWrong) return undefined;
+  return `status that ${resource} is ${shown}, but why says ${state}: "${statement}"`;
 }
 
 /** The statement of the last line of `timeline`: where a resource that runs only once is "until now". */
@@ -123,7 +137,9 @@ export function timelineStatements(
   const { node, also = [], isUnknown } = last;
   if (node === undefined) {
     const said = `timeline ${resource}: "${isUnknown ? 'unknown' : 'away'} until now (${last.why})"`;
-    return [{ said, claim: { kind: isUnknown ? 'unknown' : 'nowhere', resource } }];
+    return [
+      { said, claim: isUnknown ? unknownClaim(status, resource) : { kind: 'nowhere', resource } },
+    ];
   }
   const said = `timeline ${resource}: "${[node, ...also].join(' ')} until now"`;
   return [node, ...also].map((place) => ({ said, claim: { kind: 'runs', resource, node: place } }));
@@ -154,7 +170,8 @@ function nodeStatements(status: StatusReport, changing: ReadonlySet<string>): re
     const claims: Claim[] = isMember ? [{ kind: 'up', node }] : [];
     if (!isMember) claims.push({ kind: 'away', node });
     const listed = runs.split(' ');
-    const isComplete = node === status.self || (isMember && !runs.startsWith('unknown'));
+    const isListed = node === status.self || (isMember && !runs.startsWith('unknown'));
+    const isComplete = isListed && !runs.includes('(not all probed)');
     for (const resource of steady) {
       if (listed.includes(resource)) claims.push({ kind: 'runs', resource, node });
       else if (isComplete) claims.push({ kind: 'absent', resource, node });
@@ -182,7 +199,7 @@ function resourceStatements(status: StatusReport): readonly Statement[] {
 
 function stateClaims(status: StatusReport, resource: string, state: string): readonly Claim[] {
   if (state === 'running') return [{ kind: 'somewhere', resource }];
-  if (state === 'unknown') return [{ kind: 'unknown', resource }];
+  if (state === 'unknown') return [unknownClaim(status, resource)];
   if (state === 'stopped here') return [{ kind: 'absent', resource, node: status.self }];
   if (state === 'no primary' && !isChangingRole(status, resource)) {
     return [{ kind: 'nowhere', resource: promoted(resource) }];
@@ -190,6 +207,21 @@ function stateClaims(status: StatusReport, resource: string, state: string): rea
   if (state !== 'stopped') return [{ kind: 'unsettled', resource }];
   // Copies of a clone continue on a node that is no member.
   return isSingle(status, resource) ? [{ kind: 'nowhere', resource }] : [];
+}
+
+/** `unknown` also says that it does not run on the asked node, unless the row of that node says that it has not probed it. */
+function unknownClaim(status: StatusReport, resource: string): Claim {
+  return { kind: isUnprobedHere(status, resource) ? 'unsettled' : 'unknown', resource };
+}
+
+function isUnprobedHere(status: StatusReport, resource: string): boolean {
+  if (
+    viewOf(status)
+      .of(resource)
+      .every(({ state }) => state !== 'unknown')
+  )
+    return false;
+  return nodeViews(status).some(({ self, unprobed }) => self && unprobed?.includes(resource));
 }
 
 /** A copy that is being demoted, or has failed, does not count as a primary although it may have that role. */
@@ -218,7 +250,7 @@ function problemStatements(status: StatusReport): readonly Statement[] {
       const others = exclusive.filter((name) => !left.includes(name));
       claims.push(...each('absent', others, about));
     }
-    const isDoubted = / (alone|is not started on another node)$/.test(text);
+    const isDoubted = / (alone|is not started on another node)$|cannot report whether/.test(text);
     if (code === 'resource-not-running' && exclusive.includes(about) && !isDoubted) {
       claims.push({ kind: 'nowhere', resource: about });
     }
@@ -265,7 +297,7 @@ function metricStatements(
       }
       if (name === 'resource_running' && value === '1')
         claims.push({ kind: 'somewhere', resource });
-      if (name === 'resource_running' && value === '0') {
+      if (name === 'resource_running' && value === '0' && !isUnprobedHere(status, resource)) {
         claims.push({ kind: 'absent', resource, node: status.self });
       }
     }
