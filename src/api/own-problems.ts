@@ -81,7 +81,7 @@ function leaseProblems(status: StatusReport): readonly StatusProblem[] {
     ({ instance, node, action }) =>
       node === self && action === 'start' && mustRunOnce(status, primitiveOf(instance)),
   );
-  const left = [...own.filter(wasThere), ...starting];
+  const left = [...own.filter((it) => wasThere(it) || it.state === 'unknown'), ...starting];
   const except = left.length === 0 ? '' : ` except ${namesOf(left)}`;
   const what = {
     keep: 'starts nothing, and does not stop what already runs on it',

@@ -82,7 +82,10 @@ function outdatedPlan(asked: Asked, planned: Explanation): Explanation | undefin
     const view = planned.state === 'stopped' ? resourceView(status, resource) : undefined;
     return view === undefined ? assumed : doubted(status, view, assumed);
   }
-  const absent = `it does not run on ${self}${pauseText(status, parts)}`;
+  const isUnprobed = instances.some((it) => it.node === self && it.state === 'unknown');
+  const absent = isUnprobed
+    ? `it has not been probed on ${self}`
+    : `it does not run on ${self}${pauseText(status, parts)}`;
   const here = own.length > 0 ? `a part of it runs on ${self}` : absent;
   const fact = isStopping ? `it is being stopped on ${self}` : isHere ? `it runs on ${self}` : here;
   if (!status.raft.quorate || isOutdated(status)) {
