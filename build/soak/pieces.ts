@@ -57,9 +57,13 @@ const longFiles: Readonly<Record<string, number>> = {
   'test/machines/application.test.ts': 10,
   'test/machines/application-office.test.ts': 6,
   'test/machines/catalogue/bookworm.test.ts': 24,
+  'test/machines/catalogue/bullseye.test.ts': 10,
+  'test/machines/catalogue/hardened.test.ts': 10,
+  'test/machines/catalogue/sid.test.ts': 10,
   'test/machines/catalogue/trixie.test.ts': 24,
   'test/machines/former-releases.test.ts': 8,
   'test/machines/many-services.test.ts': 3,
+  'test/machines/protections.test.ts': 7,
   'test/machines/way-back.test.ts': 18,
 };
 const hostPackages: readonly debian.DebianPackage[] = [
