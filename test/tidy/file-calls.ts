@@ -107,6 +107,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/heart/restart-mark.ts': 2,
   'src/heart/retire.ts': 2,
   'src/heart/run-number.ts': 4,
+  'src/heart/sandbox.ts': 1,
   'src/host/check-up/check-up.ts': 3,
   'src/host/check-up/eager-mount.ts': 1,
   'src/host/check-up/measure.ts': 2,
