@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
+import { nodeViews } from '../../../src/api/view/node-view.ts';
 import { seenStatus } from '../../../src/api/view/seen-status.ts';
 import type { NodeEffect } from '../../../src/core/node/node-io.ts';
 import { defaultNode } from '../../../src/model/config.ts';
@@ -82,6 +83,16 @@ function started(quality: AgentQuality = quick, shape: ClusterShape = {}) {
 }
 
 describe('a service that dies', () => {
+  it('is not shown as running after a second death, while the log lacks the first one', () => {
+    const { cluster, owner, kill, delayReports } = started();
+    delayReports(3500);
+    kill();
+    cluster.run(300);
+    expect(cluster.simulation.world.kill(owner.index, db, false)).toBe(true);
+    cluster.run(2500);
+    expect(nodeViews(statusOf(cluster, owner)).find((it) => it.self).runs).toEqual(['web']);
+  });
+
   it('is a problem on its node after a slow stop, also before the log has its failure', () => {
     const { cluster, owner, kill, delayReports, failures } = started({
       ...goodAgents,

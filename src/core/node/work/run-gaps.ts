@@ -78,7 +78,9 @@ export class RunGaps {
     if (run.role === 'stopped' || run.failure !== undefined || interim.takes(instance))
       return false;
     if (incarnation === 0) return true;
-    if ((state.instance(instance, self)?.role ?? 'stopped') !== 'stopped') return false;
+    const { role = 'stopped', assignment } = state.instance(instance, self) ?? {};
+    // After a local restart, monitors begin only when the log has the failure.
+    if (role !== 'stopped') return proposals.has(`failure ${instance} ${assignment}`);
     return state.ordersFor(instance, self).every(({ id }) => proposals.has(`answer ${id}`));
   }
 
