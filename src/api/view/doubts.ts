@@ -1,4 +1,4 @@
-/** Where a resource may be running although no row of the facts says so. */
+/** Where a resource may be running although no row of the facts says so, and where it may not although a row does. */
 
 import { mayOverlap, mayStillRun } from '../../model/fencing/takeover-needs.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
@@ -7,7 +7,7 @@ import { chainSettings, chainTo, settingsOf } from '../../model/resources/resour
 import { allPrimitives } from '../../model/resources/resources.ts';
 import { concernedBy } from '../../model/runs/rivals.ts';
 import { isOutside, unreportedRuns } from '../../model/runs/run-record.ts';
-import type { MemberStatus } from '../../model/status.ts';
+import type { InstanceStatus, MemberStatus } from '../../model/status.ts';
 import type { PeerReport, StatusReport } from '../requests.ts';
 import type { UnknownCause } from './instance-view.ts';
 import { isOutdated, type Sight } from './seen-status.ts';
@@ -28,6 +28,15 @@ export function doubtsOf(status: StatusReport, sights: Sights): readonly Doubt[]
     ...mayBeAlone(status, sights),
     ...withoutQuorum(status),
   ];
+}
+
+/** The end of the asked node's lease has met the release of this instance, and the node does not know which came first. */
+export function mayBePaused(
+  { self, lease, facts }: StatusReport,
+  { node, outside }: InstanceStatus,
+): boolean {
+  if (node !== self || lease.standing || outside === undefined) return false;
+  return outside.isPending === true || facts.disarmed?.holding.includes(self) === true;
 }
 
 function each(resources: Iterable<ResourceId>, node: NodeId, cause: UnknownCause): Doubt[] {

@@ -93,6 +93,11 @@ export function wasThere({ last }: InstanceView): boolean {
   return last === 'working' || last === 'faulty';
 }
 
+/** Whether that report is current. */
+export function isThere(view: InstanceView): boolean {
+  return wasThere(view) && view.state !== 'unknown' && view.state !== 'stopped';
+}
+
 /** Whether it is known to do its work. An instance does that until its stop has taken effect. */
 export function isWorking({ state, last }: InstanceView): boolean {
   return last === 'working' && state !== 'unknown' && state !== 'stopped';

@@ -8,7 +8,7 @@ import { abstainingNodes } from '../quorum.ts';
 import type { StatusReport } from '../requests.ts';
 import { isUnwatched } from '../unwatched-nodes.ts';
 import { viewOf } from './cluster-view.ts';
-import { type InstanceView, wasThere } from './instance-view.ts';
+import { type InstanceView, isThere } from './instance-view.ts';
 import { agesOf, isSilent, type Sight, seenStatus } from './seen-status.ts';
 
 /** How a node is, in one word of the glossary. */
@@ -83,7 +83,7 @@ function nodeView(
     self: node === status.self,
     state,
     vote: voteOf(status, member),
-    runs: here ? sortedTexts(new Set(instances.filter(wasThere).map(runningName))) : [],
+    runs: here ? sortedTexts(new Set(instances.filter(isThere).map(runningName))) : [],
     ...(unprobed.length > 0 && {
       unprobed: sortedTexts(new Set(unprobed.map((it) => primitiveOf(it.instance)))),
     }),

@@ -65,7 +65,7 @@ interface Asked {
 function outdatedPlan(asked: Asked, planned: Explanation): Explanation | undefined {
   const { status, resource, parts, instances } = asked;
   const { self } = status;
-  const own = instances.filter((it) => it.node === self && it.last === 'working');
+  const own = instances.filter((it) => it.node === self && isWorking(it));
   // A copy keeps its role in the log until the other copies are notified of its stop.
   const isStopping = own.some(({ state }) => state === 'stopping');
   const isHere =

@@ -2,10 +2,12 @@
 import { expect, test } from 'vitest';
 import { nodeViews, runsText } from '../../../src/api/view/node-view.ts';
 import { resourceView } from '../../../src/api/view/resource-view.ts';
+import { seenExplanation } from '../../../src/api/view/seen-explanation.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { grayFaults } from '../gray-faults.ts';
 import { cachesClone, primitive } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
+import { Disarmable } from '../support/disarmed.ts';
 
 const shown = (cluster, host, resource) => ({
   status: resourceView(statusOf(cluster, host), resource).state,
@@ -80,4 +82,49 @@ test('a node that has left does not leave out of its row what it has released', 
     (it) => it.self,
   );
   expect(row.unprobed).toContain('db');
+});
+
+test('why says that a clone runs on the asked node, although the reports of another node are old', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+  const host = cluster.leader();
+  const planned = cluster.ask(host.index, { kind: 'why', resource: 'cache' }).explanation;
+  const current = statusOf(cluster, host);
+  const { id } = cluster.otherThan(host);
+  const progress = current.progress.map((it) => (it.node === id ? { ...it, ageMs: 60_000 } : it));
+  expect(seenExplanation({ ...current, progress }, 'cache', planned)).toMatchObject({
+    state: 'running',
+    statement: expect.stringMatching(`last ran on ${id}, .*; it runs on ${host.id}$`),
+  });
+});
+
+test.each([
+  ['a disarm', (cluster) => cluster.request({ kind: 'disarm' })],
+  [
+    'a maintenance',
+    (cluster) =>
+      cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } })),
+  ],
+])('a paused node that learns of %s does not show the service as running', (_, release) => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.ownerOf('db');
+  if (cluster.leader() === owner) {
+    cluster.request({ kind: 'transfer-leadership', to: cluster.otherThan(owner).id });
+    cluster.run(1000);
+  }
+  // The entries reach the node before the cut, and its agent reads them after the pause has begun.
+  owner.agent.stall();
+  release(cluster);
+  cluster.run(600);
+  cluster.faults.isolate(owner.index);
+  cluster.run(1500);
+  owner.agent.resume();
+  cluster.run(1000);
+  const db = instanceId('db');
+  expect(owner.agent.state.instance(db, owner.id).outside).toBeDefined();
+  expect(cluster.simulation.world.kernel(owner.index).item(db).isPaused).toBe(true);
+  const status = statusOf(cluster, owner);
+  expect(nodeViews(status).find((it) => it.self).runs).not.toContain('db');
+  expect(shown(cluster, owner, 'db')).toEqual({ status: 'unknown', why: 'unknown' });
+  const { statement } = cluster.ask(owner.index, { kind: 'why', resource: 'db' }).explanation;
+  expect(statement).not.toContain(`it runs on ${owner.id}`);
 });
