@@ -1,5 +1,8 @@
 import type { FeatureStatus } from '../../api/feature-status.ts';
+import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import { wasThere } from '../../api/view/instance-view.ts';
 import { isOutdated } from '../../api/view/seen-status.ts';
 import {
   type HealthStatus,
@@ -67,7 +70,7 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
   problems(status) {
     // Without a quorum the reports are old, unless this node continues alone.
     if (isOutdated(status) && status.interim === undefined) return [];
-    return (status.checks ?? []).flatMap(problemsOf);
+    return (status.checks ?? []).flatMap((check) => problemsOf(ofPresentRuns(check, status)));
   },
   metrics: ({ checks = [], wallMs }) => checks.flatMap((check) => metricsOf(check, wallMs)),
   meanings: {
@@ -80,6 +83,16 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
     'check-doubtful': 'a node cannot check a service, or gets no answer while another node does.',
   },
 };
+
+/** Without the outages of a server that a person has stopped, or started again, while the cluster only watched. */
+function ofPresentRuns(check: CheckReport, status: StatusReport): CheckReport {
+  const copies = viewOf(status).of(check.server);
+  const isOver = ({ isDown, hold, node, sinceMs }: Incident): boolean =>
+    isDown &&
+    hold === 'unmanaged' &&
+    !copies.some((it) => it.node === node && wasThere(it) && it.sinceMs <= sinceMs);
+  return { ...check, incidents: check.incidents.filter((it) => !isOver(it)) };
+}
 
 function problemsOf(check: CheckReport): readonly StatusProblem[] {
   const { resource, passed, incidents, node: holder } = check;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { healthAnswer } from '../../../src/cli/exporter/exporter.ts';
 import { BRAKED_MS, HEALTHY_MS } from '../../../src/features/health/node/judge.ts';
 import {
@@ -664,6 +665,39 @@ describe('the cluster only reports', () => {
     expect(front.problems()).toMatchObject([
       { text: expect.stringContaining('no other node ever got one') },
     ]);
+  });
+
+  it.each([
+    ['warm', warm],
+    ['cold', cold],
+  ])('in maintenance, but not about a %s server that a person has stopped', (_, resource) => {
+    const { cluster, owner, codes } = start(2, resource());
+    const { world } = cluster.simulation;
+    const { instance } = [...world.kernel(owner.index).things.values()][0];
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cluster.run(1000);
+    const seen = new Set();
+    const watch = (ms) => {
+      for (let passed = 0; passed < ms; passed += 200) {
+        cluster.run(200);
+        for (const code of codes()) seen.add(code);
+      }
+    };
+    world.kill(owner.index, instance, true);
+    cluster.run(3000);
+    watch(7000);
+    const all = () => problemsOf(statusOf(cluster, owner)).map((it) => `${it.severity} ${it.code}`);
+    expect(all()).toContain('critical resource-not-running');
+    world.startOutside(owner.index, instance, frontGroup().members[1].agent);
+    watch(7000);
+    expect([...seen]).toEqual([]);
+    expect(all()).not.toContain('critical resource-not-running');
+    world.kill(owner.index, instance, true);
+    cluster.run(5000);
+    port(owner).faults = { hasErrors: true };
+    world.startOutside(owner.index, instance, frontGroup().members[1].agent);
+    cluster.run(10_000);
+    expect(codes()).toEqual(['critical service-unanswered']);
   });
 
   it('in maintenance, and repairs after it', () => {
