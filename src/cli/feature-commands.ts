@@ -88,6 +88,8 @@ export interface FeatureDoubts {
 export interface UpgradeChange {
   /** Its row in `levelChanges`, which gives the feature level. */
   readonly concerns: DetailedConcern;
+  /** The name of the resource, task or service. */
+  readonly subject: string;
   /** It holds as soon as a node runs the program of that level, also while the cluster keeps a lower one. */
   readonly isImmediate?: boolean | undefined;
   readonly text: string;

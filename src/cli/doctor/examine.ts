@@ -45,7 +45,7 @@ export async function examine(
     );
     const stranded = await strandedNow(client, status, config);
     const { events } = await client.events(0, 10_000, 0);
-    const upgraded = await upgradeFindings(config, status, events);
+    const upgraded = await upgradeFindings(config, status, events, client);
     const answered = hosts.flat().map((host) => host.node);
     const tests = commandFeatures.map((it) => it.findings?.(client, status, answered) ?? []);
     const tested = (await Promise.all(tests)).flat();

@@ -4,9 +4,11 @@ import type { ClusterEvent } from '../../model/event.ts';
 import { listText } from '../../model/reason-text.ts';
 import { onFailOfMonitor, onFailOfOperation } from '../../model/resources/on-fail.ts';
 import { allPrimitives, primitivesOf } from '../../model/resources/resources.ts';
+import type { History } from '../apply/setting-origins.ts';
 import { commandFeatures, type UpgradeChange } from '../feature-commands.ts';
 import { plainText, rowsBetween } from '../levels/changes-between.ts';
 import { concernedIn } from '../levels/concerns.ts';
+import { mayAsk } from '../own-role.ts';
 import type { Finding } from './finding.ts';
 
 /** A setting that works as it is written needs no note for ever. */
@@ -19,6 +21,7 @@ export async function upgradeFindings(
   config: ClusterConfig,
   { upgrade, facts, wallMs }: Pick<StatusReport, 'upgrade' | 'facts' | 'wallMs'>,
   events: readonly Pick<ClusterEvent, 'atMs' | 'what'>[] = [],
+  history?: History,
 ): Promise<readonly Finding[]> {
   const { level = 1, members } = facts;
   // The status knows only an upgrade from below level 13.
@@ -28,6 +31,36 @@ export async function upgradeFindings(
   const recent = rises.concat(upgrade ?? []).filter(({ atMs }) => wallMs - atMs < NAMED_MS);
   const from = Math.min(level, ...recent.map((rise) => rise.from));
   const to = Math.max(level, ...members.map((member) => member.level ?? 1));
+  const present = await concernsOf(config, facts);
+  const lastMs = Math.max(...recent.map(({ atMs }) => atMs));
+  const upgraded = history && recent.length > 0 ? await configAt(history, lastMs) : undefined;
+  const before = upgraded ? await concernsOf(upgraded, facts) : present;
+  return rowsBetween(from, to).flatMap(({ level: since, change, remedy, concerns = '' }) => {
+    // What was added after the upgrade has never had the previous behaviour.
+    const known = since > level ? present : before;
+    const old = new Set(known.names.get(concerns));
+    const names = [...new Set(present.names.get(concerns))].filter((name) => old.has(name));
+    if (names.length > 0)
+      return [
+        note(`${plainText(change)}. This may concern ${namesText(names)}`, plainText(remedy)),
+      ];
+    return present.details
+      .filter((detail) => detail.concerns === concerns)
+      .filter(({ subject }) =>
+        known.details.some((it) => it.concerns === concerns && it.subject === subject),
+      )
+      .map(({ isImmediate, text, fix }) =>
+        note(since > level && !isImmediate ? `once the upgrade is finished, ${text}` : text, fix),
+      );
+  });
+}
+
+interface Concerns {
+  readonly names: ReadonlyMap<string, readonly string[]>;
+  readonly details: readonly UpgradeChange[];
+}
+
+async function concernsOf(config: ClusterConfig, facts: StatusReport['facts']): Promise<Concerns> {
   const ofFeatures = await Promise.all(
     commandFeatures.map((it) => it.upgradeChanges?.(config) ?? []),
   );
@@ -35,20 +68,18 @@ export async function upgradeFindings(
     ...fenceChanges(config, primitive),
     ...checkChanges(config, primitive),
   ]);
-  const details = [...ofResources, ...ofFeatures.flat()];
-  const concerned = new Map(Object.entries(concernedIn(config, facts)));
-  return rowsBetween(from, to).flatMap(({ level: since, change, remedy, concerns = '' }) => {
-    const names = [...new Set(concerned.get(concerns))];
-    if (names.length > 0)
-      return [
-        note(`${plainText(change)}. This may concern ${namesText(names)}`, plainText(remedy)),
-      ];
-    return details
-      .filter((detail) => detail.concerns === concerns)
-      .map(({ isImmediate, text, fix }) =>
-        note(since > level && !isImmediate ? `once the upgrade is finished, ${text}` : text, fix),
-      );
-  });
+  const names = new Map(Object.entries(concernedIn(config, facts)));
+  return { names, details: [...ofResources, ...ofFeatures.flat()] };
+}
+
+/** Undefined: the cluster no longer has the text of that time, or the user may not read it. */
+async function configAt(history: History, atMs: number): Promise<ClusterConfig | undefined> {
+  if (!mayAsk('GET', '/v1/config/revisions/1')) return undefined;
+  const revision = (await history.revisions()).findLast((it) => it.atMs <= atMs);
+  if (!revision?.hasText) return undefined;
+  const { readConfig } = await import('../../model/config-file/read-config.ts');
+  const read = readConfig((await history.revision(revision.version)).text);
+  return read.kind === 'invalid' ? undefined : read.config;
 }
 
 function note(text: string, fix: string): Finding {
@@ -85,7 +116,7 @@ function fenceChanges(config: ClusterConfig, primitive: PrimitiveConfig): readon
     byMonitor && monitors.length > 1
       ? 'if that is not intended: holdfast config edit'
       : `if that is not intended: holdfast resource set ${id} ${settings}`;
-  return [{ concerns: 'on-fail-fence', text, fix }];
+  return [{ concerns: 'on-fail-fence', subject: id, text, fix }];
 }
 
 /** `on-fail` of the first monitor applied to all monitors, and to probes. */
@@ -98,6 +129,11 @@ function checkChanges(config: ClusterConfig, primitive: PrimitiveConfig): readon
   if ([...later, ofProbe ?? first].every((reaction) => reaction === first)) return [];
   const text = `each monitor of ${id}, and its probe, follows its own "on-fail". Before, "${first}" of the first monitor applied to all`;
   return [
-    { concerns: 'on-fail-monitors', text, fix: 'if that is not intended: holdfast config edit' },
+    {
+      concerns: 'on-fail-monitors',
+      subject: id,
+      text,
+      fix: 'if that is not intended: holdfast config edit',
+    },
   ];
 }

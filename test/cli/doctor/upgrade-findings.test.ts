@@ -67,6 +67,43 @@ test('it finds a later upgrade in the events, also of a cluster that was created
   expect(await after(DAY_MS)).toEqual([]);
 });
 
+test('it leaves out what was added after the upgrade', async () => {
+  const farms = (...names: readonly string[]): string => `cluster: shop
+resources: { ${names.map((it) => `${it}-web: { agent: "systemd:${it}", start: { on-fail: fence } }`)} }
+farms: { ${names.map((it, at) => `${it}: { on: [alpha], listen: ["192.0.2.1${at}/24:80"], to: ["192.0.2.21:80"] }`)} }`;
+  const { facts, wallMs } = calm();
+  const revisions = [farms('gone'), farms('old', 'gone'), farms('old', 'new')].map((text, at) => ({
+    version: at + 1,
+    atMs: wallMs - (5 - 2 * at) * DAY_MS,
+    by: 'root',
+    what: 'applied cluster.yaml',
+    text,
+  }));
+  const named = async (hasText: boolean, level = 23): Promise<string> => {
+    const what = { kind: 'level-raised', level, from: 10, by: 'root' } as const;
+    const members = facts.members.map((it) => ({ ...it, level: 23 }));
+    const history = {
+      revisions: async () => revisions.map((it) => ({ ...it, hasText })),
+      revision: async (version: number) => {
+        const revision = revisions[version - 1] ?? expect.fail('no such revision');
+        return { kind: 'revision', revision, text: revision.text } as const;
+      },
+    };
+    const findings = await upgradeFindings(
+      configOf(farms('old', 'new')),
+      { facts: { ...facts, level, members }, wallMs },
+      [{ atMs: wallMs - 2 * DAY_MS, what }],
+      history,
+    );
+    return findings.map(({ text }) => text).join('\n');
+  };
+  expect(await named(true)).toMatch(/ports of a farm.*concern old$/m);
+  expect(await named(true)).toContain('old-web has "on-fail: fence"');
+  expect(await named(true)).not.toMatch(/new-web|gone|and new/);
+  expect(await named(false)).toMatch(/ports of a farm.*concern old and new$/m);
+  expect(await named(true, 22)).toMatch(/ports of a farm.*concern old and new$/m);
+});
+
 test('it names them before they change, while the level is kept', async () => {
   const announced = (await texts(10)).filter((text) =>
     text.startsWith('once the upgrade is finished, '),

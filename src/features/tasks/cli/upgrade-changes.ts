@@ -15,7 +15,7 @@ function dayChanges({ id, schedule }: TaskConfig): readonly UpgradeChange[] {
   const former = schedule === undefined ? undefined : withFormerDays(schedule);
   if (former === undefined) return [];
   const text = `task ${id} is due on fewer days: with "${schedule}" day and weekday must both match. Before, one was enough; "${former}" gives those days`;
-  return [{ concerns: 'task-days', text, fix }];
+  return [{ concerns: 'task-days', subject: id, text, fix }];
 }
 
 /** A schedule that has the days which this one had below `CRON_LEVEL`; undefined: they are the same. */
@@ -44,5 +44,5 @@ function commandChanges(task: TaskConfig): readonly UpgradeChange[] {
   ];
   if (changes.length === 0) return [];
   const text = `task ${id} ${listText(changes)}`;
-  return [{ concerns: 'task-commands', isImmediate: true, text, fix }];
+  return [{ concerns: 'task-commands', subject: id, isImmediate: true, text, fix }];
 }
