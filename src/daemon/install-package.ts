@@ -37,7 +37,7 @@ function installation(build: WantedBuild, manager: PackageManager): string {
   const install = manager.installHoldfast(build, true);
   if ('version' in build) {
     const none =
-      'this host has no repository of holdfast: see /usr/share/doc/holdfast/start/install.md';
+      'this host has no repository of holdfast: see /usr/share/doc/holdfast/guides/repository.md';
     return `[ -n "$(${manager.showRepository})" ] || { echo ${quoted(none)}; exit 1; }
 ${manager.refreshRepository} && ${install}`;
   }

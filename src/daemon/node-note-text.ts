@@ -112,7 +112,7 @@ const givenUp = {
 } as const;
 
 const NEVER_RESTORE =
-  'Never restore the disk of a node: a voter that forgets its promises can cause a split brain (docs/guides/troubleshooting.md)';
+  'Never restore the disk of a node: a voter that forgets its promises can cause a split brain (docs/reference/messages.md)';
 
 function raftNoteText(note: RaftNote): Line | undefined {
   switch (note.kind) {

@@ -81,7 +81,7 @@ function unreadable(damage: string): LocalError {
   return new LocalError(
     'disk',
     `the log of this node is damaged (${damage}), and no part of it can be used`,
-    'run this command on another node. If no node has a log, set up the cluster again from a backup (docs/guides/troubleshooting.md, "A damaged log")',
+    'run this command on another node. If no node has a log, set up the cluster again from a backup (docs/reference/messages.md, "A damaged log")',
   );
 }
 

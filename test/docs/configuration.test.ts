@@ -66,12 +66,7 @@ describe('documented configurations', () => {
   }
 
   test('every key of the language is documented', () => {
-    const pages = [
-      'docs/reference/configuration.md',
-      'docs/guides/fencing.md',
-      'docs/guides/alerts.md',
-    ];
-    const text = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n');
+    const text = readFileSync(join(root, 'docs/reference/configuration.md'), 'utf8');
     const keys = schemaKeys(configJsonSchema())
       .filter((path) => !path.includes(' = '))
       .map((path) => /[a-z-]+$/.exec(path)?.[0] ?? '');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultRules } from '../../src/model/standing/fault-kinds.ts';
 
-const page = join(import.meta.dirname, '../../docs/concepts/placement.md');
+const page = join(import.meta.dirname, '../../docs/reference/special-cases-placement.md');
 const prevented = { service: 'the service', start: 'a start', nothing: '' };
 
 test('the manual has the table of faults of the source', () => {

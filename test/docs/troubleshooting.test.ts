@@ -2,23 +2,41 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { problemMeanings } from '../../src/cli/help/problem-meanings.ts';
+import { problemPage } from '../../src/cli/help/problem-page.ts';
 
 const root = join(import.meta.dirname, '../..');
-const page = readFileSync(join(root, 'docs/guides/troubleshooting.md'), 'utf8');
-const [index = '', ...sections] = page.split(/^## /m);
-const rows = [...page.matchAll(/^\| ([^|\n]+) \|([^|\n]+)\| [^|\n]+ \|$/gm)];
+const pages = ['guides/troubleshooting.md', 'reference/messages.md'];
+
+function textOf(page: string): string {
+  return readFileSync(join(root, 'docs', page), 'utf8');
+}
+
+function rowsOf(page: string): readonly RegExpExecArray[] {
+  return [...textOf(page).matchAll(/^\| ([^|\n]+) \|([^|\n]+)\| [^|\n]+ \|$/gm)];
+}
 
 function quotedIn(text: string): readonly string[] {
   return [...text.matchAll(/`([^`]+)`/g)].map(([, quoted = '']) => quoted);
 }
 
-test('the page has each problem that status can report, and no other', () => {
-  const inTables = rows.flatMap(([, , codes = '']) => quotedIn(codes));
-  const inBrackets = (page.match(/\((?:`[a-z]+-[a-z-]+`(?:, )?)+\)/g) ?? []).flatMap(quotedIn);
-  expect(new Set([...inTables, ...inBrackets])).toEqual(new Set(Object.keys(problemMeanings)));
+function codesOf(page: string): readonly string[] {
+  const inTables = rowsOf(page).flatMap(([, , codes = '']) => quotedIn(codes));
+  const inBrackets = textOf(page).match(/\((?:`[a-z]+-[a-z-]+`(?:, )?)+\)/g) ?? [];
+  return [...inTables, ...inBrackets.flatMap(quotedIn)];
+}
+
+test('the pages have each problem that status can report, and no other', () => {
+  expect(new Set(pages.flatMap(codesOf))).toEqual(new Set(Object.keys(problemMeanings)));
 });
 
-test('the index lists all sections in their order', () => {
+test('the help of a problem names a page that has it', () => {
+  const codes = new Map(pages.map((page) => [page, codesOf(page)]));
+  const all = Object.keys(problemMeanings);
+  expect(all.filter((code) => !codes.get(problemPage(code))?.includes(code))).toEqual([]);
+});
+
+test.each(pages)('the index of %s lists all sections in their order', (page) => {
+  const [index = '', ...sections] = textOf(page).split(/^## /m);
   const anchors = sections.map((section) =>
     section
       .slice(0, section.indexOf('\n'))
@@ -34,7 +52,8 @@ test('the source has the words of each message in the tables of problems', () =>
     .filter((file) => !file.startsWith('src/cli/help/'))
     .map((file) => readFileSync(join(root, file), 'utf8'))
     .join('\n');
-  const parts = rows
+  const parts = pages
+    .flatMap(rowsOf)
     .flatMap(([, messages = '']) => quotedIn(messages))
     .flatMap((message) => message.split('…'));
   expect(parts.filter((part) => !source.includes(part.trim()))).toEqual([]);

@@ -10,7 +10,7 @@ import { projectRoot } from '../lab/project.ts';
 import { holdfast, TestCluster } from './cluster.ts';
 import { mountNewerPrograms } from './newer-programs.ts';
 
-const manual = readFileSync(join(projectRoot, 'docs/guides/addresses.md'), 'utf8');
+const manual = readFileSync(join(projectRoot, 'docs/guides/bgp.md'), 'utf8');
 const routerLines = (/^ {4}router bgp .*?\n\n/ms.exec(manual)?.[0] ?? '').replaceAll(
   '192.0.2.',
   '10.77.0.',

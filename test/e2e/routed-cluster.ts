@@ -119,7 +119,7 @@ ip route add ${routedIp6}/128 via ${router.address6(1)}`;
 
 /** The settings of the router in the manual, between those with its addresses. */
 const manualLines = /bfd on;\n(.*?)\n *ipv4 \{/s.exec(
-  readFileSync(join(import.meta.dirname, '../../docs/guides/addresses.md'), 'utf8'),
+  readFileSync(join(import.meta.dirname, '../../docs/guides/bgp.md'), 'utf8'),
 )?.[1];
 
 function routerConfig(lab: Lab, lines: string, isBfdOn = true): string {

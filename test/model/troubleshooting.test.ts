@@ -4,7 +4,7 @@ import { causeKindOf } from '../../src/model/cause-order.ts';
 import { reasonText } from '../../src/model/reason-text.ts';
 import { reasonExamples } from './reason-examples.ts';
 
-const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/reference/messages.md', import.meta.url), 'utf8');
 
 /** What the page quotes, as patterns in which `…` stands for anything. */
 const quoted: readonly RegExp[] = [...page.matchAll(/^\| (`.*?) \| /gm)]
@@ -19,7 +19,7 @@ const causes = Object.values(reasonExamples)
   .map(([reason]) => reason)
   .filter((reason) => causeKindOf(reason) !== 'none');
 
-describe('the page on troubleshooting', () => {
+describe('the manual', () => {
   test.each(causes)('says what to do about $rule', (reason) => {
     const text = reasonText(reason);
     expect(

@@ -25,7 +25,8 @@ export const nodeRequests = {
     },
     text: ({ what }: Values): string =>
       what === undefined ? 'free the guard' : `hold the guard for ${what}`,
-    means: '`done`: for 60 s no other [voluntary stop](../concepts/placement.md#the-guard) begins',
+    means:
+      '`done`: for 60 s no other [voluntary stop](../reference/special-cases-placement.md#the-guard) begins',
   },
   /** Moves everything away from the asked node, then ends its membership. */
   leave: {

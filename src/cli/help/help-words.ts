@@ -1,4 +1,5 @@
 import { problemMeanings } from './problem-meanings.ts';
+import { problemPage } from './problem-page.ts';
 import { stateWords } from './state-words.ts';
 import { type Term, terms } from './terms.ts';
 
@@ -20,7 +21,7 @@ const glossary: readonly HelpWord[] = wordSections.flatMap(([, words]) => words)
 const codes: readonly HelpWord[] = Object.entries(problemMeanings).map(([word, means]) => ({
   word,
   means,
-  page: 'guides/troubleshooting.md',
+  page: problemPage(word),
 }));
 
 /** All that `holdfast help WORD` explains, each as one word of a shell. */

@@ -88,7 +88,7 @@ export const terms: Readonly<Record<string, Term>> = {
   disarmed: {
     means: 'the resources run outside the lease: no node stops them, and none takes them over.',
     also: ['disarm'],
-    page: 'guides/maintenance.md',
+    page: 'reference/special-cases-units.md#a-disarmed-cluster',
   },
   drain: {
     means:
@@ -102,7 +102,7 @@ export const terms: Readonly<Record<string, Term>> = {
     means:
       'the cluster ends the lease of a node that is behind, because work waits for it. Other nodes then take its resources over.',
     also: ['evicted'],
-    page: 'concepts/placement.md',
+    page: 'reference/special-cases-placement.md#when-work-waits-for-it',
   },
   exclusive: {
     means:
@@ -172,7 +172,7 @@ export const terms: Readonly<Record<string, Term>> = {
   guard: {
     means:
       'the check that refuses a voluntary stop, such as `node reboot`, if a service would then work on no node. Also the process that ends the lease of a node when no heart runs.',
-    page: 'concepts/placement.md',
+    page: 'reference/special-cases-placement.md#the-guard',
   },
   handover: {
     means:
@@ -231,7 +231,7 @@ export const terms: Readonly<Record<string, Term>> = {
   node: { means: 'a server of the cluster.' },
   orphan: {
     means: 'a resource that runs and is no longer in the configuration: it is stopped.',
-    page: 'concepts/placement.md#removed-and-renamed-resources',
+    page: 'reference/special-cases-placement.md#removed-and-renamed-resources',
   },
   overlap: {
     means:

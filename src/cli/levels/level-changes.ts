@@ -57,7 +57,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A resource with an invalid unit name, or with a [unit that holdfast itself needs](../guides/systemctl.md#units-that-cannot-be-resources), is refused. An existing one is no longer started or stopped, unless it is a clone of a valid unit',
+          'A resource with an invalid unit name, or with a [unit that holdfast itself needs](../reference/special-cases-units.md#units-that-cannot-be-resources), is refused. An existing one is no longer started or stopped, unless it is a clone of a valid unit',
         remedy: 'delete the resource. If it is `blocked`, run `holdfast resource cleanup`',
       },
       {
@@ -492,7 +492,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, [removed resources](../concepts/placement.md#removed-and-renamed-resources) stop one after the other, and a new name waits for the former one',
+          'After `--finish`, [removed resources](../reference/special-cases-placement.md#removed-and-renamed-resources) stop one after the other, and a new name waits for the former one',
         remedy: 'nothing',
       },
     ],
@@ -547,7 +547,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '**With a watchdog, other nodes [wait four times its timeout](../guides/fencing.md#how-long-others-wait)**: with `5s` a takeover takes 21 s in place of 7 s. Tickets wait longer too',
+          '**With a watchdog, other nodes [wait four times its timeout](../reference/special-cases-fencing.md#how-long-others-wait-for-a-watchdog)**: with `5s` a takeover takes 21 s in place of 7 s. Tickets wait longer too',
         remedy: '`holdfast fence test --measure NODE` shortens that',
         concerns: 'watchdogs',
       },
@@ -608,7 +608,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          'After `--finish`, a [node that is behind](../concepts/placement.md#a-node-that-is-behind) loses its vote and gets no resources. If a failure or an order waits for it for `agent-grace`, it loses its lease, and all its exclusive resources move',
+          'After `--finish`, a [node that is behind](../reference/special-cases-placement.md#a-node-that-is-behind) loses its vote and gets no resources. If a failure or an order waits for it for `agent-grace`, it loses its lease, and all its exclusive resources move',
         remedy: 'raise `agent-grace` if disks may hang for longer and you prefer to wait',
         concerns: 'nodes',
       },
@@ -684,12 +684,12 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A node or witness with a damaged log no longer ends with exit code 78: it [repairs it](../guides/troubleshooting.md#a-damaged-log), and does not vote meanwhile',
+          'A node or witness with a damaged log no longer ends with exit code 78: it [repairs it](../reference/messages.md#a-damaged-log), and does not vote meanwhile',
         remedy: 'watch `holdfast check` instead of the unit; remove `log.damaged-*` afterwards',
       },
       {
         change:
-          'Nodes compare their logs. If an earlier fault has left one with [another history](../guides/troubleshooting.md#a-restored-disk-or-another-history), it stops its resources after the upgrade',
+          'Nodes compare their logs. If an earlier fault has left one with [another history](../reference/messages.md#a-restored-disk-or-another-history), it stops its resources after the upgrade',
         remedy: 'restart holdfast there',
       },
       {
@@ -706,7 +706,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'After `--finish`, a leader whose clock is 5 minutes or more away from most voters no longer sets the [clock of the cluster](../concepts/lease.md#wrong-clocks). Bans and tokens from before keep their dates',
+          'After `--finish`, a leader whose clock is 5 minutes or more away from most voters no longer sets the [clock of the cluster](../reference/special-cases-lease.md#wrong-clocks). Bans and tokens from before keep their dates',
         remedy: 'set the clocks of all nodes',
       },
       {
@@ -752,7 +752,7 @@ export const levelChanges: readonly LevelChanges[] = [
     changes: [
       {
         change:
-          '**[`on-fail: fence`](../guides/fencing.md#on-fail-fence) fences the node** after a failed monitor, start, promotion, demotion or migration, and when a process dies. Before, the resource restarted',
+          '**[`on-fail: fence`](../reference/special-cases-fencing.md#on-fail-fence) fences the node** after a failed monitor, start, promotion, demotion or migration, and when a process dies. Before, the resource restarted',
         remedy: '`on-fail: restart` keeps that. `doctor` names each resource',
         concerns: 'on-fail-fence',
       },
@@ -852,7 +852,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          'A [shared witness](../guides/two-nodes.md#one-witness-for-many-clusters) has had the configuration in plain text, and its disk may keep that',
+          'A [shared witness](../reference/special-cases-two-nodes.md#one-witness-for-many-clusters) has had the configuration in plain text, and its disk may keep that',
         remedy:
           'after `--finish`, remove it and add it again. If you do not trust it, change the passwords; if it was stolen, make a new cluster',
         concerns: 'witnesses',

@@ -23,7 +23,7 @@ export async function repositoryVersion(wanted: string): Promise<string> {
   const repository = parseRepository((await sh(manager.showRepository)).stdout);
   if (repository === undefined) {
     const hint =
-      'use --package FILE, or add it to all nodes: /usr/share/doc/holdfast/start/install.md';
+      'use --package FILE, or add it to all nodes: /usr/share/doc/holdfast/guides/repository.md';
     throw new UserError('no-input', 'this node has no repository of holdfast', hint);
   }
   const { exitCode, stderr } = await sh(manager.refreshRepository);

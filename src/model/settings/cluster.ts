@@ -6,14 +6,14 @@ export const clusterSettings = {
     wordsSince: 16,
     default: 'default',
     means:
-      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`; [`fastest`](../guides/two-nodes.md#the-fastest-pair), for a stateless pair, has `detect.min: 40ms`. Times that are written beside it take precedence',
+      'preset of the times; `fast` means `detect.min: 150ms` and `self-stop: 150ms`; [`fastest`](../reference/special-cases-two-nodes.md#the-fastest-pair), for a stateless pair, has `detect.min: 40ms`. Times that are written beside it take precedence',
   },
   detectMinMs: {
     key: 'detect.min',
     duration: ['40ms', '1min'],
     default: '500ms',
     means:
-      'a silent node is lost after this time at the earliest (40ms to 60s; below 100ms only for [the fastest pair](../guides/two-nodes.md#the-fastest-pair))',
+      'a silent node is lost after this time at the earliest (40ms to 60s; below 100ms only for [the fastest pair](../reference/special-cases-two-nodes.md#the-fastest-pair))',
   },
   detectMaxMs: {
     key: 'detect.max',
@@ -51,7 +51,7 @@ export const clusterSettings = {
     default: 'stop',
     otherwise: '`keep` with `two-node`, else `pause`',
     means:
-      'effect of a lost lease on resources: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](../guides/fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease on resources: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted, their replicas continue) or `keep`, which needs `takeover: fencing` ([more](../reference/special-cases-fencing.md#what-a-lost-lease-does))',
   },
   pauseMaxMs: {
     key: 'pause-max',

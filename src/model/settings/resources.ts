@@ -118,7 +118,7 @@ export const resourceSettings = {
     wordsSince: 18,
     otherwise: 'that of the cluster',
     means:
-      'effect of a lost lease: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](../guides/fencing.md#what-a-lost-lease-does))',
+      'effect of a lost lease: [`pause`](../concepts/hiccups.md#the-pause), `stop`, `demote` (promoted copies are demoted) or `keep` (it continues, and moves only once its node is proven off) ([more](../reference/special-cases-fencing.md#what-a-lost-lease-does))',
   },
   acceptSplitBrain: {
     key: 'accept-split-brain',

@@ -1,4 +1,4 @@
-/** The one table that says how good a node is for a resource (docs/concepts/placement.md, docs/dev/adr/0138). */
+/** The one table that says how good a node is for a resource (docs/reference/special-cases-placement.md, docs/dev/adr/0138). */
 
 import type { NodeId } from '../ids.ts';
 import type { Reason } from '../reason.ts';

@@ -60,7 +60,7 @@ export async function volumeWarnings(
       const { exitCode } = await remote.read('ls /var/lib/holdfast-volumes/*.json');
       const text = 'keeps replicated data in a volume, and its plain directories are empty or old';
       const fix =
-        'start no service on them before you have copied the data out: docs/guides/replicate.md, "Without the cluster"';
+        'start no service on them before you have copied the data out: docs/reference/special-cases-data.md, "Without the cluster"';
       return exitCode === 0
         ? [{ host: remote.host, severity: 'warning', topic: 'leftover', text, fix }]
         : [];

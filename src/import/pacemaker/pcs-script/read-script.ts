@@ -36,7 +36,7 @@ const withoutEffect = [
 const replaced: readonly (readonly [RegExp, string])[] = [
   [/^booth/, 'write `sites:` and `tickets:` (docs/guides/tickets.md)'],
   [/^(?:quorum|qdevice)/, 'a witness replaces a quorum device (docs/guides/two-nodes.md)'],
-  [/^stonith sbd/, 'see "Shared disk" and "Watchdog" in docs/guides/fencing.md'],
+  [/^stonith sbd/, 'see docs/guides/fence-disk.md'],
   [/^acl/, 'access is by group of the local user here'],
   [/^resource move /, 'a move leaves no rule behind, here and since pcs 0.11'],
   [/^cluster node add-/, 'install holdfast there, and let it join'],
