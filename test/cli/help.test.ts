@@ -7,7 +7,7 @@ import { runCommand } from './support/run-command.ts';
 const run = (...argv: readonly string[]) => runCommand('/nonexistent.sock', ...argv);
 
 describe('holdfast without a command', () => {
-  test('fits a screen, with what a normal week needs first', async () => {
+  test('fits a screen, with what a normal week needs and the way to the rest', async () => {
     const { out } = await run();
     const lines = out.trimEnd().split('\n');
     expect(lines.length).toBeLessThanOrEqual(23);
@@ -17,9 +17,13 @@ describe('holdfast without a command', () => {
       .slice(3, 3 + usualCommands.length)
       .map((line) => line.trim().split('  ')[0]);
     expect(shown).toEqual(usualCommands);
+    expect(lines.slice(3 + usualCommands.length)).toEqual([
+      '',
+      expect.stringContaining('All commands: holdfast help --all.'),
+    ]);
   });
 
-  test('leads to every command by its first word, and --all lists them', async () => {
+  test('--all lists every command, under one subject', async () => {
     const grouped = commandGroups.flatMap(([, words]) => words);
     expect(new Set(grouped).size).toBe(grouped.length);
     const all = (await run('help', '--all')).out;

@@ -1,19 +1,26 @@
 import { registry } from '../../sections/registry.ts';
 import { commandFeatures } from '../feature-commands.ts';
 
-/** The commands of a normal week, in the order in which an administrator looks, understands and acts. */
+/** The first screen of help: an administrator looks, acts on a service, on a node, and on the cluster. */
 export const usualCommands: readonly string[] = [
   'status',
   'why',
-  'logs',
   'events',
+  'logs',
   'doctor',
+  'resource restart',
   'resource move',
   'resource cleanup',
+  'apply',
   'node standby',
   'node online',
-  'maintenance on',
-  'apply',
+  'node reboot',
+  'node replace',
+  'cluster create',
+  'cluster patch',
+  'cluster upgrade',
+  'alert create',
+  'backup create',
 ];
 
 export type HelpSubject = 'resources' | 'services' | 'nodes' | 'cluster' | 'state' | 'tools';

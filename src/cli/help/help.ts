@@ -58,15 +58,7 @@ async function overview(width: number): Promise<readonly string[]> {
     '',
     ...(await summaries(usualCommands, width)),
     '',
-    'More commands ("holdfast help WORD" explains each of these words):',
-    ...entries(
-      commandGroups.map(([subject, words]) => [
-        subject,
-        words.filter((word) => !usualCommands.includes(word)).join(' '),
-      ]),
-      width,
-    ),
-    'All commands and topics: holdfast help --all. Glossary: holdfast help words.',
+    'All commands: holdfast help --all. One command or term: holdfast help WORD.',
   ];
 }
 
