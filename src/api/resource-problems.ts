@@ -295,7 +295,12 @@ function assignmentProblems(status: StatusReport): readonly StatusProblem[] {
       const mode = status.facts.disarmed ? 'a disarmed' : 'in maintenance the';
       const isWatching = status.facts.disarmed?.manager !== undefined;
       const why = isWatching ? 'holdfast only watches' : `${mode} cluster does not start it`;
-      const text = `${unit} does not run, and ${why}`;
+      const doubted = places.flatMap((it) => (it.cause === 'not-probed' ? it.node : []));
+      const fact =
+        doubted.length === 0
+          ? `${unit} does not run`
+          : `${listText(doubted)} cannot report whether ${unit} runs there`;
+      const text = `${fact}, and ${why}`;
       found.push(problem('critical', 'resource-not-running', unit, text, endOfMaintenance(status)));
       continue;
     }

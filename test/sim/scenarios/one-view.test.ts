@@ -1,5 +1,6 @@
 /** Cases in which a screen has claimed more than it knew, or `status` and `why` have disagreed. */
 import { expect, test } from 'vitest';
+import { problemsOf } from '../../../src/api/problems.ts';
 import { nodeViews, runsText } from '../../../src/api/view/node-view.ts';
 import { resourceView } from '../../../src/api/view/resource-view.ts';
 import { seenExplanation } from '../../../src/api/view/seen-explanation.ts';
@@ -32,6 +33,21 @@ test('a new resource is unknown, and not stopped, until every node has probed it
   repair();
   cluster.run(30_000);
   expect(shown(cluster, leader, 'found')).toEqual({ status: 'running', why: 'running' });
+});
+
+test('a disarmed cluster does not say that a new resource does not run, before all have probed it', () => {
+  const cluster = new Disarmable().start();
+  cluster.disarm();
+  const leader = cluster.leader();
+  const behind = cluster.otherThan(leader);
+  grayFaults['port blocked'](cluster.simulation, behind);
+  cluster.configure(({ resources }) => ({
+    resources: [...resources, primitive('found', { kind: 'systemd', unit: 'found' })],
+  }));
+  cluster.run(3000);
+  expect(problemsOf(statusOf(cluster, leader)).find(({ about }) => about === 'found').text).toBe(
+    `${behind.id} cannot report whether found runs there, and a disarmed cluster does not start it`,
+  );
 });
 
 test('the row of a node says when it has not probed everything', () => {
@@ -127,4 +143,16 @@ test.each([
   expect(shown(cluster, owner, 'db')).toEqual({ status: 'unknown', why: 'unknown' });
   const { statement } = cluster.ask(owner.index, { kind: 'why', resource: 'db' }).explanation;
   expect(statement).not.toContain(`it runs on ${owner.id}`);
+});
+
+test('status and why agree that a former clone runs, while maintenance leaves its copies alone', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+  cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+  cluster.run(1000);
+  cluster.configure(() => ({ resources: [primitive('cache', { kind: 'process' })] }));
+  cluster.run(5000);
+  for (const host of cluster.simulation.hosts) {
+    const { status, why } = shown(cluster, host, 'cache');
+    expect([status, ['stopped', 'unknown'].includes(why)]).toEqual(['running', false]);
+  }
 });
