@@ -65,13 +65,11 @@ function afterPowerCut({ simulation, faults, host, prng, remember }: Strike): Un
 }
 
 /** Damages the log only if the other voters are a majority: otherwise the cluster rightly waits for `quorum recover`. */
-function damage({ hosts, protection }: Simulation, host: Host, readable: DiskImage): boolean {
+function damage({ hosts }: Simulation, host: Host, readable: DiskImage): boolean {
   const canBeRepaired = hosts.every(({ logFiles, disk: { image } }) => {
     const isWhole = !logFiles.isDamaged && (image.condition ?? 'whole') === 'whole';
     const voters = votersIn(image);
-    // In a pair with fence devices, the node without a vote gets one at any moment.
-    const isVoter = voters.includes(host.id) || protection === 'pair';
-    return isWhole && (voters.length > 2 || !isVoter);
+    return isWhole && (voters.length > 2 || !voters.includes(host.id));
   });
   if (canBeRepaired) host.logFiles.damage(readable);
   return canBeRepaired;

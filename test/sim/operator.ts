@@ -13,6 +13,20 @@ export function cleanUpAsAdvised(simulation: Simulation): void {
   follow(simulation, ({ next = '' }) => /^holdfast resource cleanup \w/.test(next));
 }
 
+/** After a boot, one of two nodes needs a word of the other one, which a damaged log cannot give (docs/dev/model/repair.md). */
+export function overrideDamagedPeer(simulation: Simulation): void {
+  const damaged = simulation.hosts.find(({ disk }) => disk.image.condition === 'damaged');
+  const other = simulation.hosts.find((it) => it !== damaged);
+  if (simulation.protection !== 'pair' || damaged === undefined || other === undefined) return;
+  const answer = other.agent?.peek({ kind: 'status' });
+  const command = `holdfast quorum override ${damaged.id}`;
+  const problems = answer?.kind === 'status' ? problemsOf(answer.status) : [];
+  if (!problems.some(({ next }) => next?.endsWith(command))) return;
+  simulation.tell(`operator: switch off ${damaged.id}; ${command}`);
+  damaged.powerOff();
+  simulation.request(other.index, { kind: 'override', peer: damaged.id, by: 'operator' }, () => {});
+}
+
 function follow(
   simulation: Simulation,
   isMeant: (problem: ReturnType<typeof problemsOf>[number]) => boolean,

@@ -7,7 +7,7 @@ import { lossKinds } from '../fault-kinds.ts';
 import { type FaultPlan, Storm } from '../fault-plan.ts';
 import { grayKinds } from '../gray-kinds.ts';
 import { Observer } from '../observer.ts';
-import { cleanUpAsAdvised } from '../operator.ts';
+import { cleanUpAsAdvised, overrideDamagedPeer } from '../operator.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
 import { newestState } from '../updates/update-checker.ts';
@@ -220,6 +220,7 @@ function repair(
     if (state?.removedCount && state.member(host.id) === undefined) simulation.retire(host);
     else host.powerOn();
   }
+  if (mayClean) overrideDamagedPeer(simulation);
   users.endModes(keepsMaintenance);
   users.supplySecrets();
   if (state === undefined || !mayClean) return;
