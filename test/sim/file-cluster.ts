@@ -37,6 +37,7 @@ export abstract class FileCluster<File extends object> {
   readonly log: LogChecker;
   readonly story: Story = new Story(() => this.simulation);
   readonly file: File;
+  readonly firstConfig: ClusterConfig;
   readonly accepted: Set<string> = new Set();
   /** The message of each request that the cluster has refused. */
   readonly refusals: string[] = [];
@@ -56,7 +57,8 @@ export abstract class FileCluster<File extends object> {
     this.#protection = protection;
     this.#names = hostNames.slice(0, nodes + spares);
     const first = this.#names.slice(0, nodes);
-    const image = createdCluster(first, firstVoters(first, protection), this.#config(first));
+    this.firstConfig = this.#config(first);
+    const image = createdCluster(first, firstVoters(first, protection), this.firstConfig);
     this.log = new LogChecker(this.#names, (entry) => this.story.onCommit(entry));
     this.simulation = new Simulation({
       ...{ seed: 1, machines: realMachines, driftMax: 0.0001, trace: undefined, freeze: false },

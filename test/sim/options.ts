@@ -46,8 +46,8 @@ Runs whole clusters in virtual time, each under one seed. A failing seed prints 
              watchdog: time, and watchdogs that reset their hosts
   --witness  the last of three nodes is a witness (otherwise in every other seed)
   --features  storms whose users have exactly these features: ${featureNames.join(', ')};
-             or databases alone: a replicated database under a writer
-             or volumes alone: services that write to replicated directories
+             or databases: a replicated database under a writer, and some other users
+             or volumes: the same with services that write to replicated directories
   --without  the features that each seed draws, but not these
   --updates  storms that have the feature updates, beside those that they draw
   --story    print the faults, commands, starts and stops of each seed that fails

@@ -40,6 +40,7 @@ export async function runMany(
     without,
     hasStory,
     checksRest: true,
+    meetsUsers: true,
     profile,
     protection,
     witness,

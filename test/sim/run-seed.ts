@@ -40,7 +40,7 @@ import { drawLogDrills, runLogDrill } from './log-drill.ts';
 import { loopDrill } from './loop-drill.ts';
 import type { Machines } from './machines.ts';
 import { type Failure, Observer, Violation } from './observer.ts';
-import { followAdvice } from './operator.ts';
+import { followAdvice, overrideDamagedPeer } from './operator.ts';
 import { between, forkPrng } from './random-streams.ts';
 import {
   createdCluster,
@@ -109,6 +109,8 @@ export interface RunOptions extends PlanWishes, FeatureWishes {
   readonly hasTasks?: boolean;
   /** Whether the run ends with the check that the cluster comes to rest. */
   readonly checksRest?: boolean | undefined;
+  /** Whether a seed with a database or with volumes may draw the users of other features. */
+  readonly meetsUsers?: boolean | undefined;
   /** Whether a result with findings has the short story of its run. */
   readonly hasStory?: boolean | undefined;
   /** Whether the wall clocks of the hosts agree; undefined: the seed draws. */
@@ -570,6 +572,7 @@ class Run {
       });
     }
     followAdvice(simulation, 'resource-blocked');
+    overrideDamagedPeer(simulation);
   }
 
   /** P4: after each loss every service is active again within the limit, seen by the world. */

@@ -1,3 +1,4 @@
+import { Company } from '../company.ts';
 import { drawPlan, type FaultPlan, Storm } from '../fault-plan.ts';
 import { classified } from '../findings.ts';
 import { followAdvice } from '../operator.ts';
@@ -30,15 +31,19 @@ export function runDatabases(options: RunOptions): RunResult {
     },
   });
   const { simulation, story } = cluster;
+  const company = new Company(cluster, options);
   simulation.tell(`${nodes} nodes, protection ${protection}, ${JSON.stringify(cluster.file)}`);
   if (prng.chance(0.5)) prng.pick(cluster.copies).data = newData('shop', 30);
   simulation.powerOnAll();
   simulation.runFor(prng.pick([500, 6000, 6000]));
+  company.beginWork();
   rage(cluster, plan);
-  recover(cluster);
-  const { failure, queue, world } = simulation;
+  company.endWork();
+  recover(cluster, company);
+  const { queue, world } = simulation;
+  const { failure } = company;
   return {
-    ...{ seed, nodes, failure, profile: 'storm', features: ['databases'] },
+    ...{ seed, nodes, failure, profile: 'storm', features: ['databases', ...company.features] },
     findings: failure ? [classified(failure)] : [],
     ...(failure && options.hasStory && { story: story.lines }),
     accepted: [...cluster.accepted],
@@ -47,7 +52,7 @@ export function runDatabases(options: RunOptions): RunResult {
     commands: cluster.log.last,
     acknowledged: cluster.replication.ledger.commits,
     takeovers: Math.max(0, cluster.set.lineage.length - 1),
-    ...{ knownCases: 0, losses: 0, fencings: 0, statements: 0, takeoverMs: [] },
+    ...{ losses: 0, fencings: 0, ...company.counts, takeoverMs: [] },
   };
 }
 
@@ -69,7 +74,7 @@ function rage(cluster: DatabaseCluster, plan: FaultPlan): void {
   for (const { ports } of simulation.hosts) ports.settle();
 }
 
-function recover(cluster: DatabaseCluster): void {
+function recover(cluster: DatabaseCluster, company: Company): void {
   const { simulation, replication } = cluster;
   let lack: string | undefined;
   for (let ms = 0; ms < RECOVERY_MS; ms += ROUND_MS) {
@@ -81,6 +86,7 @@ function recover(cluster: DatabaseCluster): void {
     if (replication.ledger.commits === commits) lack ??= 'no commits';
     if (cluster.set.version !== version) lack ??= 'the set keeps changing';
     if (lack === undefined || (ms > 0 && !chooseData(cluster))) return;
+    company.endModes();
     followAdvice(simulation, 'resource-blocked');
     followAdvice(simulation, 'node-unsteady');
   }

@@ -88,7 +88,7 @@ export function whyStatements(
   const parts = primitivesIn(status, resource);
   const nodes = nodesOf(status);
   const claims: Claim[] = [];
-  const places = /(?<!part of )\b(\S+) runs on ((?:(?! since )[^;.])+)/g;
+  const places = /(?<!part of )\b(\S+) runs on ((?:(?! since |, but )[^;.])+)/g;
   for (const [, name = '', where = ''] of statement.matchAll(places)) {
     const named = name === 'it' ? parts : primitivesIn(status, name);
     for (const node of namesIn(where, nodes)) claims.push(...each('runs', named, node));

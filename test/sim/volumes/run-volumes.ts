@@ -1,3 +1,4 @@
+import { Company } from '../company.ts';
 import { drawPlan, type FaultPlan, Storm } from '../fault-plan.ts';
 import { classified } from '../findings.ts';
 import { followAdvice } from '../operator.ts';
@@ -30,14 +31,18 @@ export function runVolumes(options: RunOptions): RunResult {
     },
   });
   const { simulation, story } = cluster;
+  const company = new Company(cluster, options, (host) => cluster.mountsOn(host));
   simulation.tell(`${nodes} nodes, protection ${protection}, ${JSON.stringify(cluster.file)}`);
   simulation.powerOnAll();
   simulation.runFor(prng.pick([1000, 9000, 9000, 9000]));
+  company.beginWork();
   rage(cluster, plan, options.kinds);
-  recover(cluster);
-  const { failure, queue, world } = simulation;
+  company.endWork();
+  recover(cluster, company);
+  const { queue, world } = simulation;
+  const { failure } = company;
   return {
-    ...{ seed, nodes, failure, profile: 'storm', features: ['volumes'] },
+    ...{ seed, nodes, failure, profile: 'storm', features: ['volumes', ...company.features] },
     findings: failure ? [classified(failure)] : [],
     ...(failure && options.hasStory && { story: story.lines }),
     accepted: [...cluster.accepted],
@@ -45,7 +50,7 @@ export function runVolumes(options: RunOptions): RunResult {
     limits: world.judge.doubles.filter(({ kind }) => kind === 'limit').length,
     commands: cluster.log.last,
     acknowledged: cluster.site.ledger.writes,
-    ...{ takeovers: 0, knownCases: 0, losses: 0, fencings: 0, statements: 0, takeoverMs: [] },
+    ...{ takeovers: 0, losses: 0, fencings: 0, ...company.counts, takeoverMs: [] },
   };
 }
 
@@ -72,7 +77,7 @@ function rage(cluster: VolumeCluster, plan: FaultPlan, names: readonly string[] 
 }
 
 /** The operator only cleans up after failed stops and lost nodes, and gives no command for a volume. */
-function recover(cluster: VolumeCluster): void {
+function recover(cluster: VolumeCluster, company: Company): void {
   const { simulation, site } = cluster;
   let lack: string | undefined;
   for (let ms = 0; ms < RECOVERY_MS; ms += ROUND_MS) {
@@ -85,6 +90,7 @@ function recover(cluster: VolumeCluster): void {
       simulation.queue.after(0, () => cluster.checkData());
       return void simulation.runFor(1);
     }
+    company.endModes();
     followAdvice(simulation, 'resource-blocked');
     followAdvice(simulation, 'node-unsteady');
   }

@@ -60,6 +60,16 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
     );
   }
 
+  /** The name of each volume, and whether it is mounted on that host, outside a pause. */
+  mountsOn(host: number): readonly (readonly [string, boolean])[] {
+    const { copies } = this.simulation.host(host).ports.of(VolumePort);
+    const isPaused = this.simulation.world.kernel(host).paused.size > 0;
+    return this.volumes.map(({ id, name }) => [
+      name,
+      !isPaused && copies.get(id)?.mount !== undefined,
+    ]);
+  }
+
   /** Why something is left to do; undefined: each volume is as configured, and has two current copies. */
   lack(): string | undefined {
     const state = newestState(this.simulation);
