@@ -34,13 +34,19 @@ const documents: readonly (Heading & { readonly files: readonly string[] })[] = 
     name: 'holdfast-concepts',
     section: 7,
     about: 'how holdfast decides where services run, and what is protected',
-    files: ['docs/concepts/lease.md', 'docs/concepts/protection.md', 'docs/concepts/placement.md'],
+    files: [
+      'docs/concepts/lease.md',
+      'docs/concepts/protection.md',
+      'docs/concepts/placement.md',
+      'docs/reference/special-cases-lease.md',
+      'docs/reference/special-cases-placement.md',
+    ],
   },
   {
     name: 'holdfast-troubleshooting',
     section: 7,
     about: 'split brain, no quorum, failed stop: symptoms, causes, remedies',
-    files: ['docs/guides/troubleshooting.md'],
+    files: ['docs/guides/troubleshooting.md', 'docs/reference/messages.md'],
   },
   {
     name: 'holdfast-agent',
