@@ -14,6 +14,7 @@ import {
   levelOf,
   longerLease,
 } from './former-release.ts';
+import { keepLogsOfFailure } from './kept-logs.ts';
 import {
   config,
   floatingIp,
@@ -43,7 +44,8 @@ let cluster: MachineCluster | undefined;
 beforeAll(async () => {
   current = (await packages.current()).deb;
 });
-afterEach(async () => {
+afterEach(async ({ task }) => {
+  await keepLogsOfFailure({ task }, cluster?.lab.hosts);
   await cluster?.down();
   cluster = undefined;
 });

@@ -1,6 +1,7 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
 import { longerLease } from './former-release.ts';
+import { keepLogsOfFailure } from './kept-logs.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
 const newVersion = '99.0.0';
@@ -32,6 +33,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     packages.remove();
   });
   beforeEach(() => cluster.settled());
+  afterEach(({ task }) => keepLogsOfFailure({ task }, cluster.lab.hosts));
 
   /** The processes that must not notice. */
   async function services(): Promise<readonly string[]> {

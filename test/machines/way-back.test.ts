@@ -4,6 +4,7 @@ import { KEPT_EVENTS_LEVEL } from '../../src/model/levels.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
 import { lastRelease, levelOf } from './former-release.ts';
+import { keepLogsOfFailure } from './kept-logs.ts';
 import {
   config,
   floatingIp,
@@ -21,7 +22,8 @@ let cluster: MachineCluster | undefined;
 beforeAll(async () => {
   current = (await packages.current()).deb;
 });
-afterEach(async () => {
+afterEach(async ({ task }) => {
+  await keepLogsOfFailure({ task }, cluster?.lab.hosts);
   await cluster?.down();
   cluster = undefined;
 });

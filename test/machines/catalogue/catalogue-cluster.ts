@@ -5,6 +5,7 @@ import { script } from '../../kernels/script.ts';
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
 import type { DebianRelease } from '../../lab/machine-image.ts';
+import { saveLogs, saveOutput } from '../kept-logs.ts';
 import { formCluster, holdfast, install, until } from '../machine-cluster.ts';
 import { HostView } from './host-view.ts';
 import type { LedgerLine, Problem } from './judge.ts';
@@ -128,18 +129,9 @@ export class CatalogueCluster {
 
   /** Saves the journals, the events, the status and the ledgers. */
   async saveLogs(directory: string): Promise<void> {
-    mkdirSync(directory, { recursive: true });
-    const save = async (file: string, host: Host, line: string): Promise<void> => {
-      if (host.state !== 'on') return;
-      const { stdout, stderr } = await host.exec(['sh', '-c', line], { timeoutMs: 60_000 });
-      writeFileSync(join(directory, file), stdout + stderr);
-    };
-    await Promise.all([
-      ...this.members.map((host) => save(`${host.name}.log`, host, 'journalctl -o short-precise')),
-      save('events.txt', this.witness, 'holdfast events --lines 1000'),
-      save('status.txt', this.witness, 'holdfast status'),
-      save('ledgers.txt', this.pc, 'cd /run/lab/shared/ledgers; grep -H . * | uniq -c'),
-    ]);
+    await saveLogs(directory, this.members);
+    const ledgers = 'cd /run/lab/shared/ledgers; grep -H . * | uniq -c';
+    await saveOutput(join(directory, 'ledgers.txt'), this.pc, ledgers);
   }
 }
 
