@@ -26,10 +26,17 @@ export function releasePieces(): readonly Piece[] {
         '^(?!.*loses its power)',
       ),
     ),
+    piece('test/machines/catalogue/hardened.test.ts'),
     piece('test/machines/database/faults.test.ts'),
+    { ...piece('test/kernels/volumes/faults.test.ts'), minutes: 8 },
     narrowed(piece('test/kernels/watchdogs.test.ts'), 8, 'when their hearts are stopped'),
     piece('test/machines/catalogue/bookworm.test.ts'),
-    piece('test/machines/catalogue/trixie.test.ts'),
+    narrowed(
+      piece('test/machines/catalogue/trixie.test.ts'),
+      12,
+      'with five events',
+      ' (start|hiccup|cut|move|power-off): ',
+    ),
   ];
 }
 
