@@ -78,7 +78,7 @@ const benches: Readonly<Record<string, () => Promise<Bench>>> = {
 
 /** What a bench needs of Debian, where that is not what the tests on hosts need. */
 const packagesOf: Readonly<Record<string, readonly DebianPackage[]>> = {
-  overview: machinePackages,
+  overview: [...machinePackages, ...kernelPackages],
   'run-here': machinePackages,
   create: machinePackages,
   repository: machinePackages,

@@ -10,12 +10,14 @@ import { TestPackages } from '../machines/machine-cluster.ts';
 import type { Measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
 import { linesOf, withTable } from './overview/page.ts';
+import { withFigures } from './overview/readme-table.ts';
 import { steps } from './overview/rows.ts';
 
 const page: string = join(projectRoot, 'docs/dev/benchmarks.md');
-const STEP_MAX_MS = 20 * 60_000;
+const readme: string = join(projectRoot, 'README.md');
+const STEP_MAX_MS = 40 * 60_000;
 
-/** The rows of docs/dev/benchmarks.md, from one build, by the commands that the page names. `HOLDFAST_REWRITE=1` writes them there. */
+/** The rows of docs/dev/benchmarks.md, from one build, by the commands that the page names. `HOLDFAST_REWRITE=1` writes them there, and the headlines into README. */
 export async function overview({ progress, report }: BenchOptions): Promise<void> {
   const env = {
     HOLDFAST_TEST_PACKAGES: dirname((await new TestPackages().current()).deb),
@@ -23,12 +25,14 @@ export async function overview({ progress, report }: BenchOptions): Promise<void
   };
   const lines: string[] = [];
   const failures: string[] = [];
+  const all: Measurement[] = [];
   for (const step of steps) {
     progress(step.title);
     const argv = [process.execPath, join(import.meta.dirname, 'main.ts'), ...step.argv, '--json'];
     const { stdout, stderr } = await runProgram(argv, { env, timeoutMs: STEP_MAX_MS });
     const found = (stdout.match(/^\{.*/gm) ?? []).map((line): Measurement => JSON.parse(line));
     for (const it of found) report(it);
+    all.push(...found);
     try {
       lines.push(...linesOf(step, found));
     } catch (error) {
@@ -41,4 +45,5 @@ export async function overview({ progress, report }: BenchOptions): Promise<void
   const machine = `${availableParallelism()} processors (${cpus()[0]?.model}), Linux ${/^\d+\.\d+/.exec(release())}`;
   const conditions = `Version ${await buildVersion()} on ${machine}, in ${Math.ceil(process.uptime() / 60)} minutes.`;
   writeFileSync(page, withTable(readFileSync(page, 'utf8'), conditions, lines));
+  writeFileSync(readme, withFigures(readFileSync(readme, 'utf8'), all));
 }

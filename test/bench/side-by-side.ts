@@ -1,18 +1,13 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Host } from '../lab/host.ts';
-import { LabUsageError } from '../lab/lab-error.ts';
-import { projectRoot } from '../lab/project.ts';
 import { floatingIp, until } from '../machines/machine-cluster.ts';
 import { startSilenceMs } from './bench-cluster.ts';
-import { type Measurement, measurement } from './measurement.ts';
+import { measurement, type Target } from './measurement.ts';
 import { memoryAloneKb, tickMs, unitProcessesOf } from './node-processes.ts';
 import { type BenchOptions, chosen } from './options.ts';
 import { postgresql } from './postgresql.ts';
 import { gapMs, mark } from './power-off-gap.ts';
 import { type Manager, managers } from './side-by-side/managers.ts';
-import { withFigures } from './side-by-side/readme-table.ts';
 
 /** The trials of an event are spread over this time, so that they meet each phase of a manager's monitors. */
 const MONITOR_MS = 10_000;
@@ -26,32 +21,30 @@ const faults: Readonly<Record<string, Fault>> = {
   'power-off': (active) => active.powerOff(),
 };
 
-/** The table of README: the same faults with each cluster manager, one after the other. `HOLDFAST_REWRITE=1` writes it there. */
-export async function sideBySide(asked: BenchOptions): Promise<void> {
-  const isWritten = process.env.HOLDFAST_REWRITE === '1';
-  if (isWritten && asked.setUps.length > 0)
-    throw new LabUsageError('README needs all figures from one run: leave out --set-up');
-  const found: Measurement[] = [];
-  const report = (figure: Measurement): void => {
-    found.push(figure);
-    asked.report(figure);
-  };
-  const options = { ...asked, report };
-  for (const product of chosen(asked.setUps, [...Object.keys(managers), 'PostgreSQL'])) {
+const targets: Readonly<Record<string, Target>> = {
+  'pair, nginx: power-off': { medianMost: 500 },
+  'holdfast, nginx: power-off': { medianMost: 1100 },
+  'holdfast, nginx: kill': { medianMost: 100 },
+  'holdfast, nginx: move': { medianMost: 250 },
+  'holdfast, nginx: memory': { medianMost: 110 },
+  'holdfast, nginx: CPU': { medianMost: 1 },
+};
+
+/** The same faults with each cluster manager, one after the other. */
+export async function sideBySide(options: BenchOptions): Promise<void> {
+  for (const product of chosen(options.setUps, [...Object.keys(managers), 'PostgreSQL'])) {
     if (product === 'PostgreSQL')
       await postgresql({ ...options, setUps: [], events: ['power-off'] });
     else await measureManager(product, options);
   }
-  const readme = join(projectRoot, 'README.md');
-  if (isWritten) writeFileSync(readme, withFigures(readFileSync(readme, 'utf8'), found));
 }
 
 async function measureManager(product: string, options: BenchOptions): Promise<void> {
   const manager = await managers[product]();
-  const report = (what: string, unit: string, samples: readonly number[]): void =>
-    options.report(
-      measurement({ name: 'side-by-side', metric: `${product}, nginx: ${what}`, unit }, samples),
-    );
+  const report = (what: string, unit: string, samples: readonly number[]): void => {
+    const metric = `${product}, nginx: ${what}`;
+    options.report(measurement({ name: 'side-by-side', metric, unit }, samples, targets[metric]));
+  };
   try {
     await untilSteady(manager);
     await pause(options.seconds * 1000);

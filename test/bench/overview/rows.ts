@@ -38,9 +38,20 @@ const hiccup = (what: string, event: string): Row => ({
   metric: `application ${event}, checked: no answer`,
   beside: { 'systemd alone': `application ${event}, checked: no answer of the twin` },
 });
-const idle = (what: string, figure: string): Row => ({
+const withNginx = (what: string, figure: string, own: string, others: readonly string[]): Row => ({
   what,
-  metric: `${figure} of a node (default, systemd:nginx, after 30 s)`,
+  metric: `${own}, nginx: ${figure}`,
+  beside: Object.fromEntries(others.map((it) => [it, `${it}, nginx: ${figure}`])),
+});
+const faults = (own: string, other: string): readonly Row[] => [
+  withNginx('power-off', 'power-off', own, [other]),
+  withNginx('nginx is killed', 'kill', own, [other]),
+  withNginx('a planned move', 'move', own, [other]),
+];
+const database = (what: string, event: string): Row => ({
+  what,
+  metric: `holdfast, PostgreSQL 15: ${event}`,
+  beside: { Patroni: `patroni, PostgreSQL 15: ${event}` },
 });
 const many = (what: string, figure: string): Row => ({
   what,
@@ -51,30 +62,58 @@ const many = (what: string, figure: string): Row => ({
 export const steps: readonly Step[] = [
   {
     title: "README's pair",
-    argv: words('pair --machines --runs 3', 'only voter,keepalived'),
+    argv: words('side-by-side --set-up pair,keepalived'),
     rows: [
-      { what: 'power-off', metric: nginx(voterOff), beside: advert('1') },
-      { what: 'with `profile: fast`', metric: nginx(voterOff, 'fast'), beside: advert('0.1') },
+      ...faults('pair', 'keepalived'),
+      withNginx('memory of an idle node', 'memory', 'pair', ['keepalived']),
+      withNginx('its processor time', 'CPU', 'pair', ['keepalived']),
     ],
   },
   {
-    title: 'The fastest pair',
+    title: 'Three nodes, nginx runs once',
+    argv: words('side-by-side --set-up holdfast,Pacemaker'),
+    rows: [
+      ...faults('holdfast', 'Pacemaker'),
+      withNginx('memory of an idle node', 'memory', 'holdfast', ['Pacemaker']),
+      withNginx('its processor time', 'CPU', 'holdfast', ['Pacemaker']),
+    ],
+  },
+  {
+    title: 'PostgreSQL with two replicas',
+    argv: words('postgresql --runs 3 --event switchover,kill,replica,power-off'),
+    rows: [
+      database('power-off of the primary', 'power-off'),
+      database('power-off of a replica', 'replica'),
+      database('the postmaster is killed', 'kill'),
+      database('a switchover', 'switchover'),
+    ],
+  },
+  {
+    title: 'A replicated directory',
+    argv: words('volumes --runs 3 --event power-off,secondary'),
+    rows: [
+      {
+        what: 'power-off of the node with the service',
+        metric: 'power-off: holdfast',
+        beside: { Pacemaker: 'power-off: Pacemaker' },
+      },
+      { what: 'power-off of the node with the other copy', metric: 'secondary: holdfast' },
+    ],
+  },
+  {
+    title: 'A pair with `profile: fast`',
+    argv: words('pair --machines --profile fast --runs 3', 'only voter,keepalived'),
+    rows: [{ what: 'power-off', metric: nginx(voterOff, 'fast'), beside: advert('0.1') }],
+  },
+  {
+    title: 'A pair with `profile: fastest`',
     argv: words('pair --profile fastest --runs 5', 'only voter'),
     rows: [{ what: 'power-off', metric: `${voterOff} (fastest)` }],
   },
   {
-    title: 'Three nodes, nginx runs once',
-    argv: words('failover --machines --runs 3', 'leader lost,killed'),
-    rows: [
-      { what: 'power-off of the leader with the service', metric: nginx('power-off, leader lost') },
-      { what: 'with `profile: fast`', metric: nginx('power-off, leader lost', 'fast') },
-      {
-        what: 'nginx is killed',
-        metric: nginx('resource killed'),
-        beside: { 'systemd alone': nginx('resource killed, systemd alone') },
-      },
-      { what: 'the agent is killed', metric: nginx('agent killed') },
-    ],
+    title: 'Three nodes with `profile: fast`',
+    argv: words('failover --machines --profile fast --runs 3', 'leader lost'),
+    rows: [{ what: 'power-off of the leader', metric: nginx('power-off, leader lost', 'fast') }],
   },
   {
     title: '100 services on three nodes',
@@ -121,11 +160,6 @@ export const steps: readonly Step[] = [
     ],
   },
   {
-    title: 'PostgreSQL with two replicas',
-    argv: words('database-power --runs 3'),
-    rows: [{ what: 'power-off of the primary, until a commit', metric: 'without a commit' }],
-  },
-  {
     title: 'Routers',
     argv: words('routes --runs 3'),
     rows: [
@@ -135,11 +169,6 @@ export const steps: readonly Step[] = [
         metric: 'gateway: power-off, a download through NAT',
       },
     ],
-  },
-  {
-    title: 'An idle node of three',
-    argv: words('footprint --machines --profile default --after 30 --seconds 30'),
-    rows: [idle('memory', 'memory'), idle('processor', 'idle processor time')],
   },
   {
     title: 'Coordination, three servers',

@@ -11,7 +11,7 @@ import {
 } from '../../machines/machine-cluster.ts';
 import { KeepalivedPair } from '../keepalived-pair.ts';
 
-/** A cluster manager with Debian's nginx behind a floating address, on three booted machines. */
+/** A cluster manager with Debian's nginx behind a floating address, on booted machines. */
 export interface Manager {
   readonly lab: Lab;
   /** The systemd units of its own processes. */
@@ -21,26 +21,27 @@ export interface Manager {
   move(from: Host, to: Host): Promise<unknown>;
 }
 
+/** `pair` is README's pair, and runs nginx on both hosts as keepalived does. The other two run one nginx on three hosts. */
 export const managers: Readonly<Record<string, () => Promise<Manager>>> = {
-  holdfast: startHoldfast,
-  Pacemaker: () => onMachines(startPacemaker),
-  keepalived: () => onMachines(startKeepalived),
+  pair: () => startHoldfast(2, ', health: http', ', overlap: allowed, warm-standby: true'),
+  keepalived: () => onMachines(2, startKeepalived),
+  holdfast: () => startHoldfast(3),
+  Pacemaker: () => onMachines(3, startPacemaker),
 };
 
 const labName = (): string => `side${process.pid % 1_000_000}`;
 
 /** The limit of losses is off, because the bench switches the same few hosts off again and again. */
-const config = `cluster: bench
+async function startHoldfast(hosts: number, web = '', site = ''): Promise<Manager> {
+  const config = `cluster: bench
 options: { loss-limit: 0 }
 resources:
   ip: { agent: address, with: { ip: ${floatingIp}/24 } }
-  web: { agent: "systemd:nginx" }
-groups: { site: { members: [ip, web] } }
+  web: { agent: "systemd:nginx"${web} }
+groups: { site: { members: [ip, web]${site} } }
 `;
-
-async function startHoldfast(): Promise<Manager> {
   const { deb } = await new TestPackages().current();
-  const cluster = await MachineCluster.up(labName(), deb, {}, config);
+  const cluster = await MachineCluster.up(labName(), deb, { hosts }, config);
   return {
     lab: cluster.lab,
     units: ['holdfast'],
@@ -55,9 +56,9 @@ async function startHoldfast(): Promise<Manager> {
   };
 }
 
-async function onMachines(start: (lab: Lab) => Promise<Manager>): Promise<Manager> {
+async function onMachines(hosts: number, start: (lab: Lab) => Promise<Manager>): Promise<Manager> {
   const packages = ['keepalived', 'pacemaker', 'pacemaker-cli-utils', 'corosync'];
-  const lab = await Lab.up({ name: labName(), hosts: 3, machines: true, owned: true, packages });
+  const lab = await Lab.up({ name: labName(), hosts, machines: true, owned: true, packages });
   try {
     await Promise.all(lab.hosts.map(nameSite));
     return await start(lab);
