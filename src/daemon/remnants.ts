@@ -1,7 +1,8 @@
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type InstanceId, instanceId, primitiveOf } from '../model/ids.ts';
-import { allPrimitives } from '../model/resources/resources.ts';
+import { type InstanceId, instanceId, primitiveOf, type ResourceId } from '../model/ids.ts';
+import { allPrimitives, primitiveById } from '../model/resources/resources.ts';
 import { journal } from '../runtime/journal.ts';
 import type { PortAround, Remnant } from './port.ts';
 
@@ -75,6 +76,31 @@ export async function resourceRemnants(around: Around): Promise<readonly Remnant
         for (const path of files.get(instance) ?? []) await rm(path, { force: true });
       },
     }));
+}
+
+/**
+ * The directories in `parent` whose resource the configuration no longer has.
+ * @param userOf the resource that uses the directory with this name; undefined: the directory is not meant
+ */
+export function directoryRemnants(
+  { self, state }: Pick<PortAround, 'self' | 'state'>,
+  parent: string,
+  userOf: (name: string) => ResourceId | undefined,
+): readonly Remnant[] {
+  const { config } = state();
+  if (config === undefined || !existsSync(parent)) return [];
+  return readdirSync(parent).flatMap((name) => {
+    const [user, path] = [userOf(name), join(parent, name)];
+    if (user === undefined || primitiveById(config, user) !== undefined) return [];
+    const remove = async (): Promise<void> => {
+      const isUsed = [...state().runs, ...state().orders()].some(
+        ({ instance, node }) => primitiveOf(instance) === user && node === self,
+      );
+      // The removal is synchronous, so that it cannot meet the start of a new resource with the same name.
+      if (state().config === config && !isUsed) rmSync(path, { recursive: true, force: true });
+    };
+    return { name: path, remove };
+  });
 }
 
 async function pathsIn(directory: string): Promise<readonly string[]> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import { holdfast, type TestCluster } from './cluster.ts';
+import { agentUnit, holdfast, type TestCluster } from './cluster.ts';
 import {
   askFarm,
   FarmClients,
@@ -97,6 +97,24 @@ describe('a load balancer farm', { timeout: 180_000 }, () => {
       { host },
     );
     expect(await holdfast(host, ['events'])).not.toMatch(/shop-balancer.*fail|fail.*shop-balancer/);
+  });
+
+  it('leaves no files when it is removed, even on a node that is away', async () => {
+    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    const places = ['/run/holdfast/farms/shop', '/var/lib/holdfast/farms/shop'];
+    const left = async (host: Host): Promise<string> =>
+      (await host.exec(['ls', '-d', ...places])).stdout;
+    await cluster.untilCalm();
+    expect(await left(beta)).toBe(`${places.join('\n')}\n`);
+    await beta.stopUnit('holdfast');
+    await cluster.until(
+      'the others have a leader',
+      ({ raft }) => raft.leader !== undefined && raft.leader !== beta.name,
+      { host: alpha },
+    );
+    await cluster.configure(farmConfig().replace(/farms:.*/s, ''), alpha);
+    await beta.startUnit(await agentUnit());
+    for (const host of [alpha, beta]) await expect.poll(() => left(host)).toBe('');
   });
 });
 

@@ -43,7 +43,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/daemon/main.ts': 1,
   'src/daemon/package-carrier.ts': 7,
   'src/daemon/package-store.ts': 16,
-  'src/daemon/remnants.ts': 2,
+  'src/daemon/remnants.ts': 5,
   'src/daemon/role-socket.ts': 5,
   'src/daemon/service-file.ts': 7,
   'src/daemon/stand-ins.ts': 11,

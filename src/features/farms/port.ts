@@ -1,11 +1,13 @@
+import { join } from 'node:path';
 import type { Topic } from '../../api/declared/declaration.ts';
-import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
-import { type InstanceId, primitiveOf } from '../../model/ids.ts';
+import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
+import { directoryRemnants } from '../../daemon/remnants.ts';
+import { type InstanceId, primitiveOf, resourceId } from '../../model/ids.ts';
 import type { Operation } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
 import { liveHandovers } from '../handover/state.ts';
 import type { FarmKeeper, FarmKeeperOptions } from './balancer/farm-keeper.ts';
-import { farmOf } from './model.ts';
+import { balancerName, farmOf } from './model.ts';
 import { farmReports, tablePeers } from './node.ts';
 
 export const featurePort: FeaturePort = { open: farmPort };
@@ -64,6 +66,15 @@ class FarmPort implements Port {
       .catch((error: unknown) =>
         journal('error', `agent: a balancer cannot be prepared: ${error}`),
       );
+  }
+
+  async remnants(): Promise<readonly Remnant[]> {
+    const { run, state } = this.#around.directories;
+    return [run, state].flatMap((directory) =>
+      directoryRemnants(this.#around, join(directory, 'farms'), (farm) =>
+        resourceId(balancerName(farm)),
+      ),
+    );
   }
 
   close(): void {

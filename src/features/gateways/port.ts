@@ -1,7 +1,9 @@
-import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { basename } from 'node:path';
+import type { FeaturePort, Port, PortAround, Remnant } from '../../daemon/port.ts';
+import { directoryRemnants } from '../../daemon/remnants.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { journal } from '../../runtime/journal.ts';
-import { runsConntrackd } from './model.ts';
+import { runsConntrackd, syncDirectory, syncResource } from './model.ts';
 import type { ConnectionKeeper } from './port/connection-keeper.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new GatewayPort(around) };
@@ -32,6 +34,12 @@ class GatewayPort implements Port {
 
   finished(operation: Operation, result: OperationResult): void {
     this.#keeper?.finished(operation, result);
+  }
+
+  async remnants(): Promise<readonly Remnant[]> {
+    return directoryRemnants(this.#around, this.#around.directories.run, (name) =>
+      name === basename(syncDirectory) ? syncResource : undefined,
+    );
   }
 
   #load(): Promise<ConnectionKeeper> | undefined {

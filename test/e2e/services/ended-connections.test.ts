@@ -71,3 +71,12 @@ test('connections that end on the next gateway do not return, and all others sta
     expect(await established(host, 9100)).toBe(0);
   }
 });
+
+test('the files of conntrackd go when no resource keeps its connections', async () => {
+  const { cluster } = pair;
+  const files = (host: Host): Promise<string> => host.execOrThrow(['ls', '/run/holdfast']);
+  for (const host of cluster.hosts) expect(await files(host)).toContain('conntrackd');
+  await cluster.configure(config.replace(/^resources:.*/ms, ''));
+  for (const host of cluster.hosts)
+    await expect.poll(() => files(host), soon).not.toContain('conntrackd');
+});
