@@ -152,9 +152,8 @@ describe('floors', () => {
   });
 
   test('screens read the instances only through the view (api/view/cluster-view.ts)', () => {
-    const screens =
-      /^src\/(api\/(?!view\/)|screen\/|tui\/|cli\/(changes|commands|doctor|render|waiting)\/|features\/[^/]+\/problems)/;
-    const raw = /\b(facts|own\??)\.instances\b|\binstances\b[^;=]*\} = (\w+\.)?(facts|own)\b/;
+    const screens = /^src\/(api\/(?!view\/)|screen\/|tui\/|cli\/|features\/[^/]+\/problems)/;
+    const raw = /\b(facts|own\??)\.instances\b|\binstances\b[^;={]*\} = (\w+\.)?(facts|own)\b/;
     const found = product.filter(({ path, text }) => screens.test(path) && raw.test(text));
     expect(found.map(({ path }) => path)).toEqual([]);
   });

@@ -6,7 +6,6 @@ import { causeKindOf } from '../model/cause-order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { isPending } from '../model/fencing/fencing.ts';
 import { mayOverlap } from '../model/fencing/takeover-needs.ts';
-import { workingCopies } from '../model/health/health-status.ts';
 import {
   type InstanceId,
   isExclusive,
@@ -36,8 +35,8 @@ import { awaitsPromotion } from './primary-problems.ts';
 import { repairOf } from './readiness-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
-import { unseenPlaces, viewOf } from './view/cluster-view.ts';
-import { type InstanceView, wasThere } from './view/instance-view.ts';
+import { provenFacts, unseenPlaces, viewOf } from './view/cluster-view.ts';
+import { type InstanceView, isWorking, wasThere } from './view/instance-view.ts';
 import { isRunAlone } from './view/run-alone.ts';
 import { isOutdated } from './view/seen-status.ts';
 import { serverlessProblems } from './warm-problems.ts';
@@ -89,7 +88,7 @@ function sharedUnitProblems(status: StatusReport): readonly StatusProblem[] {
 
 /** They come first, because their command also repairs the failures that are reported below them. */
 function unboundProblems(status: StatusReport): readonly StatusProblem[] {
-  return unboundServers(status, status.facts).map(({ resource, node, text, command }) =>
+  return unboundServers(status, provenFacts(status)).map(({ resource, node, text, command }) =>
     problem('critical', 'needs-floating-address', resource, text, `on ${node}: ${command}`),
   );
 }
@@ -98,14 +97,14 @@ function instanceProblems(status: StatusReport): readonly StatusProblem[] {
   return [
     ...viewOf(status).instances.flatMap((instance) => instanceProblem(instance, status)),
     ...manualStopProblems(status),
-    ...fitnessProblems(status.facts),
+    ...fitnessProblems(provenFacts(status)),
   ];
 }
 
 /** A copy that was stopped by hand is only a warning while another one serves. */
 function manualStopProblems(status: StatusReport): readonly StatusProblem[] {
-  return heldStops(status, status.facts).map(({ instance, text, command }) => {
-    const isServed = workingCopies(primitiveOf(instance), status.facts).length > 0;
+  return heldStops(status, provenFacts(status)).map(({ instance, text, command }) => {
+    const isServed = viewOf(status).of(primitiveOf(instance)).some(isWorking);
     return problem(isServed ? 'warning' : 'critical', 'stopped-by-hand', instance, text, command);
   });
 }
@@ -151,15 +150,15 @@ function releasedAndDown(item: InstanceView, status: StatusReport): StatusProble
   const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
   const unit = unitBehind(item, status);
   const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
-  const copies = workingCopies(id, status.facts);
-  const primary = copies.find(({ role }) => role === 'promoted');
+  const copies = viewOf(status).of(id);
+  const primary = copies.find((it) => it.isPromoted && wasThere(it) && it.state !== 'stopped');
   if (primary !== undefined) {
     // A former primary starts as a primary again, and the log does not know which role a stopped copy had.
     const warning = `${id} is promoted on ${primary.node}, so start the stopped copy only if it is a replica`;
     const end = status.options.maintenance ? endOfMaintenance(status) : `holdfast why ${id}`;
     return problem('warning', 'resource-not-running', instance, `${text}. ${warning}`, end);
   }
-  const isServed = copies.length > 0;
+  const isServed = copies.some(isWorking);
   return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);
 }
 

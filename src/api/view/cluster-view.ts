@@ -56,6 +56,17 @@ function makeView(status: StatusReport): ClusterView {
   return { instances, sights, of: (resource) => byResource.get(resource) ?? [] };
 }
 
+/** For the functions of the model that take facts: without the instances whose state is unknown, and without their failures. */
+export function provenFacts(report: StatusReport): StatusReport['facts'] {
+  const { facts } = seenStatus(report);
+  const unknown = viewOf(report).instances.filter(({ state }) => state === 'unknown');
+  if (unknown.length === 0) return facts;
+  const keys = new Set(unknown.map(instanceKey));
+  const isProven = (it: Place): boolean => !keys.has(instanceKey(it));
+  const instances = facts.instances.filter(isProven);
+  return { ...facts, instances, failures: facts.failures.filter(isProven) };
+}
+
 function instanceKey({ instance, node }: Place): string {
   return `${instance} ${node}`;
 }

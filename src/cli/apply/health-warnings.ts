@@ -1,4 +1,6 @@
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
+import { isWorking } from '../../api/view/instance-view.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -8,9 +10,8 @@ import {
   questionKey,
   targetText,
 } from '../../model/health/health-checks.ts';
-import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
-import { works } from '../../model/status.ts';
 import { withoutAnswer } from './lacks-with.ts';
 
 /** A change must not wait long for a service that hangs. */
@@ -34,8 +35,9 @@ export async function healthWarnings(
   const nodesOf = (id: ResourceId | undefined): readonly NodeId[] =>
     id === undefined || definition(before, id) !== definition(after, id)
       ? []
-      : status.facts.instances
-          .filter((it) => primitiveOf(it.instance) === id && works(it))
+      : viewOf(status)
+          .of(id)
+          .filter(isWorking)
           .map(({ node }) => node);
   const lines = fresh.slice(0, ASKED_MAX).map((check) => {
     const { floating, server, isRemote, ownAddress } = check;

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
@@ -21,7 +22,8 @@ export async function lacksWith(
 ): Promise<readonly NodeLack[]> {
   const status = await client.status().catch(withoutAnswer);
   if (status === undefined) return [];
-  const { members, instances, kept } = status.facts;
+  const { members, kept } = status.facts;
+  const { instances } = viewOf(status);
   const listening = members.flatMap(({ attributes }) => listeningIn(attributes));
   const asked = members.filter(
     ({ presence, level = 1 }) => presence === 'joined' && level >= READINESS_LEVEL,
@@ -35,7 +37,7 @@ export async function lacksWith(
     };
     const here = new Set(
       instances
-        .filter((item) => item.node === node && item.role !== 'stopped')
+        .filter((item) => item.node === node && item.last !== 'stopped')
         .map(({ instance }) => primitiveOf(instance)),
     );
     const met = new Set(

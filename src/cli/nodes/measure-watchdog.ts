@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../api/requests.ts';
+import { viewOf } from '../../api/view/cluster-view.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import { watchdogVariable, watchdogWaitMs } from '../../model/fencing/watchdog.ts';
 import { TRIAL_LEVEL } from '../../model/levels.ts';
@@ -36,7 +37,7 @@ export async function measureWatchdog(client: Client, work: MeasureWork): Promis
   const { node, yes, report } = work;
   const status = await client.status();
   const before = checkedMember(status, node);
-  const runs = status.facts.instances.some((item) => item.node === node && item.role !== 'stopped');
+  const runs = viewOf(status).instances.some((it) => it.node === node && it.state !== 'stopped');
   const effect = runs
     ? `; its resources fail as in a power failure, unless you first run "holdfast node standby ${node}"`
     : '';

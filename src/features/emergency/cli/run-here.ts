@@ -2,7 +2,8 @@ import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { quorumState } from '../../../api/quorum.ts';
 import type { StatusReport } from '../../../api/requests.ts';
-import { seenStatus } from '../../../api/view/seen-status.ts';
+import { viewOf } from '../../../api/view/cluster-view.ts';
+import { isWorking } from '../../../api/view/instance-view.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { confirm, confirmOff } from '../../../cli/confirm.ts';
 import { dryRunFlag, switchFlag, typedFlag, yesFlag } from '../../../cli/flags.ts';
@@ -18,7 +19,6 @@ import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { nodeDirectories } from '../../../model/nodes/node-directories.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { works } from '../../../model/status.ts';
 import { wrap } from '../../../screen/safe-text.ts';
 import { type EmergencyRun, runText } from '../model/emergency-run.ts';
 import { obstacleOf, serviceOf, sharedMembers, unwantedOn } from '../model/service-plan.ts';
@@ -217,8 +217,6 @@ function refuseObstacles({ config, name, service }: Job): void {
 function runsAll(status: StatusReport | undefined, service: readonly PrimitiveConfig[]): boolean {
   // A lease outlasts the quorum for a moment.
   if (status === undefined || status.lease.standing) return false;
-  const own = seenStatus(status).facts.instances.filter(
-    (it) => it.node === status.self && works(it),
-  );
+  const own = viewOf(status).instances.filter((it) => it.node === status.self && isWorking(it));
   return service.every(({ id }) => own.some(({ instance }) => primitiveOf(instance) === id));
 }

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StatusReport } from '../../../api/requests.ts';
+import { viewOf } from '../../../api/view/cluster-view.ts';
 import { defined } from '../../../base/assert.ts';
 import { type Asked, askGuard, guarded, withoutNode } from '../../../cli/changes/guarded.ts';
 import { reconnectObstacle } from '../../../cli/nodes/check-reconnect.ts';
@@ -161,8 +162,8 @@ class Step {
         await this.#guarded(() => this.#standby(order.allowStop || 'soft'));
       await this.#until((status) => {
         refuseTrouble(status);
-        const left = status.facts.instances.find(
-          ({ node, role }) => node === this.#node && role !== 'stopped',
+        const left = viewOf(status).instances.find(
+          ({ node, last }) => node === this.#node && last !== 'stopped',
         );
         return left === undefined ? unsettled(status) : `${left.instance} still runs there`;
       });
