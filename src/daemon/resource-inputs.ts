@@ -25,5 +25,6 @@ export function resourceInputs(
   // A main process can be replaced on purpose (an upgrade in place): then the agent's own monitor decides.
   const isDoubt = ['address-doubt', 'finished', 'by-hand'].includes(event.kind);
   const certain = !isDoubt && (event.kind !== 'main-exited' || event.certain);
-  return [{ kind: 'ended', instance, detail, certain }];
+  const cause = event.kind === 'exited' && event.isByHand && { isByHand: event.isByHand };
+  return [{ kind: 'ended', instance, detail, certain, ...cause }];
 }

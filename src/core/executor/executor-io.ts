@@ -135,6 +135,8 @@ export type ExecutorInput =
       readonly instance: InstanceId;
       readonly detail: string;
       readonly certain: boolean;
+      /** A person has stopped it, so neither a pause nor the end of the lease is the cause. */
+      readonly isByHand?: true;
     }
   /** A step of a local restart, after the `failure` under this assignment. It is ignored if it cannot begin immediately. */
   | {

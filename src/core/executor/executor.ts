@@ -67,6 +67,11 @@ class LeaseStops {
     if (!this.#isShut) this.#assignments.delete(instance);
   }
 
+  /** Something else than the lease has ended the instance. */
+  forget(instance: InstanceId): void {
+    this.#assignments.delete(instance);
+  }
+
   marked(effect: ExecutorEffect, now: Instant): ExecutorEffect {
     if (effect.kind !== 'failure' || this.#assignments.size === 0) return effect;
     if (this.#assignments.get(effect.instance) !== effect.assignment) return effect;
@@ -212,9 +217,8 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
       }
       case 'ended':
         this.#stir(input.instance);
-        effects.push(
-          ...(this.#queues.get(input.instance)?.ended(input.detail, input.certain, now) ?? []),
-        );
+        if (input.isByHand) this.#leaseStops.forget(input.instance);
+        effects.push(...(this.#queues.get(input.instance)?.ended(input, now) ?? []));
         break;
       case 'restart':
         this.#stir(input.instance);

@@ -33,7 +33,13 @@ import { kindOf } from '../../model/kinds/kinds.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { monitorsOf } from '../../model/resources/monitors.ts';
 import { beginnings, type Order } from '../../model/status.ts';
-import type { ExecutorEffect, OrderedWork, OwnedInstance, Work } from './executor-io.ts';
+import type {
+  ExecutorEffect,
+  ExecutorInput,
+  OrderedWork,
+  OwnedInstance,
+  Work,
+} from './executor-io.ts';
 import { afterStop, lacksTools, type StopStep } from './forced-stop.ts';
 import { LocalRestart } from './local-restart.ts';
 import type { Notice } from './notices.ts';
@@ -657,8 +663,14 @@ export class InstanceQueue {
     return [{ kind: 'answer', order, result }];
   }
 
-  /** The runtime reports that the instance has ended; `certain`: no monitor is needed to confirm it. */
-  ended(detail: string, certain: boolean, now: Instant): ExecutorEffect[] {
+  /**
+   * The runtime reports that the instance has ended. A stop by hand is reported even in a pause: the log must have it before the
+   * next join, or the instance would count as killed by the lease.
+   */
+  ended(
+    { detail, certain, isByHand }: ExecutorInput & { readonly kind: 'ended' },
+    now: Instant,
+  ): ExecutorEffect[] {
     this.#checks.hinted(now);
     const isUnderWay = (this.#running?.task ?? this.#next ?? this.#restart) !== undefined;
     if (isUnderWay || this.#awaitsLog || this.#waiting !== undefined) {
@@ -668,7 +680,8 @@ export class InstanceQueue {
     }
     const owned = this.#owned;
     if (owned === undefined || owned.failed) return [];
-    if (certain && !this.#isPaused) return this.#report(owned.assignment, 'exit', 7, detail);
+    if (certain && (isByHand || !this.#isPaused))
+      return this.#report(owned.assignment, 'exit', 7, detail);
     this.doubt(now);
     return [];
   }

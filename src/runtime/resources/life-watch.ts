@@ -14,8 +14,13 @@ import { whenExited } from '../kernel/process-calls.ts';
 
 /** The meaning of the end of a process for its instance. */
 export type LifeEvent =
-  /** All its processes have ended. */
-  | { readonly kind: 'exited'; readonly instance: InstanceId; readonly detail: string }
+  /** All its processes have ended. `isByHand`: a person has stopped its unit, and that stop does not hold. */
+  | {
+      readonly kind: 'exited';
+      readonly instance: InstanceId;
+      readonly detail: string;
+      readonly isByHand?: true;
+    }
   /**
    * The instance's main process has ended and others remain. This is a certain failure if all of them were started by that
    * process and none has taken its place. Otherwise a monitor decides.

@@ -122,8 +122,8 @@ export class Resources {
     });
     const recordDirectory = join(runDirectory, 'resources');
     this.#processes = new Processes({ gate, launcher, recordDirectory, outputDirectory });
-    const onExited = (instance: InstanceId, detail: string): void =>
-      onEvent({ kind: 'exited', instance, detail });
+    const onExited = (instance: InstanceId, detail: string, isByHand = false): void =>
+      onEvent({ kind: 'exited', instance, detail, ...(isByHand && { isByHand }) });
     const onFinished = (instance: InstanceId): void =>
       onEvent({ kind: 'finished', instance, detail: 'it has finished' });
     this.#addresses = new AddressAgent({

@@ -64,13 +64,26 @@ export class ManualStops {
 
   /** The units that may have been stopped by hand: the main unit, or all `servers` behind a wrapper. */
   suspects(family: Family, servers: ReadonlySet<string>): readonly Unit[] {
+    return this.#holdable.has(family.name) ? this.#stopped(family, servers) : [];
+  }
+
+  /** Whether a stop by hand has ended the run of a family, even if no hold can begin for it. */
+  async hasEnded(
+    family: Family,
+    servers: ReadonlySet<string>,
+    patience: Patience,
+  ): Promise<boolean> {
+    const stopped = this.#stopped(family, servers);
+    return stopped.length > 0 && !(await this.#hasOtherCause(family, stopped, patience, false));
+  }
+
+  #stopped(family: Family, servers: ReadonlySet<string>): readonly Unit[] {
     const { name, main } = family;
     if (serverOfStoppedSocket(family)) return [];
     const isOnlyWrapper = isWorking(main) && isWrapper(family);
     const units = isOnlyWrapper ? unitsOf(family).filter(({ id }) => servers.has(id)) : [main];
     const areStopped = units.every((it) => it.wasStopped && !isWorking(it));
-    const mayHold = areStopped && this.#holdable.has(name) && !main.stopsWhenUnneeded;
-    return mayHold && this.#isOwned(name) ? units : [];
+    return areStopped && !main.stopsWhenUnneeded && this.#isOwned(name) ? units : [];
   }
 
   /** Begins a hold unless a dependency has caused the stop. Returns whether it has. */

@@ -35,7 +35,7 @@ import { UnitTies } from './unit-ties.ts';
 
 export interface SystemdOptions {
   readonly gate: Gate;
-  readonly onExited: (instance: InstanceId, detail: string) => void;
+  readonly onExited: (instance: InstanceId, detail: string, isByHand: boolean) => void;
   /** An instance was stopped by hand, or started again after that. A monitor says which. */
   readonly onHold: (instance: InstanceId) => void;
   /** A unit of the configuration runs, and this node has not started it. */

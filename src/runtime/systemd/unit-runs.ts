@@ -15,7 +15,7 @@ export interface UnitRunsOptions {
   readonly footprints: Footprints;
   readonly ties: UnitTies;
   readonly stops: ManualStops;
-  readonly onExited: (instance: InstanceId, detail: string) => void;
+  readonly onExited: (instance: InstanceId, detail: string, isByHand: boolean) => void;
   readonly onHold: (instance: InstanceId) => void;
 }
 
@@ -155,9 +155,7 @@ export class UnitRuns {
     if (isOnItsWayUp(main) || isRecovering(main) || serverOfStoppedSocket(footprint.family)) return;
     if (isWorking(main)) return void this.#confirm(run, footprint);
     this.#runs.delete(name);
-    void deathText(name, main).then((text) => {
-      if (!this.#runs.has(name)) this.#options.onExited(run.instance, text);
-    });
+    void this.#reportEnd(run, footprint.family, deathText(name, main));
   }
 
   async #confirm(run: Run, footprint: Footprint): Promise<void> {
@@ -168,7 +166,16 @@ export class UnitRuns {
     run.isDoubted = false;
     if (fault === undefined || this.#runs.get(footprint.family.name) !== run) return;
     this.#runs.delete(footprint.family.name);
-    this.#options.onExited(run.instance, fault);
+    await this.#reportEnd(run, footprint.family, fault);
+  }
+
+  async #reportEnd(run: Run, family: Family, text: string | Promise<string>): Promise<void> {
+    const { stops, onExited } = this.#options;
+    const [detail, isByHand] = await Promise.all([
+      text,
+      stops.hasEnded(family, run.servers, patienceOf(answerMs)).catch(() => false),
+    ]);
+    if (!this.#runs.has(family.name)) onExited(run.instance, detail, isByHand);
   }
 
   #note(run: Run, footprint: Footprint): void {

@@ -37,3 +37,20 @@ test.each([
 ])('after %s, a stop by hand holds: %s', (_, expected, state) => {
   expect([holds(state, false), holds(state, true)]).toEqual([expected, expected]);
 });
+
+test.each([
+  ['a stop job', true, true, false, true],
+  ['a crash', false, true, false, false],
+  ['a stop by the cluster, which takes the permit first', true, false, false, false],
+  ['a stop after the kill by the lease', true, true, true, false],
+])(
+  'where no hold can begin, it knows whether %s is a stop by hand',
+  async (_, wasStopped, hasPermit, isKilled, is) => {
+    const main = unitOf('db.service', { activeState: 'inactive', wasStopped });
+    const family = { name: main.id, main, members: [{ unit: main, role: 'main' }] };
+    const ties = { hasStarted: () => hasPermit, hasEndedWithLease: () => isKilled };
+    const stops = new ManualStops({}, ties);
+    expect(stops.suspects(family, new Set())).toEqual([]);
+    expect(await stops.hasEnded(family, new Set(), {})).toBe(is);
+  },
+);

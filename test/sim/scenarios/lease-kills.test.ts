@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { defaultNode } from '../../../src/model/config.ts';
+import { instanceId } from '../../../src/model/ids.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import type { Host } from '../host.ts';
 import { goodAgents } from '../operation-script.ts';
@@ -116,6 +117,27 @@ describe.each(Object.entries(faults))('after %s, a member is not restored', (_, 
       owner.quality = { ...goodAgents, broken };
     });
     expect(cluster.ownersOf('vip')).toEqual([]);
+  });
+});
+
+describe.each(['node', 'unmanaged'])('a server that a person stops in a pause (%s)', (scope) => {
+  it.each([
+    ['that the node rides out', 120_000],
+    ['that ends with a kill', 3000],
+  ])('stays down after a pause %s', (_, pauseMaxMs) => {
+    const cluster = leftAlone(layouts.group.replace('web, vip', 'vip, web'), scope, pauseMaxMs);
+    const owner = cluster.ownerOf('vip');
+    const instance = instanceId('web');
+    const heals = [0, 1].map((link) => cluster.faults.cutLink(link));
+    cluster.run(1500);
+    expect(cluster.simulation.world.kernel(owner.index).things.get(instance)?.isPaused).toBe(true);
+    cluster.simulation.world.kill(owner.index, instance, false);
+    owner.agent.deliver({ kind: 'ended', instance, detail: '', certain: true, isByHand: true });
+    cluster.run(10_000);
+    for (const heal of heals) heal();
+    cluster.run(10_000);
+    expect(cluster.ownersOf('vip')).toEqual([owner.index]);
+    expect(cluster.simulation.world.running(owner.index)).not.toContain(instance);
   });
 });
 
