@@ -491,7 +491,10 @@ export class Leadership {
     const { voters } = log.configuration.configuration;
     const heard = voters.filter((voter) => {
       if (voter === self) return true;
-      const silentMs = this.#replication.progressOf(voter)?.silentMs(now) ?? Infinity;
+      const progress = this.#replication.progressOf(voter);
+      // A spared voter has not been asked. This round asks it, and the next one judges it.
+      if (progress?.sparedUntil !== undefined) return true;
+      const silentMs = progress?.silentMs(now) ?? Infinity;
       return silentMs < settings.electionMaxMs || this.#core.excuses(voter, silentMs);
     });
     return heard.length >= majority(voters.length);

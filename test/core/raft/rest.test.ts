@@ -105,6 +105,20 @@ it('a witness is spared, keeps its leader, and confirms a read when the other vo
   expect(cluster.runUntil(() => cluster.marks.has('leadership-confirmed'), 1250)).toBe(true);
 });
 
+it.each([0, 400, 800, 1200, 1600, 2000])(
+  'asks a spared witness before it steps down, also if it learns of a death after %i ms',
+  (lateMs) => {
+    const { cluster, leader, first: witness, second } = resting();
+    cluster.input(witness, { kind: 'patience', ms: 4000 });
+    cluster.runFor(61_000);
+    cluster.crash(second);
+    cluster.runFor(lateMs);
+    cluster.input(leader, { kind: 'peer-silent', peer: second.id });
+    cluster.runFor(10_000);
+    expect([cluster.leader, cluster.marks.has('stepped-down')]).toEqual([leader, false]);
+  },
+);
+
 it('a cluster that rests keeps all properties of Raft under faults', () => {
   for (let seed = 1; seed <= 24; seed += 1) {
     expect(() => runChaos(seed, undefined, 'texts', { restMs: 50 }), `seed ${seed}`).not.toThrow();
