@@ -365,7 +365,9 @@ function recoveryProblems(status: StatusReport): readonly StatusProblem[] {
     const isDue = node !== undefined && !running.has(instance) && isAffected(instance, node);
     // One problem is enough for a group or a clone.
     if (!isDue || !units.delete(unitOfInstance(instance))) return [];
-    const text = `${instance} does not run yet: the cluster will start it on ${node}`;
+    const text = unseenPlaces(status, primitiveOf(instance)).includes(node)
+      ? `${instance} has failed, and ${node} has not reported its start yet`
+      : `${instance} does not run yet: the cluster will start it on ${node}`;
     return problem('warning', 'resource-not-running', instance, text, `holdfast why ${resource}`);
   });
 }

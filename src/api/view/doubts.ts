@@ -30,12 +30,16 @@ export function doubtsOf(status: StatusReport, sights: Sights): readonly Doubt[]
   ];
 }
 
-/** The end of the asked node's lease has met the release of this instance, and the node does not know which came first. */
-export function mayBePaused(
-  { self, lease, facts }: StatusReport,
+/** Whether the asked node cannot vouch for its own row of an instance. */
+export function isUnvouched(
+  { self, lease, facts, removedBy }: StatusReport,
   { node, outside }: InstanceStatus,
 ): boolean {
-  if (node !== self || lease.standing || outside === undefined) return false;
+  if (node !== self) return false;
+  // A removed node watches nothing.
+  if (removedBy !== undefined) return true;
+  // If the end of the lease has met a release, the node does not know which came first.
+  if (lease.standing || outside === undefined) return false;
   return outside.isPending === true || facts.disarmed?.holding.includes(self) === true;
 }
 

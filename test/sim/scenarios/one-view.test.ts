@@ -156,3 +156,33 @@ test('status and why agree that a former clone runs, while maintenance leaves it
     expect([status, ['stopped', 'unknown'].includes(why)]).toEqual(['running', false]);
   }
 });
+
+test('a removed node does not say that its copies run, because it no longer watches them', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+  const removed = cluster.otherThan(cluster.leader());
+  const connect = cluster.faults.isolate(removed.index);
+  cluster.run(10_000);
+  const request = { kind: 'remove-node', node: removed.id, by: 'test' };
+  expect(cluster.askAndWait(cluster.leader().index, request, 5000).kind).toBe('done');
+  connect();
+  cluster.run(10_000);
+  const status = statusOf(cluster, removed);
+  expect(status.removedBy).toBeDefined();
+  expect(nodeViews(status).find((it) => it.self)).toMatchObject({ runs: [], unprobed: ['cache'] });
+});
+
+test('no problem says that a service does not run while its state is unknown', () => {
+  const cluster = new Cluster({ nodes: 3 }).start();
+  const owner = cluster.ownerOf('db');
+  const asked = cluster.otherThan(owner);
+  owner.quality = { ...owner.quality, slowness: 20 };
+  cluster.simulation.world.kill(owner.index, instanceId('db'), true);
+  const textOf = (status) => problemsOf(status).find(({ about }) => about === 'db')?.text ?? '';
+  const isDue = () => textOf(statusOf(cluster, asked)).includes('does not run yet');
+  expect(cluster.simulation.waitFor(10_000, isDue, 20)).toBe(true);
+  const current = statusOf(cluster, asked);
+  const progress = current.progress.map((it) => ({ ...it, ageMs: 60_000 }));
+  expect(textOf({ ...current, progress })).toBe(
+    `db has failed, and ${owner.id} has not reported its start yet`,
+  );
+});
