@@ -186,3 +186,16 @@ test('no problem says that a service does not run while its state is unknown', (
     `db has failed, and ${owner.id} has not reported its start yet`,
   );
 });
+
+test('a node of a stopped cluster says that it has not probed a new resource', () => {
+  const cluster = new Cluster({ nodes: 3 }).start();
+  const host = cluster.leader();
+  for (const it of cluster.simulation.hosts) it.staysOnInHalt = true;
+  cluster.askAndWait(host.index, { kind: 'halt', on: true, until: 'start', by: 'test' }, 2000);
+  cluster.run(5000);
+  cluster.configure(({ resources }) => ({
+    resources: [...resources, primitive('found', { kind: 'systemd', unit: 'found' })],
+  }));
+  const own = nodeViews(statusOf(cluster, host)).find((it) => it.self);
+  expect(own).toMatchObject({ state: 'left', unprobed: ['found'] });
+});

@@ -148,10 +148,10 @@ function unprobedReport(
   return unprobed.length === 0 ? {} : { unprobed };
 }
 
-function newcomerReport({ state }: NodeContext): Pick<StatusReport, 'newcomers'> {
+function newcomerReport({ state, self }: NodeContext): Pick<StatusReport, 'newcomers'> {
   if (state.newcomers.size === 0) return {};
   const newcomers = state.members().flatMap(({ node, presence }) => {
-    const lacking = presence === 'joined' ? state.lackingProbes(node) : [];
+    const lacking = presence === 'joined' || node === self ? state.lackingProbes(node) : [];
     const resources = lacking.filter((id) => state.newcomers.has(id));
     return resources.length === 0 ? [] : { node, resources };
   });
