@@ -39,7 +39,7 @@ import { provenFacts, unseenPlaces, viewOf } from './view/cluster-view.ts';
 import { type InstanceView, isWorking, wasThere } from './view/instance-view.ts';
 import { isRunAlone } from './view/run-alone.ts';
 import { isOutdated } from './view/seen-status.ts';
-import { serverlessProblems } from './warm-problems.ts';
+import { holdsAddress, serverlessProblems } from './warm-problems.ts';
 
 /** Maximum number of resources that are reported with all causes; the others with the decisive one. */
 const EXPLAINED_MAX = 50;
@@ -158,7 +158,7 @@ function releasedAndDown(item: InstanceView, status: StatusReport): StatusProble
     const end = status.options.maintenance ? endOfMaintenance(status) : `holdfast why ${id}`;
     return problem('warning', 'resource-not-running', instance, `${text}. ${warning}`, end);
   }
-  const isServed = copies.some(isWorking);
+  const isServed = copies.some(isWorking) && !holdsAddress(status, item);
   return problem(isServed ? 'warning' : 'critical', 'resource-not-running', instance, text, next);
 }
 

@@ -1,11 +1,22 @@
 import type { PrimitiveConfig } from '../model/config.ts';
 import { primitiveOf } from '../model/ids.ts';
-import { addressesOf, isWarm, serversOf } from '../model/resources/warm-standby.ts';
+import { addressesOf, isWarm, serversOf, warmGroupOf } from '../model/resources/warm-standby.ts';
 import { endOfMaintenance } from './disarm-problems.ts';
 import type { StatusReport } from './requests.ts';
 import { problem, type StatusProblem } from './status-problem.ts';
 import { viewOf } from './view/cluster-view.ts';
-import type { InstanceView } from './view/instance-view.ts';
+import { type InstanceView, wasThere } from './view/instance-view.ts';
+
+/** Whether the address of its warm standby leads clients to this copy. */
+export function holdsAddress(status: StatusReport, { instance, node }: InstanceView): boolean {
+  const group = warmGroupOf(status, primitiveOf(instance));
+  const addresses = group === undefined ? [] : addressesOf(group);
+  return addresses.some(({ id }) =>
+    viewOf(status)
+      .of(id)
+      .some((it) => it.node === node && wasThere(it)),
+  );
+}
 
 /** In maintenance a stopped copy is no problem, unless the address of a warm standby leads clients to it. */
 export function serverlessProblems(status: StatusReport): readonly StatusProblem[] {

@@ -271,9 +271,10 @@ export class PeerRequests {
     if (request.kind === 'audit') {
       return mergedAudit(await this.#peers.askAll(members, request, PEER_ANSWER_MS), request.limit);
     }
-    // Every voter may become the leader, which sends the alerts.
+    // Every voter may become the leader, which sends the alerts. So may the one node without a vote, as in a pair.
+    const senders = members.length <= voters().length + 1 ? members : voters();
     const waitMs = ALERT_TEST_MS + PEER_ANSWER_MS;
-    return mergedTests(await this.#peers.askAll(voters(), request, waitMs));
+    return mergedTests(await this.#peers.askAll(senders, request, waitMs));
   }
 
   /** Answers for this node alone. */

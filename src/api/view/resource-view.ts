@@ -322,9 +322,12 @@ export function stateText(view: ResourceView): string {
 
 /** The nodes of a resource as text, promoted ones first: `gamma (promoted), alpha, beta (starting)`. */
 export function placesText(
-  { nodes, promoted, stateOn = {} }: ResourceView,
+  { nodes, promoted, stateOn = {}, unknownOn, isPaused }: ResourceView,
   separator: string,
 ): string {
+  // Beside `paused here`, nothing else says that these are only the last reports.
+  if (isPaused && unknownOn !== undefined && nodes.length > 0)
+    return nodes.map((node) => `${node} (unknown)`).join(separator);
   const others = nodes.filter((node) => !promoted.includes(node));
   const all = [...promoted, ...others].map((node) => {
     const marks = [

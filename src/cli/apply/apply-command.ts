@@ -26,6 +26,7 @@ import { keptNote } from '../kept-note.ts';
 import { quoted } from '../render/command-lines.ts';
 import { checkWitnessRoles } from '../shared-witness.ts';
 import { UserError } from '../user-error.ts';
+import { absentNodeWarnings } from './absent-nodes.ts';
 import type { AppliedFile } from './applied-file.ts';
 import {
   type ApplyPreview,
@@ -102,6 +103,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     this.doubt(ignoredRoles(wanted, status));
     this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
     this.doubt(dataWarnings(kept.config ?? wanted, status));
+    this.doubt(absentNodeWarnings(wanted, status));
     this.doubt(heldStops(wanted, status.facts).map(({ text }) => text));
     if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));

@@ -4,6 +4,7 @@ import { endOfMaintenance } from '../../api/disarm-problems.ts';
 import { lacksThatMatter, repairOf } from '../../api/readiness-problems.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { updateProblem, updatesIn } from '../../api/update-problems.ts';
+import { usableCommand } from '../../api/usable-advice.ts';
 import { viewOf } from '../../api/view/cluster-view.ts';
 import { nodeViews } from '../../api/view/node-view.ts';
 import type { WhyAnswer } from '../../client/control-client.ts';
@@ -143,8 +144,15 @@ function withRepair(answer: WhyAnswer, status: StatusReport): WhyAnswer {
   // A plan knows a disarmed cluster only as one in maintenance.
   const isMaintenance = command === 'holdfast maintenance off';
   const repair = repairOf(causes, status) ?? (isMaintenance ? endOfMaintenance(status) : undefined);
-  if (repair === undefined) return answer;
-  return { ...answer, explanation: { ...explained(state, reason, statement, repair), causes } };
+  const advised = repair ?? command;
+  if (advised === undefined) return answer;
+  // The plan may point to the command that was just typed.
+  const next =
+    advised === `holdfast why ${answer.resource}`
+      ? 'holdfast events'
+      : usableCommand(advised, status, state === 'running' ? undefined : answer.resource);
+  if (next === command) return answer;
+  return { ...answer, explanation: { ...explained(state, reason, statement, next), causes } };
 }
 
 /** The agent does not monitor what `run-here` has started, and takes it for stopped. */

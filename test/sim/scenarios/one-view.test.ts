@@ -2,11 +2,13 @@
 import { expect, test } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
 import { nodeViews, runsText } from '../../../src/api/view/node-view.ts';
-import { resourceView } from '../../../src/api/view/resource-view.ts';
+import { placesText, resourceView } from '../../../src/api/view/resource-view.ts';
 import { seenExplanation } from '../../../src/api/view/seen-explanation.ts';
+import { absentNodeWarnings } from '../../../src/cli/apply/absent-nodes.ts';
+import { defaultNode } from '../../../src/model/config.ts';
 import { instanceId, primitiveOf } from '../../../src/model/ids.ts';
 import { grayFaults } from '../gray-faults.ts';
-import { cachesClone, primitive } from '../sample-cluster.ts';
+import { cachesClone, frontGroup, primitive } from '../sample-cluster.ts';
 import { Cluster, statusOf } from '../support/cluster.ts';
 import { Disarmable } from '../support/disarmed.ts';
 
@@ -198,4 +200,65 @@ test('a node of a stopped cluster says that it has not probed a new resource', (
   }));
   const own = nodeViews(statusOf(cluster, host)).find((it) => it.self);
   expect(own).toMatchObject({ state: 'left', unprobed: ['found'] });
+});
+
+test('a paused node does not name the last nodes of a clone as if it ran there', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [cachesClone()] }).start();
+  const host = cluster.leader();
+  const view = { ...resourceView(statusOf(cluster, host), 'cache'), nodes: ['alpha'] };
+  const paused = { ...view, promoted: ['alpha'], isPaused: true, unknownOn: { alpha: 'no-news' } };
+  expect(placesText(paused, ' ')).toBe('alpha (unknown)');
+});
+
+test('the last node of a pair is not advised to end its standby, which needs a quorum', () => {
+  const cluster = new Cluster({ nodes: 2, resources: [frontGroup({ overlap: 'allowed' }, true)] });
+  const voter = cluster.start().leader();
+  const other = cluster.otherThan(voter);
+  cluster.configure(() => ({ nodes: { [other.id]: { ...defaultNode, standby: true } } }));
+  cluster.run(5000);
+  voter.powerOff();
+  cluster.run(10_000);
+  const advice = problemsOf(statusOf(cluster, other)).map(({ next }) => next);
+  expect(advice).toContain('holdfast run-here front');
+  expect(advice).not.toContain(`holdfast node online ${other.id}`);
+});
+
+test.each([
+  [true, 'critical'],
+  [false, 'warning'],
+])(
+  'a unit of a warm standby that is stopped in maintenance (has the address: %s)',
+  (has, severity) => {
+    const group = frontGroup({ overlap: 'allowed' }, true);
+    const members = [group.members[0], primitive('web', { kind: 'systemd', unit: 'web' })];
+    const cluster = new Cluster({ nodes: 2, resources: [{ ...group, members }] }).start();
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cluster.run(3000);
+    const owner = cluster.ownerOf('vip');
+    const { index } = has ? owner : cluster.otherThan(owner);
+    const { world } = cluster.simulation;
+    world.kill(index, [...world.kernel(index).things.keys()][0], true);
+    cluster.run(8000);
+    const [worst] = problemsOf(statusOf(cluster, owner));
+    expect([worst.severity, worst.text]).toEqual([
+      severity,
+      expect.stringContaining('is stopped on'),
+    ]);
+  },
+);
+
+test('apply warns of a new unit that a node would start at its next boot', () => {
+  const cluster = new Cluster({ nodes: 3 }).start();
+  const host = cluster.leader();
+  const { config } = cluster.askAndWait(host.index, { kind: 'config' }, 1000);
+  const unit = (id, meta) => primitive(id, { kind: 'systemd', unit: id }, meta);
+  const resources = [...config.resources, unit('app'), unit('proxy', { overlap: 'allowed' })];
+  const warnings = () => absentNodeWarnings({ ...config, resources }, statusOf(cluster, host));
+  expect(warnings()).toEqual([]);
+  const off = cluster.otherThan(host);
+  off.powerOff();
+  cluster.run(5000);
+  expect(warnings()).toEqual([
+    expect.stringContaining(`app runs twice after a boot of ${off.id} if app.service is enabled`),
+  ]);
 });

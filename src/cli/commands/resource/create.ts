@@ -5,6 +5,7 @@ import { isProbablyMistyped } from '../../../model/agents/missing-agent.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { resourceId } from '../../../model/ids.ts';
 import { safeText } from '../../../screen/safe-text.ts';
+import { absentNodeWarnings } from '../../apply/absent-nodes.ts';
 import { dataWarnings } from '../../apply/data-warnings.ts';
 import { unstoppableWarnings } from '../../apply/unstoppable-warnings.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
@@ -85,7 +86,9 @@ export default class ResourceCreate extends ChangeCommand {
       const { hazardLines } = await import('../../../model/config-file/checks/config-hazards.ts');
       this.doubt(hazardLines(read.config, before));
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
-      this.doubt(dataWarnings(read.config, await this.client.status(), args.name));
+      const status = await this.client.status();
+      this.doubt(dataWarnings(read.config, status, args.name));
+      this.doubt(absentNodeWarnings(read.config, status));
     };
     const result = await createResource(
       this.client,

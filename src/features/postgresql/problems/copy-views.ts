@@ -9,11 +9,11 @@ import { type CopyRow, settingsIdOf } from '../model/database-report.ts';
 import { currentDatabases } from './database-problems.ts';
 
 export function copyTable(status: StatusReport): FeatureTable | undefined {
-  const rows = currentDatabases(status).flatMap(({ name, copies }) =>
+  const rows = currentDatabases(status).flatMap(({ name, copies, primary }) =>
     copies.map((copy) => [
       name,
       copy.node,
-      copy.role === 'replica' && copy.state === 'primary' ? 'promoted' : copy.role,
+      roleText(copy, primary !== undefined),
       { text: copy.state === 'primary' ? 'running' : copyState(copy), mood: moodOf(copy) },
       copy.role === 'primary' ? '-' : copy.isSynchronous ? 'yes' : 'no',
       copy.lagBytes === undefined ? '-' : copy.lagBytes === 0 ? '0' : bytesText(copy.lagBytes),
@@ -22,6 +22,12 @@ export function copyTable(status: StatusReport): FeatureTable | undefined {
   );
   const head = ['DATABASE', 'NODE', 'ROLE', 'STATE', 'SYNC', 'LAG', 'PENDING'];
   return rows.length === 0 ? undefined : { head, rows };
+}
+
+/** While no primary serves, a copy that does not answer may be the primary. */
+function roleText({ role, state }: CopyRow, hasPrimary: boolean): string {
+  if (role === 'replica' && state === 'primary') return 'promoted';
+  return hasPrimary || (state !== 'unknown' && state !== 'stopped') ? role : '-';
 }
 
 export function copyState({ state, percent }: CopyRow): string {

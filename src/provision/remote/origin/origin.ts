@@ -72,9 +72,10 @@ export async function findOrigin(
       .filter((it) => origin.facts.missing.includes(it)),
     ...paths.filter((it) => !digests.has(it)),
   ];
+  const own = new Map([...digests].filter(([path]) => uncovered.includes(path)));
   const gaps = await Promise.all(
     followers.map(async ({ remote, host }) =>
-      gapWarnings(inventory, [digests, await digestsOf(remote, uncovered)], host, origin.host),
+      gapWarnings(inventory, [own, await digestsOf(remote, uncovered)], host, origin.host),
     ),
   );
   const accounts = accountsOf(inventory, origin.server.accounts);

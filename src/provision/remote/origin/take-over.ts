@@ -19,7 +19,9 @@ export async function takeOver(
   // In a cluster that has its resources already, this text would end the replication.
   if ((await side.config())?.resources.length === 0) {
     say({ host, state: 'doing', text: `taking over the services of ${origin.node}` });
-    await side.apply(takeoverText(text, parsed), () => {});
+    await side.apply(takeoverText(text, parsed), (line) =>
+      say({ host, state: 'doing', text: line }),
+    );
     say({ host, state: 'done', text: `took over the services of ${origin.node}` });
   }
   const present = await side.config();
