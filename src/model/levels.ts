@@ -287,6 +287,8 @@ export const CHAIN_LEVEL = 29;
 export const HOST_DATA_LEVEL = 29;
 /** Copies of a database are replaced in turns, and the log has the facts of their fitness. */
 export const REPLACEMENT_LEVEL = 29;
+/** A disarm keeps the mark of a unit that was stopped by hand. */
+export const DISARMED_HOLD_LEVEL = 29;
 /** A task can belong to a service. */
 export const TASK_SERVICE_LEVEL = 29;
 /** The log has the volumes of `replicate`. */

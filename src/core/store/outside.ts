@@ -16,7 +16,7 @@ import {
 } from '../../model/ids.ts';
 import type { AdoptionVerdict } from '../../model/lease/disarmed.ts';
 import { isLeftAlone, staysInGate } from '../../model/lease/outside.ts';
-import { MAINTENANCE_LEVEL, RELEASE_LEVEL } from '../../model/levels.ts';
+import { DISARMED_HOLD_LEVEL, MAINTENANCE_LEVEL, RELEASE_LEVEL } from '../../model/levels.ts';
 import { applied, type Outcome, unchanged } from '../../model/outcome.ts';
 import { primitiveById } from '../../model/resources/resources.ts';
 import {
@@ -112,9 +112,15 @@ export function disownAll(state: State): void {
     if (state.members.get(node)?.presence !== 'joined') continue;
     const definition = state.runs.definitions.get(key);
     if (definition !== undefined && staysInGate(definition)) continue;
-    const { degraded: _, unfit: __, ...rest } = status;
+    const { degraded, unfit: _, ...rest } = status;
     const found = failed === undefined ? {} : { obstacle: failed.reason };
-    putStatus(state, { ...rest, assignment: undefined, outside: found });
+    const isStoppedByHand = state.level >= DISARMED_HOLD_LEVEL && degraded?.isStoppedByHand;
+    putStatus(state, {
+      ...rest,
+      ...(isStoppedByHand && { degraded }),
+      assignment: undefined,
+      outside: { ...found, ...(isStoppedByHand && { isStoppedByHand }) },
+    });
   }
 }
 

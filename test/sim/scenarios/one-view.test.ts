@@ -262,3 +262,16 @@ test('apply warns of a new unit that a node would start at its next boot', () =>
     expect.stringContaining(`app runs twice after a boot of ${off.id} if app.service is enabled`),
   ]);
 });
+
+test('a unit that was stopped by hand is never shown as running while the cluster is being disarmed', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.ownerOf('db');
+  const asked = cluster.otherThan(owner);
+  cluster.simulation.world.systemctl(owner.index, 'stop', 'db');
+  cluster.run(1000);
+  const isRunning = () => resourceView(statusOf(cluster, asked), 'db').state === 'running';
+  cluster.request({ kind: 'disarm' });
+  expect(cluster.simulation.waitFor(3000, isRunning, 100)).toBe(false);
+  cluster.simulation.world.systemctl(owner.index, 'start', 'db');
+  expect(cluster.simulation.waitFor(3000, isRunning, 100)).toBe(true);
+});
