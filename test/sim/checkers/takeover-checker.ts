@@ -68,10 +68,16 @@ export class TakeoverChecker extends Observer {
     simulation.world.overlaps = (host, instance) => {
       const node = simulation.names[host];
       // Of two nodes, one may continue alone before the other one has declared it lost.
-      const isPair = (newestState(simulation)?.memberCount ?? simulation.names.length) === 2;
+      const state = newestState(simulation);
+      const isPair = (state?.memberCount ?? simulation.names.length) === 2;
+      // A node that has returned and is behind gets no probe, so it still counts as away for what it has released.
+      const isUnprobed =
+        node !== undefined &&
+        state?.member(node)?.behind !== undefined &&
+        state.lastRun(instance, node)?.isUnprobed === true;
       const isLost = node !== undefined && this.#lostNodes.has(node);
       return (
-        (isLost || isPair || this.#givenUp.has(`${instance} ${node}`)) &&
+        (isLost || isPair || isUnprobed || this.#givenUp.has(`${instance} ${node}`)) &&
         this.#overlapping.has(primitiveOf(instance))
       );
     };
