@@ -121,7 +121,8 @@ function explainPlace(input: ExplainInput, resource: ResourceId): Explanation | 
   const cases = own.map((item) => explainInstance(input, item));
   const worst = mostUrgent(isClone ? cases.filter((item) => !isSpare(item)) : cases);
   if (worst !== undefined && worst.state !== 'running') return worst;
-  if (own.length === 1 && worst !== undefined) return worst;
+  const isSingle = own.length === 1 && promotionCause(input, own) === undefined;
+  if (isSingle && worst !== undefined) return worst;
   return explainAll(input, resource, own, cases);
 }
 
@@ -454,7 +455,9 @@ function running(
     const why = cause === undefined ? '; no other node is preferred' : `, because ${cause}`;
     return explained('running', reason, `${fact}${why}`, undefined);
   }
-  const text = `${reasonText(reason)}, so ${fact}`;
+  // A rule says where a resource follows, and not what has moved both.
+  const isLoss = reason.rule === 'colocation' && found?.arrival.end?.kind === 'node-lost';
+  const text = `${reasonText(reason)}, so ${fact}${isLoss ? `, after ${arrivalCause(found.arrival)}` : ''}`;
   const command = assignment && nextStep(reason, assignment.resource)?.command;
   return explained('running', reason, text, command);
 }
