@@ -275,3 +275,18 @@ test('a unit that was stopped by hand is never shown as running while the cluste
   cluster.simulation.world.systemctl(owner.index, 'start', 'db');
   expect(cluster.simulation.waitFor(3000, isRunning, 100)).toBe(true);
 });
+
+test('a new resource is unknown on a node that has gone away while the cluster was disarmed', () => {
+  const cluster = new Disarmable().start();
+  cluster.disarm();
+  const leader = cluster.leader();
+  const away = cluster.otherThan(leader);
+  cluster.faults.isolate(away.index);
+  cluster.run(10_000);
+  cluster.configure(({ resources }) => ({
+    resources: [...resources, primitive('found', { kind: 'systemd', unit: 'found' })],
+  }));
+  cluster.run(3000);
+  const { unknownOn } = resourceView(statusOf(cluster, leader), 'found');
+  expect(unknownOn).toEqual({ [away.id]: 'not-probed' });
+});

@@ -151,7 +151,8 @@ function unprobedReport(
 function newcomerReport({ state, self }: NodeContext): Pick<StatusReport, 'newcomers'> {
   if (state.newcomers.size === 0) return {};
   const newcomers = state.members().flatMap(({ node, presence }) => {
-    const lacking = presence === 'joined' || node === self ? state.lackingProbes(node) : [];
+    const mayRun = presence === 'joined' || node === self || state.disarmed?.unarmed.includes(node);
+    const lacking = mayRun ? state.lackingProbes(node) : [];
     const resources = lacking.filter((id) => state.newcomers.has(id));
     return resources.length === 0 ? [] : { node, resources };
   });
