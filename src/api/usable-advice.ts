@@ -4,6 +4,7 @@ import { quorumState } from './quorum.ts';
 import type { StatusReport } from './requests.ts';
 import type { StatusProblem } from './status-problem.ts';
 
+const endOfStandby = /^holdfast node online /;
 const change = /holdfast resource (?:set|delete) (\S+)/g;
 
 /** A problem without the commands that would be refused. */
@@ -19,8 +20,7 @@ export function withUsableAdvice(item: StatusProblem, status: StatusReport): Sta
 /** The command, or another one in its place if it would be refused. `down`: the resource or instance that it is to bring back. */
 export function usableCommand(command: string, status: StatusReport, down?: string): string {
   if (changesPart(command, status)) return 'holdfast config edit';
-  if (!command.startsWith('holdfast node online ') || quorumState(status) !== 'lost')
-    return command;
+  if (!endOfStandby.test(command) || quorumState(status) !== 'lost') return command;
   const whole = down && chainTo(status.resources, primitiveOf(instanceId(down))).at(-1);
   return whole ? `holdfast run-here ${whole.id}` : `with a quorum: ${command}`;
 }

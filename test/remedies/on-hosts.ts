@@ -355,6 +355,7 @@ export const looks: readonly string[] = [
   'holdfast status',
   'holdfast status gamma',
   'holdfast status --all',
+  'holdfast events',
   'holdfast node list',
   'holdfast resource list',
   'holdfast config show',

@@ -26,6 +26,7 @@ const withoutRemedies: readonly RegExp[] = [
   /^src\/api\/declared\//,
   /^src\/features\/(?:commands|sections)\.ts/,
   /^src\/cli\/(?:cluster-command|known-names|shared-witness)\.ts/,
+  /^src\/model\/config-file\/read-config\.ts/,
   /^src\/model\/(?:package-manager\/|network\/address-list\.ts|security\/http-guard\.ts)/,
 ];
 

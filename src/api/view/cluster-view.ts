@@ -3,7 +3,7 @@
 import { type InstanceId, instanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import type { InstanceStatus } from '../../model/status.ts';
 import type { StatusReport } from '../requests.ts';
-import { doubtsOf, isUnvouched } from './doubts.ts';
+import { doubtsOf, isUnconfirmed } from './doubts.ts';
 import { emptyRow, type InstanceView, instanceView, type UnknownCause } from './instance-view.ts';
 import { type Sight, seenStatus, sightsOf } from './seen-status.ts';
 
@@ -49,7 +49,7 @@ function makeView(status: StatusReport): ClusterView {
     if (!places.has(key)) rows.set(instanceKey(row), row);
   }
   const instances = [...rows].map(([key, row]) => {
-    const sight = isUnvouched(status, row) ? 'unknown' : (sights.get(row.node) ?? 'gone');
+    const sight = isUnconfirmed(status, row) ? 'unknown' : (sights.get(row.node) ?? 'gone');
     return instanceView(row, sight, orders.get(key) ?? [], doubts.get(resourceKey(row)));
   });
   const byResource = Map.groupBy(instances, ({ instance }): string => primitiveOf(instance));

@@ -30,8 +30,8 @@ export function doubtsOf(status: StatusReport, sights: Sights): readonly Doubt[]
   ];
 }
 
-/** Whether the asked node cannot vouch for its own row of an instance. */
-export function isUnvouched(
+/** Whether the asked node cannot confirm its own row of an instance. */
+export function isUnconfirmed(
   { self, lease, facts, removedBy }: StatusReport,
   { node, outside }: InstanceStatus,
 ): boolean {
