@@ -41,6 +41,8 @@ export class RouteLedger {
   readonly #addresses = new Map<string, 'held' | 'stopped'>();
   /** The device of each floating address that has no address of the host beside it. With its last IPv4 address a device loses all routes. */
   readonly #bareDevices = new Map<string, string>();
+  /** The substitutes that a stop is deleting. Their reports may come after that, and say nothing about the routes of the host. */
+  readonly #discarded = new Set<string>();
   #hasList = false;
 
   constructor(saved: readonly DependentRoute[]) {
@@ -87,8 +89,10 @@ export class RouteLedger {
   /** Takes a report of the kernel, and returns whether it concerns a dependent route. */
   routeChanged(route: Route, isDeleted: boolean): boolean {
     if (route.protocol === ownProtocol) return false;
+    const text = routeText(route);
+    if (isDeleted ? this.#discarded.delete(text) : this.#discarded.has(text)) return false;
     const near = this.#near(route);
-    const same = this.#entries.get(routeText(route));
+    const same = this.#entries.get(text);
     if (isDeleted) {
       this.#own.remove(route);
       if (same !== undefined) same.fate ??= 'changed';
@@ -123,6 +127,8 @@ export class RouteLedger {
         this.release(it.address);
     const there = new Set(forms.map(({ address }) => address));
     const byTarget = Map.groupBy(routes, targetOf);
+    // A deletion that has failed, or whose report was missed, must not hide the route for ever.
+    if (this.#discarded.size > 0) for (const it of routes) this.#discarded.delete(routeText(it));
     const listed = ({ dependent }: Entry): readonly Route[] =>
       byTarget.get(targetOf(dependent.route)) ?? [];
     const substitutes = new Set(
@@ -213,8 +219,10 @@ export class RouteLedger {
     entry.fate = isThere && has(route) ? undefined : 'displaced';
     entry.isSubstituted &&= entry.fate !== undefined;
     if (isThere) return has(route) ? [] : commandsWith(dependent);
-    if (isStopped && origin === 'added')
+    if (isStopped && origin === 'added') {
+      if (substitute !== undefined && has(substitute)) this.#discarded.add(routeText(substitute));
       return [route, substitute].filter(has).flatMap((it) => routeCommand('del', it));
+    }
     const isBroken = has(route) && route.source === address;
     if (!isBroken && (substitute === undefined || has(substitute))) return [];
     entry.isSubstituted = true;
