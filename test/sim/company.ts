@@ -34,7 +34,7 @@ export class Company {
   readonly #users: Users | undefined;
 
   constructor(
-    { simulation, firstConfig: config }: FileCluster<object>,
+    { simulation, firstConfig: config }: Pick<FileCluster<object>, 'simulation' | 'firstConfig'>,
     options: RunOptions,
     others?: TruthParts['others'],
   ) {
