@@ -228,6 +228,9 @@ export class ResourceRunner {
   }
 
   followConnections({ addresses }: ConnectionNeeds): void {
+    // As on a real host, a device is no longer reported when its last address is removed.
+    if (addresses.length === 0 && this.#addresses.length > 0)
+      this.#later(1, () => this.#outlets.connections({ devices: [], reaches: undefined }));
     this.#addresses = addresses;
     this.#hadCarrier = undefined;
     this.carrierChanged();

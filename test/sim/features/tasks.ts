@@ -117,8 +117,12 @@ export class TaskHost implements SimulatedPort<TaskCall> {
       return;
     }
     const gate = incarnation === 0 ? undefined : gateNumber(incarnation, false);
-    const killed = (): void =>
+    let hasBegun = false;
+    const killed = (): void => {
+      // As on a real host, a run that is slow to die ends only with its last process, which `#watch` waits for.
+      if (this.#world.kernel(this.#host).things.has(instance) && hasBegun) return;
       this.#finish(name, { outcome: 'interrupted', reason: 'it was killed', durationMs: 0 });
+    };
     const inGate = (ms: number, run: () => void): void =>
       this.#world.inGate(this.#host, gate, ms, { instance, run, killed });
     inGate(between(this.#prng, 3, 60), () => {
@@ -131,6 +135,7 @@ export class TaskHost implements SimulatedPort<TaskCall> {
         this.#finish(name, { outcome: 'interrupted', reason: 'the gate is shut', durationMs: 0 });
         return;
       }
+      hasBegun = true;
       const outcome = this.#prng.chance(0.8) ? 'done' : 'failed';
       const meanMs = part === undefined ? RUN_MEAN_MS : PART_MEAN_MS;
       inGate(exponential(this.#prng, meanMs), () => this.#end(name, outcome));

@@ -22,6 +22,19 @@ describe('carriers of floating addresses', () => {
     });
   });
 
+  it('a missing carrier is forgotten when the last address is removed', () => {
+    const cluster = new Cluster({ seed: 31 }).start();
+    const owner = cluster.ownerOf('vip');
+    const attributes = () =>
+      Object.keys(cluster.leader().agent.state.member(owner.id).attributes).join();
+    cluster.faults.cutCable(owner.index, link);
+    cluster.run(3000);
+    expect(attributes()).toContain('addresses-');
+    cluster.configure(() => ({ resources: [] }));
+    cluster.run(3000);
+    expect(attributes()).not.toContain('addresses-');
+  });
+
   it('a switch that restarts moves and restarts nothing, although its ports come back one after the other', () => {
     const cluster = new Cluster({ seed: 32 }).start();
     const owner = cluster.ownerOf('vip');
