@@ -92,6 +92,7 @@ export class ClientRequests {
       interim: interim.report(context),
       own: ownReport(this.#parts, context),
       ownReset: history.resets.last(context),
+      removedBy: this.#parts.removal.by,
       isOutdated: commits.isOutdated(context.now),
       refusedEntries: this.#parts.health.refusedTopics(context),
       logTroubles: this.#parts.health.troubles(context),
@@ -101,9 +102,6 @@ export class ClientRequests {
       hearsForMs: (node) => heard.hearsForMs(node, context.now),
     });
     const read = readAnswer(request, membership.incarnation, trouble(), modes, context);
-    const { by: removedBy } = this.#parts.removal;
-    if (read?.kind === 'status' && removedBy)
-      return { ...read, status: { ...read.status, removedBy } };
     return read?.kind === 'events' ? history.completed(read, context) : read;
   }
 

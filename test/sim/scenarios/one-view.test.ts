@@ -170,6 +170,7 @@ test('a removed node does not say that its copies run, because it no longer watc
   cluster.run(10_000);
   const status = statusOf(cluster, removed);
   expect(status.removedBy).toBeDefined();
+  expect(shown(cluster, removed, 'cache')).toEqual({ status: 'unknown', why: 'unknown' });
   expect(nodeViews(status).find((it) => it.self)).toMatchObject({ runs: [], unprobed: ['cache'] });
 });
 

@@ -37,6 +37,7 @@ const JOIN_HEARD_MS = 4000;
 /** What a node knows beside its applied state. */
 export interface OwnKnowledge
   extends Pick<StatusReport, 'twoNode' | 'interim' | 'own' | 'ownReset' | 'progress'> {
+  readonly removedBy: NodeId | undefined;
   readonly isOutdated: boolean;
   readonly logTroubles: readonly LogTrouble[];
   readonly refusedEntries: readonly string[];
@@ -57,6 +58,7 @@ export function statusReport(
     own,
     ownReset,
     progress,
+    removedBy,
     isOutdated,
     logTroubles,
     refusedEntries,
@@ -122,6 +124,7 @@ export function statusReport(
     ...(pair === undefined ? {} : { pair }),
     ...(own === undefined ? {} : { own }),
     ...(ownReset === undefined ? {} : { ownReset }),
+    ...(removedBy && { removedBy }),
     wallMs: context.wallMs,
   };
   if (interim === undefined || assumed === undefined) return logged;
