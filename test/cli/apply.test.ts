@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { strandedBy } from '../../src/cli/apply/lacks-with.ts';
 import { runAtTerminal } from './support/run-command.ts';
 import { ServedCluster } from './support/served-cluster.ts';
 
@@ -58,6 +59,21 @@ describe('a file with the name of another cluster', () => {
     expect(await apply(other, '--rename')).toMatchObject({ exitCode: 0 });
     expect(served.status.cluster).toBe('database');
   });
+});
+
+test('a running resource that no node could start again is a reason for a question', async () => {
+  await apply(site, '--wait');
+  const { status } = served;
+  const nodes = status.facts.members.map(({ node }) => node);
+  const lacking = (id, some) => some.map((node) => ({ node, resources: [id], text: '', fix: '' }));
+  const lacks = [
+    lacking('web', nodes),
+    lacking('db', nodes.slice(1)),
+    lacking('new', nodes),
+  ].flat();
+  expect(strandedBy(lacks, status)).toEqual([
+    'web runs now, and no node could start it after this change',
+  ]);
 });
 
 describe('what a file no longer has', () => {

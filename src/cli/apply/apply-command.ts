@@ -38,6 +38,7 @@ import {
 } from './apply-preview.ts';
 import { dataWarnings } from './data-warnings.ts';
 import type { KeptText } from './keep-settings.ts';
+import { lacksWith, strandedBy } from './lacks-with.ts';
 import { parameterWarnings } from './parameter-warnings.ts';
 import { newRisks, survivalWith } from './planned-survival.ts';
 import { stuckRulesIn, stuckWarning } from './stuck-warnings.ts';
@@ -148,9 +149,10 @@ export abstract class ApplyCommand extends ChangeCommand {
     flags: ApplyFlags & ChangeFlags,
   ): Promise<ApplyPreview> {
     await checkWitnessRoles(this.client, status, after);
-    this.doubt(await parameterWarnings(this.client, config, after));
+    const lacks = await lacksWith(this.client, config, after);
+    this.doubt(await parameterWarnings(this.client, config, after, lacks));
     const preview = await previewOf(this.client, config, after);
-    const risks = newRisks(after, status);
+    const risks = [...strandedBy(lacks, status), ...newRisks(after, status)];
     const lines = lossLines(preview);
     const isHarm = isLoss(preview) || risks.length > 0;
     const mustAsk = isHarm && !flags['dry-run'] && !flags.yes && isAtTerminal();

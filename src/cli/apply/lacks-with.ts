@@ -1,9 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { StatusReport } from '../../api/requests.ts';
 import { viewOf } from '../../api/view/cluster-view.ts';
+import { isWorking } from '../../api/view/instance-view.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
-import { type NodeId, primitiveOf } from '../../model/ids.ts';
+import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { READINESS_LEVEL } from '../../model/levels.ts';
 import { listeningIn, type NodeLack } from '../../model/readiness/lacks.ts';
 import type { Need } from '../../model/readiness/needs.ts';
@@ -55,6 +57,20 @@ export async function lacksWith(
     return needs.length === 0 ? [] : await askLacks(client, node, needs);
   });
   return (await Promise.all(answers)).flat();
+}
+
+/** One sentence for each resource that runs now, and for which every node would lack something. */
+export function strandedBy(lacks: readonly NodeLack[], status: StatusReport): readonly string[] {
+  const workers = status.facts.members.filter(
+    ({ node, presence }) => presence === 'joined' && status.nodes[node]?.role !== 'witness',
+  );
+  const blocking = lacks.filter(({ isOfFiles }) => !isOfFiles);
+  const lacksOn = (node: NodeId, id: ResourceId): boolean =>
+    blocking.some((it) => it.node === node && it.resources.includes(id));
+  return [...new Set(blocking.flatMap(({ resources }) => resources))]
+    .filter((id) => viewOf(status).of(id).some(isWorking))
+    .filter((id) => workers.every(({ node }) => lacksOn(node, id)))
+    .map((id) => `${id} runs now, and no node could start it after this change`);
 }
 
 export async function askLacks(

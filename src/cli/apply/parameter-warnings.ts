@@ -6,7 +6,7 @@ import type { ClusterConfig, PrimitiveConfig } from '../../model/config.ts';
 import { hazardLines } from '../../model/config-file/checks/config-hazards.ts';
 import { fencingDoubt } from '../../model/config-file/checks/unproven-fencing.ts';
 import { instanceId, type NodeId } from '../../model/ids.ts';
-import { lackLines } from '../../model/readiness/lacks.ts';
+import { lackLines, type NodeLack } from '../../model/readiness/lacks.ts';
 import { cloneMeta, cloneShapeOf } from '../../model/resources/clone-shape.ts';
 import { allPrimitives, primitiveById } from '../../model/resources/resources.ts';
 import { commandFeatures, hostWarnings } from '../feature-commands.ts';
@@ -25,6 +25,7 @@ export async function parameterWarnings(
   client: ControlClient,
   before: ClusterConfig | undefined,
   after: ClusterConfig,
+  lacks?: readonly NodeLack[],
 ): Promise<readonly string[]> {
   const fresh = allPrimitives(after).filter((primitive) => isNew(primitive, before));
   const ofFeatures = await Promise.all(
@@ -60,7 +61,7 @@ export async function parameterWarnings(
     const { doubts } = await answer.catch(withoutDoubts);
     lines.push(...doubts.map((doubt) => `${id}: ${doubt}`));
   }
-  return [...lines, ...lackLines(await lacksWith(client, before, after))];
+  return [...lines, ...lackLines(lacks ?? (await lacksWith(client, before, after)))];
 }
 
 /** What the configuration needs and the cluster does not have, such as secrets. */
