@@ -186,8 +186,11 @@ async function checkScript(file: string, paths: UserPaths): Promise<void> {
     throw new AlertError(`${file} is not executable: chmod +x ${file}`);
   }
   for (const path of [file, dirname(file)]) {
-    const { mode = 0, uid } = (path === file ? found : await paths.lstat(path)) ?? {};
-    const isOthers = uid !== 0 && uid !== process.geteuid?.();
+    const target = path === file ? found : await paths.stat(path);
+    // The directory may be a link, such as /bin. Its mode says nothing, but its owner can replace it.
+    const link = path === file ? found : await paths.lstat(path);
+    const { mode = 0 } = target ?? {};
+    const isOthers = [target?.uid, link?.uid].some((it) => it !== 0 && it !== process.geteuid?.());
     if (isOthers || (mode & 0o022) !== 0) {
       throw new AlertError(`${path} can be changed by users other than root, so it is not run`);
     }

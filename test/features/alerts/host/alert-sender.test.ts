@@ -1,4 +1,11 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -147,6 +154,11 @@ echo "$CRM_alert_version $CRM_alert_node_sequence $CRM_alert_timestamp $CRM_aler
     expect(await reasonOf(program('open/x', '#!/bin/sh\n'))).toMatch(
       /open can be changed by users other than root/,
     );
+    // A link, such as /bin, has all permissions itself, so its target counts.
+    symlinkSync('open', join(directory, 'link'));
+    expect(await reasonOf(join(directory, 'link/x'))).toMatch(/link can be changed by users/);
+    chmodSync(join(directory, 'open'), 0o755);
+    expect(await reasonOf(join(directory, 'link/x'))).toBe('');
     const secrets = { pin: join(directory, 'pin') };
     writeFileSync(secrets.pin, 'x', { mode: 0o644 });
     expect(await reasonOf(program('ok', '#!/bin/sh\n'), { secrets })).toMatch(/others can read it/);
