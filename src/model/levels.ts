@@ -291,5 +291,7 @@ export const REPLACEMENT_LEVEL = 29;
 export const DISARMED_HOLD_LEVEL = 29;
 /** A task can belong to a service. */
 export const TASK_SERVICE_LEVEL = 29;
+/** The addresses of a warm standby change only after their node has prepared that. */
+export const WARM_ADDRESS_LEVEL = 29;
 /** The log has the volumes of `replicate`. */
 export const VOLUME_LEVEL = 29;

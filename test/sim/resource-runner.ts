@@ -13,7 +13,13 @@ import type { Marks } from './kernel.ts';
 import { type AgentQuality, drawOperation, type OperationScript } from './operation-script.ts';
 import { between } from './random-streams.ts';
 import type { HostPorts, OperationOutlets } from './simulated-feature.ts';
-import { DIES_AFTER_MS, flawOf, versionOf, WRONG_SECRET } from './updates/versions.ts';
+import {
+  DIES_AFTER_MS,
+  FOREIGN_NETWORK,
+  flawOf,
+  versionOf,
+  WRONG_SECRET,
+} from './updates/versions.ts';
 import { controlGroupOf, type HostListener, type World } from './world.ts';
 
 /** An address that still answers elsewhere is waited for this long when its owner was lost. */
@@ -197,6 +203,8 @@ export class ResourceRunner {
       const [lack] = definitions.flatMap(({ id, parameters, meta }): readonly Lack[] => {
         if (flawOf(versionOf(parameters)) === 'absent')
           return [{ resources: [id], text: 'this version is absent', fix: 'install it' }];
+        if (parameters.ip?.startsWith(FOREIGN_NETWORK))
+          return [{ resources: [id], text: 'it is in none of its networks', fix: 'correct it' }];
         const fails = meta.files?.test !== undefined && this.#outlets.hasBadFiles(familyOf(id));
         return fails ? [fileLack(id, 'its test fails: bad file')] : [];
       });

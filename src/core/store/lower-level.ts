@@ -11,6 +11,7 @@ import {
   RELEASE_LEVEL,
   RUNS_LEVEL,
   SWITCHOVER_LEVEL,
+  WARM_ADDRESS_LEVEL,
 } from '../../model/levels.ts';
 import { applied, type Objection, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { listText } from '../../model/reason-text.ts';
@@ -18,6 +19,7 @@ import { heldStops } from '../../model/resources/by-hand.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { switchesOver } from '../../model/resources/switchover.ts';
 import type { MemberStatus } from '../../model/status.ts';
+import { updateRules } from '../../model/updates/update-rules.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { featuresAgainstLowering } from './feature-store.ts';
 import { forgetHostData } from './host-data.ts';
@@ -35,7 +37,13 @@ export function againstLowering(state: ClusterState, level: number): Objection |
     if (section.level > level && section.save(held).length > 0)
       return section.againstLowering ?? { text: `${section.name} needs level ${section.level}` };
   }
-  const update = updates.find(({ preparation }) => level < PREPARATION_LEVEL && preparation);
+  const update = updates.find(
+    ({ resource, preparation }) =>
+      (level < PREPARATION_LEVEL && preparation) ||
+      (level < WARM_ADDRESS_LEVEL &&
+        state.config &&
+        updateRules(state.config).get(resource)?.isOfAddresses),
+  );
   if (update !== undefined) {
     const hint = `wait for it, or take the change back: holdfast config rollback ${update.former}`;
     return { text: `the update of ${update.resource} has not ended`, hint };

@@ -2,17 +2,18 @@ import type { ClusterConfig, PrimitiveConfig, ResourceConfig } from '../config.t
 import type { ResourceId } from '../ids.ts';
 import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
-import { isWarm, serversOf } from '../resources/warm-standby.ts';
+import { addressesOf, isWarm, serversOf, type WarmGroup } from '../resources/warm-standby.ts';
 import { type Complete, complete, UNLIMITED } from '../settings/setting.ts';
 import { updateSettings } from '../settings/update.ts';
 
 /** How a top-level resource takes a change: its `update:` with all defaults. */
 export interface UpdateRule extends Omit<Complete<typeof updateSettings>, 'onFail' | 'onSecret'> {
   readonly resource: ResourceId;
-  /** Of a warm standby only the servers. */
   readonly primitives: readonly PrimitiveConfig[];
-  /** It is neither a clone nor a warm standby. */
+  /** Its primitives have no copies. */
   readonly isSingle: boolean;
+  /** A warm standby has two rules: one for its servers, and this one for its addresses, under the name of the first address. */
+  readonly isOfAddresses?: true;
   /** Otherwise it restarts as a whole when its node is prepared, and the update does not watch the result. */
   readonly hasTurns: boolean;
   readonly goesBack: boolean;
@@ -50,7 +51,16 @@ function rulesOf(config: Configured, resource: ResourceConfig): readonly UpdateR
   const followsSecrets = onSecret === undefined ? !isSingle : onSecret === 'restart';
   if (rest.copiesMax === UNLIMITED) return [];
   const hasTurns = !isSingle || goesBack || followsSecrets;
-  return [
-    { ...rest, resource: resource.id, primitives, isSingle, hasTurns, goesBack, followsSecrets },
-  ];
+  const rule = { ...rest, resource: resource.id, primitives, isSingle, hasTurns };
+  const own = { ...rule, goesBack, followsSecrets };
+  return isWarm(resource) ? [own, ...addressRules(resource, own)] : [own];
+}
+
+/** The addresses run once, so they change together, as soon as their node has found that it could set the new ones. */
+function addressRules(group: WarmGroup, ofServers: UpdateRule): readonly UpdateRule[] {
+  const primitives = addressesOf(group);
+  const single = { isSingle: true, hasTurns: false, goesBack: false, followsSecrets: false };
+  return primitives
+    .slice(0, 1)
+    .map(({ id }) => ({ ...ofServers, ...single, resource: id, primitives, isOfAddresses: true }));
 }

@@ -11,7 +11,7 @@ import type { Preparation } from './preparation.ts';
 
 /** From a change until all copies have it. One that has halted stays, because it keeps the copies on their revisions. */
 export interface UpdateStatus {
-  /** The clone, the group with a warm standby, or a single resource. */
+  /** The clone, the single resource, or the group with a warm standby; for the addresses of such a group the first of them. */
   readonly resource: ResourceId;
   readonly primitives: readonly ResourceId[];
   /** Index of the last entry that has changed it. */

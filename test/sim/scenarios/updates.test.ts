@@ -10,6 +10,7 @@ import { HealthHost } from '../features/health.ts';
 import { goodAgents } from '../operation-script.ts';
 import type { ClusterShape } from '../support/cluster.ts';
 import { newestState, UpdateChecker } from '../updates/update-checker.ts';
+import { FOREIGN_NETWORK } from '../updates/versions.ts';
 
 const quick = 'update: { drain: 200ms, settle: 1s }';
 const web = (version: string): string =>
@@ -637,6 +638,71 @@ describe('preparation of an update', { timeout: 120_000 }, () => {
     news();
     expect(await apply(single('v2'), '--wait')).toMatchObject({ exitCode: 0 });
     expect([steps(), updates()]).toEqual([restarts('bravo'), []]);
+  });
+
+  describe('a mistyped address of a warm standby', () => {
+    const site = (network: string, version = 'v1'): string =>
+      warm(version).replace('10.0.0.100', `${network}100`);
+    const typo = `${FOREIGN_NETWORK}0.`;
+    /** The nodes on which it runs, each with the address that it was started with. */
+    const addresses = (): readonly string[] => {
+      const state = newestState(served.cluster.simulation) ?? expect.fail('no state');
+      return state
+        .facts()
+        .instances.filter(({ instance, role }) => instance === 'vip' && role === 'started')
+        .map(({ instance, node }) => `${node} ${state.definition(instance, node)?.parameters.ip}`);
+    };
+
+    it('leaves the working one, also through a failover, until it is corrected', async () => {
+      await begin(site('10.0.0.'));
+      const reason = 'it waits, because vip cannot start on alpha: it is in none of its networks';
+      expect(await apply(site(typo), '--wait')).toMatchObject({
+        exitCode: UNSATISFIED,
+        error: expect.stringContaining(reason),
+      });
+      for (const line of ['status', 'why site'])
+        expect((await type(line)).out.replace(/\s+/g, ' ')).toContain(reason);
+      expect([steps(), addresses()]).toEqual([[], ['alpha 10.0.0.100/24']]);
+      served.cluster.host(0).powerOff();
+      until(() => addresses()[0] === 'bravo 10.0.0.100/24');
+      served.cluster.host(0).powerOn();
+      served.cluster.run(5000);
+      news();
+      expect(await apply(site('10.0.1.'), '--wait')).toMatchObject({ exitCode: 0 });
+      expect(steps()).toEqual(['stop vip bravo', 'start vip bravo']);
+      expect([addresses(), updates()]).toEqual([['bravo 10.0.1.100/24'], []]);
+    });
+
+    it('does not hold up the servers, and the advised rollback ends the wait', async () => {
+      await begin(site('10.0.0.'));
+      expect(await apply(site(typo, 'v2'), '--wait')).toMatchObject({ exitCode: UNSATISFIED });
+      expect(versions()).toEqual(['v2', 'v2', 'v2']);
+      expect(addresses()).toEqual([expect.stringContaining('10.0.0.100/24')]);
+      const advice = problems()[0]?.remedies?.[1]?.command?.replace('holdfast ', '');
+      expect(await type(`${advice} --yes --wait`)).toMatchObject({ exitCode: 0 });
+      expect([versions(), updates()]).toEqual([['v1', 'v1', 'v1'], []]);
+    });
+
+    it('is tried with --together, which the status advises if the report is wrong', async () => {
+      await begin(site('10.0.0.'));
+      await apply(site(typo), '--wait');
+      expect(addresses()).toEqual(['alpha 10.0.0.100/24']);
+      await type(problems()[0]?.remedies?.at(-1)?.command?.replace('holdfast ', '') ?? '');
+      until(() => addresses()[0] === `alpha ${typo}100/24`);
+    });
+
+    it('keeps the cluster from the previous level, which changes addresses immediately', async () => {
+      await begin(site('10.0.0.'));
+      await apply(site(typo), '--wait');
+      const request = { kind: 'lower-level', level: 28, dryRun: false, by: 'test' } as const;
+      const lower = () => served.cluster.askAndWait(0, request, 3000);
+      expect(lower()).toMatchObject({ hint: expect.stringContaining('config rollback') });
+      await apply(site('10.0.0.'), '--wait');
+      expect(lower()).toMatchObject({ kind: 'done', changed: true });
+      await apply(site('10.0.1.'));
+      expect(updates()).toEqual([]);
+      until(() => addresses()[0] === 'alpha 10.0.1.100/24');
+    });
   });
 
   describe('when the voter of a pair dies in an update, the other node', () => {

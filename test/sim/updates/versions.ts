@@ -32,5 +32,8 @@ export function withVersion(config: ClusterConfig, id: string, version: string):
   return { ...config, resources: config.resources.map(inner) };
 }
 
+/** No host is in the network of an address that begins with this. */
+export const FOREIGN_NETWORK = '10.99.';
+
 /** No service starts with a value of a secret whose id begins with this. */
 export const WRONG_SECRET = 'wrong';

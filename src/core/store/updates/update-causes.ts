@@ -9,9 +9,11 @@ import {
   PREPARATION_LEVEL,
   RENAMED_MEMBER_LEVEL,
   UPDATE_LEVEL,
+  WARM_ADDRESS_LEVEL,
 } from '../../../model/levels.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { primitiveById, resourceContains } from '../../../model/resources/resources.ts';
+import { addressesOf, isWarm } from '../../../model/resources/warm-standby.ts';
 import type { RunRecord } from '../../../model/runs/run-record.ts';
 import { isIntact } from '../../../model/status.ts';
 import { type UpdateRule, updateRules } from '../../../model/updates/update-rules.ts';
@@ -221,12 +223,19 @@ function rulesOf(state: State): ReadonlyMap<ResourceId, UpdateRule> {
   // Nodes below `RUNS_LEVEL` know no rules during a take-over, and all nodes must reach the same state.
   if (!keepsRuns(state) && awaitingAdoption(state).size > 0) return new Map();
   const rules = updateRules(config);
-  return level >= PREPARATION_LEVEL ? rules : new Map([...rules].filter(([, it]) => it.hasTurns));
+  if (level >= WARM_ADDRESS_LEVEL) return rules;
+  const isKnown = ({ hasTurns, isOfAddresses }: UpdateRule): boolean =>
+    hasTurns || (level >= PREPARATION_LEVEL && !isOfAddresses);
+  return new Map([...rules].filter(([, rule]) => isKnown(rule)));
 }
 
 function ruleFor(state: State, resource: ResourceId): UpdateRule | undefined {
   const top = chainTo(state.config?.resources ?? [], resource).at(-1);
-  return top && rulesOf(state).get(top.id);
+  if (top === undefined) return undefined;
+  const rules = rulesOf(state);
+  const addresses = isWarm(top) ? addressesOf(top).map(({ id }) => id) : [];
+  const [first = top.id] = addresses.includes(resource) ? addresses : [];
+  return rules.get(first) ?? rules.get(top.id);
 }
 
 type Place = Pick<RunRecord, 'instance' | 'node'>;
