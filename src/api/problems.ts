@@ -2,7 +2,6 @@ import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
 import { type Unstoppable, unstoppable } from '../model/lease/unstoppable.ts';
-import { missingConnections } from '../model/network/connections.ts';
 import { behindText } from '../model/nodes/progress.ts';
 import { unsteadyNodes } from '../model/nodes/unsteady.ts';
 import { isStateless } from '../model/quorum/survival.ts';
@@ -15,6 +14,7 @@ import { spanText } from '../model/text/duration.ts';
 import { authorityProblems } from './authority-problems.ts';
 import { behindProblems, namedCause } from './behind-problems.ts';
 import { clockProblems } from './clock-problems.ts';
+import { connectionProblems } from './connection-problems.ts';
 import {
   disarmProblems,
   endOfMaintenance,
@@ -323,33 +323,6 @@ function upgradeProblems({ facts, raft }: StatusReport): readonly StatusProblem[
   const text = `the upgrade is not finished: all nodes support feature level ${known}, but the cluster still uses level ${level}, so newer features and fixes are off`;
   const next = 'holdfast cluster upgrade --finish';
   return [problem('note', 'upgrade-unfinished', undefined, text, next)];
-}
-
-/** Connections that nodes lack, and that floating addresses need. */
-function connectionProblems(status: StatusReport): readonly StatusProblem[] {
-  const { facts, options } = status;
-  return facts.members.flatMap(({ node, presence, attributes }): readonly StatusProblem[] => {
-    if (presence !== 'joined') return [];
-    const down = missingConnections(attributes).filter(({ state }) => state === 'down');
-    return down.map(({ device, resources = [] }) => {
-      const [what, who, has, next] =
-        device === undefined
-          ? [
-              `${node} does not reach ${options.reach}`,
-              'floating addresses run',
-              'reaches it',
-              'ip route',
-            ]
-          : [
-              `${device} of ${node} has no carrier`,
-              `${listText(resources)} ${resources.length === 1 ? 'runs' : 'run'}`,
-              'has one',
-              `ip link show ${device}`,
-            ];
-      const text = `${what}: ${who} there only if no other node ${has}`;
-      return problem('warning', 'not-connected', node, text, `on ${node}: ${next}`);
-    });
-  });
 }
 
 /** Resources that two nodes may run after a network partition. */

@@ -1,8 +1,9 @@
+import { unpluggedAddresses } from '../../api/connection-problems.ts';
 import type { FeatureStatus } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { viewOf } from '../../api/view/cluster-view.ts';
-import { wasThere } from '../../api/view/instance-view.ts';
+import { isWorking, wasThere } from '../../api/view/instance-view.ts';
 import { isOutdated } from '../../api/view/seen-status.ts';
 import {
   type HealthStatus,
@@ -11,7 +12,8 @@ import {
   type Sighting,
 } from '../../model/health/health-status.ts';
 import { subjectText, verdictText } from '../../model/health/health-text.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { chainTo } from '../../model/resources/resource-settings.ts';
 import type { SectionMetric } from '../../model/section-metric.ts';
 
 export interface CheckReport
@@ -68,11 +70,10 @@ type HealthProblemCode =
 
 export const featureStatus: FeatureStatus<HealthProblemCode> = {
   problems(status) {
-    // Without a quorum the reports are old, unless this node continues alone.
-    if (isOutdated(status) && status.interim === undefined) return [];
+    if (hasOldReports(status)) return [];
     return (status.checks ?? []).flatMap((check) => problemsOf(ofPresentRuns(check, status)));
   },
-  metrics: ({ checks = [], wallMs }) => checks.flatMap((check) => metricsOf(check, wallMs)),
+  metrics: (status) => (status.checks ?? []).flatMap((check) => metricsOf(check, status)),
   meanings: {
     'service-unanswered': 'a service runs, and does not answer its check (`health`).',
     'service-braked':
@@ -83,6 +84,11 @@ export const featureStatus: FeatureStatus<HealthProblemCode> = {
     'check-doubtful': 'a node cannot check a service, or gets no answer while another node does.',
   },
 };
+
+/** Without a quorum the results of the checks are old, unless the asked node continues alone. */
+function hasOldReports(status: StatusReport): boolean {
+  return isOutdated(status) && status.interim === undefined;
+}
 
 /** Without the outages of a server that a person has stopped, or started again, while the cluster only watched. */
 function ofPresentRuns(check: CheckReport, status: StatusReport): CheckReport {
@@ -231,11 +237,32 @@ function isAllSilent({ copies = [], sightings }: CheckReport): boolean {
   );
 }
 
-function metricsOf(check: CheckReport, wallMs: number): readonly SectionMetric[] {
+/** Only failures are reported, so a check counts as passed only on a node from which the reports are current. */
+function isKnownToAnswer(check: CheckReport, status: StatusReport): boolean {
+  const nodes = check.node === undefined ? (check.copies ?? []) : [check.node];
+  return (
+    !hasOldReports(status) &&
+    viewOf(status)
+      .of(check.server)
+      .some((it) => nodes.includes(it.node) && isWorking(it)) &&
+    !isUnplugged(check, status) &&
+    !problemsOf(check).some(({ severity }) => severity === 'critical')
+  );
+}
+
+/** The node of a service passes its own check without a cable, and other nodes may never have reached the service. */
+function isUnplugged({ node, server }: CheckReport, status: StatusReport): boolean {
+  const topOf = (id: ResourceId): ResourceId | undefined =>
+    chainTo(status.resources, id).at(-1)?.id;
+  const addresses = node === undefined ? [] : unpluggedAddresses(status, node);
+  return addresses.some((id) => topOf(id) === topOf(server));
+}
+
+function metricsOf(check: CheckReport, status: StatusReport): readonly SectionMetric[] {
   const { resource, outages, lastDownMs = 0 } = check;
+  const { wallMs } = status;
   const incident = check.incidents.find(({ isCopy }) => !isCopy);
-  const runs = check.node !== undefined || (check.copies ?? []).length > 0;
-  const isUp = runs && !problemsOf(check).some(({ severity }) => severity === 'critical');
+  const isUp = isKnownToAnswer(check, status);
   const downMs = check.downMs + (incident?.isDown ? Math.max(0, wallMs - incident.sinceMs) : 0);
   const gauge = (name: string, help: string, value: number): SectionMetric => ({
     name,

@@ -65,6 +65,52 @@ describe('a service that runs and does not answer', () => {
     expect(statusOf(cluster, owner).facts.index).toBe(before);
   });
 
+  it('is not up in the metrics of any node while its own node is cut off in maintenance', () => {
+    const { cluster, owner, other } = start(3, cold());
+    const up = () =>
+      [owner, other].map(
+        (host) => /^holdfast_health_up\S+ (\d)$/m.exec(metricsText(statusOf(cluster, host)))?.[1],
+      );
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    cluster.run(REPORT_MS);
+    expect(up()).toEqual(['1', '1']);
+    const heal = cluster.faults.isolate(owner.index);
+    cluster.run(PATIENCE_MS);
+    expect(up()).toEqual(['0', '0']);
+    heal();
+    cluster.run(PATIENCE_MS);
+    expect(up()).toEqual(['1', '1']);
+  });
+
+  it('is critical and not up on every node while its address stays at a pulled cable', () => {
+    const { cluster, owner, other } = start(2, warm());
+    const seenOn = (host: Host) => {
+      const status = statusOf(cluster, host);
+      const { severity, text } = problemsOf(status).find((it) => it.code === 'not-connected') ?? {};
+      return [severity, text, /^holdfast_health_up\S+ (\d)$/m.exec(metricsText(status))?.[1]];
+    };
+    cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+    const plugIn = cluster.faults.cutCable(other.index, 0);
+    cluster.run(REPORT_MS);
+    expect(seenOn(owner)).toEqual(['warning', expect.stringContaining('only if no other'), '1']);
+    plugIn();
+    cluster.run(2 * PATIENCE_MS);
+    cluster.faults.cutCable(owner.index, 0);
+    cluster.run(REPORT_MS);
+    for (const host of [owner, other])
+      expect(seenOn(host)).toEqual(['critical', expect.stringContaining('cannot reach vip'), '0']);
+  });
+
+  it('is up in the metrics of the node that is left of a pair', () => {
+    const { cluster } = start(2, warm());
+    const voter = cluster.leader();
+    voter.powerOff();
+    cluster.run(PATIENCE_MS);
+    expect(metricsText(statusOf(cluster, cluster.otherThan(voter)))).toContain(
+      'holdfast_health_up{resource="front"} 1',
+    );
+  });
+
   it.each([2, 3])(
     'gives its address to the warm standby, and is then restarted (%i nodes)',
     (nodes) => {
