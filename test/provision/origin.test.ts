@@ -10,6 +10,7 @@ import {
   packagesToAdd,
   parseInstalled,
 } from '../../src/provision/remote/origin/packages.ts';
+import { takeOver } from '../../src/provision/remote/origin/take-over.ts';
 
 /** Each line has the name, what it provides, its dependencies, and what it recommends. */
 const installed = (...lines: string[]) =>
@@ -67,6 +68,29 @@ groups:
     'db',
     'ip',
   ]);
+});
+
+it('shows what the takeover waits for, and applies a corrected file before it pushes', async () => {
+  const text = (keys: string) =>
+    `cluster: shop\nresources:\n  web: { agent: "systemd:nginx", ${keys} }\n`;
+  const corrected = text('files: { paths: [/etc/nginx] }, replicate: [/srv]');
+  const stepsFrom = async (present: string) => {
+    const steps = [];
+    const side = {
+      host: 'alpha',
+      config: async () => readConfig(present).config,
+      pushFiles: async (resource) => steps.push(`push ${resource}`),
+      apply: async (applied, onProgress) => {
+        present = applied;
+        onProgress('waiting for web');
+      },
+    };
+    const config = { text: corrected, parsed: readConfig(corrected).config };
+    await takeOver({ node: 'alpha' }, side, [], config, (it) => steps.push(it.text));
+    return steps.filter((it) => /^(?:push|waiting) /.test(it));
+  };
+  expect(await stepsFrom(text('health: http'))).toEqual(['waiting for web', 'push web']);
+  expect(await stepsFrom(corrected)).toEqual(['push web']);
 });
 
 it('names only the directories that `replicate` lacks', () => {

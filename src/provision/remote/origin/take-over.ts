@@ -16,8 +16,9 @@ export async function takeOver(
   if (work.some(({ failure }) => failure !== undefined))
     throw new Error(`it was not applied, and the services on ${origin.node} run as before`);
   const { host } = side;
-  // In a cluster that has its resources already, this text would end the replication.
-  if ((await side.config())?.resources.length === 0) {
+  const before = await side.config();
+  // A repeated command may bring a corrected file, and the push below must use its `files`. But this text would end a replication.
+  if (before !== undefined && applicationOf(before).owners.length === 0) {
     say({ host, state: 'doing', text: `taking over the services of ${origin.node}` });
     await side.apply(takeoverText(text, parsed), (line) =>
       say({ host, state: 'doing', text: line }),
