@@ -317,6 +317,17 @@ describe('daily work', () => {
     expect(a.repairs).toEqual([]);
   });
 
+  it('a primary that cannot be reached is not called a replica', () => {
+    const [db, a, b] = started();
+    db.configure({ maintenance: true });
+    db.run(2000);
+    db.off(a);
+    db.run(10_000);
+    const { rows } = copyTable(db.hostOf(b).agent.peek({ kind: 'status' }).status);
+    const roles = Object.fromEntries(rows.map(([, node, role]) => [node, role]));
+    expect([roles[a.id], roles[b.id]]).toEqual(['-', 'replica']);
+  });
+
   it('a new node replaces one that is gone', () => {
     const [db, a] = started({}, { spares: 1 });
     db.off(a);
