@@ -2,6 +2,9 @@ import { addMs, type Instant, instant, latest } from '../../base/instant.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { ConfigurationIndex, Incarnation } from './packet.ts';
 
+/** Rounds of heartbeats within the shortest lease time: the lease survives the loss of some in a row. */
+export const ROUNDS_PER_LEASE = 4;
+
 const unset: Instant = instant(Number.NEGATIVE_INFINITY);
 
 /**
@@ -20,6 +23,8 @@ export class Lease {
   readonly #grants = new Map<NodeId, Instant>();
   /** The same for the present voters, in their order. */
   #ends: Instant[] = [];
+  /** The length of each node's newest grant, in ms. An older and longer one may end later. */
+  readonly #lengths = new Map<NodeId, number>();
   #until: Instant = unset;
   /** When the newest heartbeat was sent that each node has answered with a grant. */
   readonly #answered = new Map<NodeId, Instant>();
@@ -67,11 +72,27 @@ export class Lease {
     return now < this.#until;
   }
 
+  /**
+   * The time until the next round. A node may learn of a longer `detect.min` before its voters do, and their grants are short
+   * until then. So it keeps the pace of the shortest grants, except for voters that no longer answer.
+   */
+  intervalMs(configuredMs: number, now: Instant): number {
+    let intervalMs = configuredMs;
+    for (const voter of this.#voters) {
+      const lengthMs = this.#lengths.get(voter);
+      const holds = voter !== this.#self && now < (this.#grants.get(voter) ?? unset);
+      if (holds && lengthMs !== undefined)
+        intervalMs = Math.min(intervalMs, Math.round(lengthMs / ROUNDS_PER_LEASE));
+    }
+    return intervalMs;
+  }
+
   /** Begins an incarnation: no ack sent before `firstSequence` counts for it (R1). */
   begin(incarnation: Incarnation, firstSequence: number): void {
     this.#incarnation = incarnation;
     this.#firstSequence = firstSequence;
     this.#grants.clear();
+    this.#lengths.clear();
     this.#answered.clear();
     this.#confirmedAt = unset;
     this.#ends.fill(unset);
@@ -117,6 +138,7 @@ export class Lease {
       const times = this.#voters.map((voter) => this.#answered.get(voter) ?? unset);
       this.#confirmedAt = latest(this.#confirmedAt, majorityEnd(times));
     }
+    this.#lengths.set(node, forMs);
     const end = addMs(sentAt, forMs);
     const before = this.#grants.get(node);
     if (before !== undefined && before >= end) return;

@@ -53,7 +53,7 @@ export class OwnRounds {
     const { peers, sends, rounds, guard, agent, pace } = this.#parts;
     const { timing } = configure;
     const { lease } = guard;
-    rounds.next(now, timing.intervalMs);
+    rounds.next(now, lease.intervalMs(timing.intervalMs, now));
     this.#checkGrace(timing, now);
     this.#checkLoop(timing, now);
     this.#checkWay(configure, now);

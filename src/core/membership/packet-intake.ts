@@ -75,7 +75,7 @@ export class PacketIntake {
       else if (change === 'figures') views.changed();
       if (this.#needsView(peer, timing, now)) views.restart(now);
       if (!isCopy && !peer.isSlow && this.#follows(peer)) {
-        rounds.follow(now, timing.intervalMs);
+        rounds.follow(now, this.#parts.guard.lease.intervalMs(timing.intervalMs, now));
       }
     }
     if (fresh && !isCopy && pace.joinsWitness(peer, now)) {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { AgentToHeart } from '../../../src/core/membership/heart-protocol.ts';
+import { ROUNDS_PER_LEASE } from '../../../src/core/membership/lease.ts';
 import { marginMs } from '../../../src/core/membership/margin.ts';
-import { ROUNDS_PER_LEASE } from '../../../src/core/node/members/heart-link.ts';
 import { defaultOptions } from '../../../src/model/config.ts';
 import { linkId, type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { detectMinMsOf } from '../../../src/model/quorum/cluster-size.ts';

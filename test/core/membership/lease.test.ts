@@ -21,6 +21,21 @@ function lease(self: typeof x, voters: readonly (typeof x)[]): Lease {
 }
 
 describe('Lease', () => {
+  it('is renewed four times within the shortest grant that still holds', () => {
+    const held = lease(x, [x, a, b]);
+    const intervalAt = (ms: number) => held.intervalMs(750, instant(ms));
+    held.sent(instant(0), 100);
+    held.acked(c, 7, 1, instant(0), 100);
+    expect(intervalAt(10)).toBe(750);
+    held.acked(a, 7, 1, instant(0), 500);
+    held.acked(b, 7, 1, instant(0), 1000);
+    expect(intervalAt(10)).toBe(125);
+    held.acked(b, 7, 2, instant(125), 5000);
+    expect([intervalAt(499), intervalAt(500)]).toEqual([125, 750]);
+    held.acked(b, 7, 3, instant(250), 400);
+    expect(intervalAt(500)).toBe(100);
+  });
+
   it('R2: ends at the majority-th largest of send time + D', () => {
     const held = lease(x, [a, b, c]);
     held.acked(a, 7, 1, instant(100), 500);

@@ -92,6 +92,39 @@ describe('calm', () => {
     expect(times).toEqual(times.map(() => 150));
   });
 
+  describe('a longer detection time touches no service', () => {
+    const setTo = (cluster: Cluster, detectMinMs: number): void => {
+      const detectMaxMs = Math.max(5000, 2 * detectMinMs);
+      cluster.configure((config) => ({ options: { ...config.options, detectMinMs, detectMaxMs } }));
+    };
+
+    it.each([
+      [2, 500, 3000],
+      [3, 500, 3000],
+      [3, 150, 1000],
+      [5, 500, 30_000],
+    ])('with %i nodes, from %i to %i ms and back, twice', (nodes, fromMs, toMs) => {
+      const cluster = new Cluster({ seed: 22, nodes }).start();
+      cluster.calmly(() => {
+        for (const detectMs of [fromMs, toMs, fromMs, toMs]) {
+          setTo(cluster, detectMs);
+          cluster.run(20_000);
+          expect(cluster.reports()[0]?.failover.detectMs).toBe(detectMs);
+        }
+      });
+    });
+
+    it('even if the other voters learn of it late', () => {
+      const cluster = new Cluster({ seed: 23 }).start();
+      const others = cluster.simulation.hosts.filter((host) => host !== cluster.leader());
+      cluster.calmly(() => {
+        for (const { disk } of others) disk.quality = { syncMinMs: 200, syncMaxMs: 700 };
+        setTo(cluster, 3000);
+        cluster.run(8000);
+      });
+    });
+  });
+
   it('a slow disk on the leader touches no service', () => {
     const cluster = new Cluster({ seed: 15 }).start();
     const { disk } = cluster.leader();

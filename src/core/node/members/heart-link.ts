@@ -15,6 +15,7 @@ import type { PortAnswer } from '../../../model/port-protocol.ts';
 import { detectMinMsOf, isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import type { Configure } from '../../membership/heart-parts.ts';
 import type { HeartPeer, HeartTiming, HeartToAgent } from '../../membership/heart-protocol.ts';
+import { ROUNDS_PER_LEASE } from '../../membership/lease.ts';
 import { marginMs } from '../../membership/margin.ts';
 import type { InterimWork } from '../alone/interim-work.ts';
 import { isLarge, type NodeContext } from '../context.ts';
@@ -24,9 +25,6 @@ import { isWitness } from '../witness-role.ts';
 import { nodePatience } from '../work/own-patience.ts';
 import { GuardPlan, pausesAny } from './guard-plan.ts';
 import type { OwnMembership } from './own-membership.ts';
-
-/** Rounds of heartbeats within the shortest lease time: the lease survives the loss of some in a row. */
-export const ROUNDS_PER_LEASE = 4;
 
 /** Reports to the heart what it must know of the applied state, each thing when it changes. */
 export class HeartLink implements NodePart {
