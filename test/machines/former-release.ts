@@ -12,8 +12,6 @@ import { cacheDirectory } from '../lab/machine-image.ts';
 import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
-/** What docs/reference/upgrade-notes.md advises before an upgrade from that one. */
-export const longerLease: readonly string[] = ['set', 'detect.min=3s', '--wait'];
 /** `.ci/run` upgrades a cluster of this one. */
 export const lastRelease = '02277421';
 

@@ -7,14 +7,9 @@ import { acceptedKinds } from '../../src/model/security/legacy-http.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
 import type { Host } from '../lab/host.ts';
 import { FormerClients } from './former-clients.ts';
-import {
-  firstRelease,
-  formerReleases,
-  lastRelease,
-  levelOf,
-  longerLease,
-} from './former-release.ts';
+import { firstRelease, formerReleases, lastRelease, levelOf } from './former-release.ts';
 import { keepLogsOfFailure } from './kept-logs.ts';
+import { lengthenLease } from './longer-lease.ts';
 import {
   config,
   floatingIp,
@@ -89,7 +84,7 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const old = await MachineCluster.up(labName, await packages.former(release), system, text);
       cluster = old;
       const host = old.running;
-      if (release === firstRelease) await holdfast(host, ...longerLease);
+      if (release === firstRelease) await lengthenLease(old);
       if (level >= since.coordination) {
         const create = ['holdfast', 'tree', 'create', '/hello', 'world'];
         await until('a client can write', async () => (await host.exec(create)).exitCode === 0);

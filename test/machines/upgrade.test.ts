@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
-import { longerLease } from './former-release.ts';
 import { keepLogsOfFailure } from './kept-logs.ts';
+import { lengthenLease } from './longer-lease.ts';
 import { config, holdfast, MachineCluster, TestPackages, until } from './machine-cluster.ts';
 
 const newVersion = '99.0.0';
@@ -23,7 +23,7 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
     const { deb: current } = await packages.current();
     newer = await packages.withVersion(current, newVersion);
     cluster = await MachineCluster.up('test-upgrade', former);
-    await holdfast(cluster.running, ...longerLease);
+    await lengthenLease(cluster);
     for (const host of cluster.lab.hosts) await host.copyIn(newer, '/srv/newer.deb');
     await cluster.lab.hosts[0]?.copyIn(former, '/srv/former.deb');
     await cluster.lab.hosts[0]?.copyIn(current, '/srv/current.deb');
