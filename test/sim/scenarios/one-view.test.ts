@@ -37,6 +37,22 @@ test('a new resource is unknown, and not stopped, until every node has probed it
   expect(shown(cluster, leader, 'found')).toEqual({ status: 'running', why: 'running' });
 });
 
+test('a new resource stays unknown after the node that could not probe it is down', () => {
+  const cluster = new Cluster({ nodes: 3, resources: [] }).start();
+  const leader = cluster.leader();
+  const behind = cluster.otherThan(leader);
+  cluster.simulation.world.start(behind.index, instanceId('found'), undefined, undefined);
+  grayFaults['port blocked'](cluster.simulation, behind);
+  cluster.run(15_000);
+  cluster.configure(() => ({
+    resources: [primitive('found', { kind: 'systemd', unit: 'found' })],
+  }));
+  cluster.faults.isolate(behind.index);
+  cluster.run(10_000);
+  expect(leader.agent.state.member(behind.id).presence).toBe('down');
+  expect(shown(cluster, leader, 'found')).toEqual({ status: 'unknown', why: 'waiting' });
+});
+
 test('a disarmed cluster does not say that a new resource does not run, before all have probed it', () => {
   const cluster = new Disarmable().start();
   cluster.disarm();

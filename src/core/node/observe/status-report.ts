@@ -16,6 +16,7 @@ import { AGE_LIMIT_MS } from '../../../model/nodes/progress.ts';
 import { firstStarts } from '../../../model/resources/first-start.ts';
 import { withUnfitReasons } from '../../../model/resources/fitness.ts';
 import { internalParts } from '../../../model/resources/internal-parts.ts';
+import { mayHaveUnprobed } from '../../../model/runs/unprobed.ts';
 import { heldByStorm } from '../../fencing/fence-step.ts';
 import type { PeerView } from '../../membership/heart-protocol.ts';
 import type { ClusterState } from '../../store/cluster-state.ts';
@@ -153,8 +154,13 @@ function unprobedReport(
 
 function newcomerReport({ state, self }: NodeContext): Pick<StatusReport, 'newcomers'> {
   if (state.newcomers.size === 0) return {};
-  const newcomers = state.members().flatMap(({ node, presence }) => {
-    const mayRun = presence === 'joined' || node === self || state.disarmed?.unarmed.includes(node);
+  const newcomers = state.members().flatMap((member) => {
+    const { node, presence } = member;
+    const mayRun =
+      presence === 'joined' ||
+      node === self ||
+      state.disarmed?.unarmed.includes(node) ||
+      (member.behind !== undefined && mayHaveUnprobed(member));
     const lacking = mayRun ? state.lackingProbes(node) : [];
     const resources = lacking.filter((id) => state.newcomers.has(id));
     return resources.length === 0 ? [] : { node, resources };

@@ -9,6 +9,7 @@ import type { Reason } from '../../../model/reason.ts';
 import { influencesOf, reachedFrom } from '../../../model/runs/neighbours.ts';
 import { awaitsProof, concernedBy, type RunFacts, rivalsOf } from '../../../model/runs/rivals.ts';
 import { isOutside, type RunRecord } from '../../../model/runs/run-record.ts';
+import { mayHaveUnprobed } from '../../../model/runs/unprobed.ts';
 import { localAt } from '../facts.ts';
 import type { NodeView } from '../nodes.ts';
 import { nodeAt, partOf, type Situation } from '../situation.ts';
@@ -102,9 +103,10 @@ class RunWaits {
       instances.every(
         (it) => localAt(it.locals, node.index).state === 'unknown' || !isHere(it, node),
       );
-    for (const { node, behind, presence, proof = 'lease' } of facts.members) {
-      const cause = (this.#nodeOf({ node }).behind ?? behind)?.cause;
-      if (cause === undefined || presence === 'left' || proof !== 'lease') continue;
+    for (const member of facts.members) {
+      const { node } = member;
+      const cause = (this.#nodeOf({ node }).behind ?? member.behind)?.cause;
+      if (cause === undefined || !mayHaveUnprobed(member)) continue;
       if (config.nodes[node]?.role === 'witness' || !isUnknown(this.#nodeOf({ node }))) continue;
       if (mayRunTwice(config, resource, facts.level)) return;
       this.#hold(start, { rule: 'waits-for-behind-node', resource, node, cause });
