@@ -244,13 +244,18 @@ export class TakeoverChecker extends Observer {
 
 /**
  * What runs in a gate although the log relies on its end. A4: the heart of an unarmed node stops no unit, also before its
- * release, and the log starts nothing until that node has reported or is off.
+ * release, and the log starts nothing until that node has reported or is off. M1: the same holds for a unit whose record says
+ * that maintenance has released it.
  */
 function leftIn(simulation: Simulation, node: NodeId, gate: number): readonly string[] {
   const kernel = simulation.world.kernel(simulation.names.indexOf(node));
   const left = kernel.left(gate, simulation.now);
-  if (!newestState(simulation)?.disarmed?.unarmed.includes(node)) return left;
-  return left.filter((name) => kernel.things.get(instanceId(name))?.controlGroup === undefined);
+  const state = newestState(simulation);
+  const isUnarmed = state?.disarmed?.unarmed.includes(node) === true;
+  return left.map(instanceId).filter((instance) => {
+    const isUnit = kernel.things.get(instance)?.controlGroup !== undefined;
+    return !(isUnit && (isUnarmed || state?.lastRun(instance, node)?.custody === 'released'));
+  });
 }
 
 /** The number of the gate of an incarnation; 0: a later one has taken it over (H7), which `OwnershipJudge` checks. */

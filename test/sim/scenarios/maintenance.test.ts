@@ -110,6 +110,39 @@ it('a unit that was paused at the beginning is not paused again', () => {
   expect(cluster.changes.inWorld).toEqual([]);
 });
 
+it('a unit does not start elsewhere if its node is cut off in the middle of its release', () => {
+  const cluster = new Disarmable().start();
+  const owner = cluster.otherThan(cluster.leader());
+  cluster.request({ kind: 'move', resource: 'db', to: owner.id });
+  cluster.until(() => cluster.ownersOf('db')[0] === owner.index);
+  cluster.run(2000);
+  owner.quality = { ...goodAgents, slowness: 100_000 };
+  cluster.configure(({ options }) => ({ options: { ...options, maintenance: true } }));
+  cluster.run(200);
+  const heal = cluster.faults.isolate(owner.index);
+  cluster.run(5000);
+  owner.quality = goodAgents;
+  expect(cluster.outside()).not.toContain('db');
+  maintain(cluster, false);
+  cluster.run(15_000);
+  expect(cluster.ownersOf('db')).toEqual([owner.index]);
+  heal();
+  cluster.untilWhole(60_000);
+  expect([cluster.ownersOf('db').length, cluster.outside()]).toEqual([1, []]);
+});
+
+it('another order of the members of a running group restarts nothing, and neither does the way back', () => {
+  const cluster = new Disarmable().start();
+  cluster.changes.clear();
+  const reversed = (it) => (it.kind === 'group' ? { ...it, members: it.members.toReversed() } : it);
+  for (let round = 0; round < 2; round += 1) {
+    const answer = cluster.configure(({ resources }) => ({ resources: resources.map(reversed) }));
+    expect(answer.kind).toBe('done');
+    cluster.run(5000);
+  }
+  expect(cluster.changes.inWorld).toEqual([]);
+});
+
 it('a node that misses the beginning gets back what its lease has killed', () => {
   const cluster = new Disarmable().start();
   const name = services.find((it) => cluster.ownerOf(it) !== cluster.leader());
