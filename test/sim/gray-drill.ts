@@ -117,10 +117,29 @@ export class GrayDrill {
     simulation.note(`${name} on ${gray.id}, and ${owner.id} loses its power`);
     const repair = grayFaults[name](simulation, gray);
     simulation.runFor(LASTS_MS);
+    const longerMs = this.#longerGrantMs(owner, gray);
     owner.powerOff();
-    this.#expectRunning(limitMs, `${owner.id} failed beside ${gray.id} (${name})`);
+    this.#expectRunning(limitMs + longerMs, `${owner.id} failed beside ${gray.id} (${name})`);
     repair();
     owner.powerOn();
+  }
+
+  /**
+   * After a gap in the heartbeats of a node, a voter grants it a longer lease for about a minute. With two voters missing, the
+   * loss may have to wait for such a voter. Returns by how much the quickest majority exceeds `detect.min`.
+   */
+  #longerGrantMs(owner: Host, gray: Host): number {
+    const working = this.#simulation.hosts.filter((host) => host !== owner && host !== gray);
+    const statuses = working.flatMap((host) => this.#status(host) ?? []);
+    const [first] = statuses;
+    if (first === undefined) return 0;
+    const { voters } = first.raft;
+    const grants = statuses
+      .filter(({ self }) => voters.includes(self))
+      .map(({ peers }) => peers.find(({ node }) => node === owner.id)?.grantMs ?? 0)
+      .toSorted((a, b) => a - b);
+    const neededMs = grants[Math.floor(voters.length / 2)] ?? 0;
+    return Math.max(0, neededMs - first.options.detectMinMs);
   }
 
   #expectRunning(limitMs: number, cause: string): void {
@@ -140,8 +159,8 @@ export class GrayDrill {
     this.#calm.arm(false);
   }
 
-  #status(): StatusReport | undefined {
-    const answer = this.#simulation.host(0).agent?.peek({ kind: 'status' });
+  #status(host: Host = this.#simulation.host(0)): StatusReport | undefined {
+    const answer = host.agent?.peek({ kind: 'status' });
     return answer?.kind === 'status' ? answer.status : undefined;
   }
 }
