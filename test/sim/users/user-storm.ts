@@ -10,6 +10,7 @@ import { Observer } from '../observer.ts';
 import { cleanUpAsAdvised, overrideDamagedPeer } from '../operator.ts';
 import { between, forkPrng } from '../random-streams.ts';
 import type { Simulation } from '../simulation.ts';
+import { isOverlookedAddress } from '../truth/out-of-sight.ts';
 import { newestState } from '../updates/update-checker.ts';
 import { excuseByHand } from './by-hand.ts';
 import { Draft } from './draft.ts';
@@ -180,8 +181,10 @@ function arrive(users: Users): boolean {
     seen = state?.changed;
     const before = found.length;
     found = state === undefined ? [] : differences(simulation, state);
+    // A node gets no new copy until its mark has ended.
+    const isMarked = state?.members().some(({ behind }) => behind !== undefined) === true;
     // Users follow some advice only when all else runs, so progress gives them time again.
-    idleMs = busy === undefined && found.length >= before ? idleMs + LOOK_MS : 0;
+    idleMs = busy === undefined && !isMarked && found.length >= before ? idleMs + LOOK_MS : 0;
     equalMs = busy === undefined && found.length === 0 ? equalMs + LOOK_MS : 0;
   }
   if (busy !== undefined) {
@@ -229,8 +232,12 @@ function repair(
   if (isBanned || instances.some((it) => it.failed ?? it.blocked)) cleanUpAsAdvised(simulation);
   for (const { resource, halt } of updates) if (halt) client.send('cleanup', { resource });
   // The cluster need not stop a service that a person has started, and that it has never taken over.
+  // For a static address, `status` advises its removal.
   for (const { rule, running } of found) {
-    if (rule === 'stray' && running?.marks.byHand)
-      simulation.world.endByHand(running.host.index, running.instance);
+    if (!running?.marks.byHand) continue;
+    const { host, instance } = running;
+    const kernel = simulation.world.kernel(host.index);
+    if (rule === 'stray' || isOverlookedAddress(state, host.id, kernel, instance))
+      simulation.world.endByHand(host.index, instance);
   }
 }
