@@ -69,6 +69,11 @@ export const levelChanges: readonly LevelChanges[] = [
         change: 'A node whose unit forbids `AF_NETLINK` refuses to start',
         remedy: 'remove `RestrictAddressFamilies` from your drop-in of holdfast.service first',
       },
+      {
+        change:
+          'After `--finish`, a changed address of a warm standby [stays as it was](../guides/rolling-updates.md) while its node cannot set the new one',
+        remedy: '`status` gives the reason. Correct the address, or the network of the node',
+      },
     ],
   },
   {
