@@ -80,7 +80,9 @@ test('at the end of the lease the guard stops what needs it, also outside its gr
   expect(await endedAt).toBeGreaterThanOrEqual(heart.leaseUntil);
   const signals = ['SIGTERM', 'SIGKILL', 'SIGKILL', 'SIGTERM', null, null];
   await expect.poll(() => services.map(({ signalCode }) => signalCode)).toEqual(signals);
-  expect(gate.gates()).toEqual([-5]);
+  // The guard leaves the shut group to the next heart if a killed process is slow to free its memory.
+  const isOpen = (number) => gate.makeCell(number, instanceId('late'), 'start-2') !== undefined;
+  expect([5, -5].map(isOpen)).toEqual([false, true]);
   expect(readFileSync(at('reset'), 'utf8')).toBe('');
 });
 
