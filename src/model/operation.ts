@@ -45,6 +45,8 @@ export interface Operation {
   readonly keeps?: true;
   /** The operation's resource may run on two nodes for a moment. */
   readonly mayOverlap?: boolean;
+  /** One node of a pair has ordered it itself, while it is alone without a quorum. */
+  readonly isAlone?: true;
   /** For a start of an address: another member has just removed it. */
   readonly isHandedOver?: boolean;
   /** For a release: the cluster stays armed, and must be able to take the instance back without a restart. */

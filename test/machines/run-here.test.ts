@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { currentPackage } from '../kernels/current-package.ts';
 import type { Host } from '../lab/host.ts';
@@ -17,6 +18,8 @@ groups: { site: { members: [ip, web], overlap: allowed, warm-standby: true } }
 `;
 const override = '/etc/systemd/system/nginx.service.d/override.conf';
 const soon = { timeout: 60_000, interval: 500 };
+/** The agent probes a service within about 3 s of its own start. */
+const WATCHED_MS = 8000;
 
 let cluster: MachineCluster;
 
@@ -224,5 +227,34 @@ describe('run-here on one of a pair with a warm standby', () => {
     await runHere(host);
     await status(host).toMatch(isAlone);
     await expectTakeOver(host, await mainPid(host), beside(host));
+  });
+
+  test('keeps the service on a forgotten standby without a vote until the other node is back', async () => {
+    const [host, other] = [cluster.lab.host('beta'), cluster.lab.host('alpha')];
+    async function expectLastingRun(): Promise<void> {
+      const pid = await runHere(host);
+      await status(host).toMatch(
+        /continues alone.*run-here has started|run-here has started.*continues alone/,
+      );
+      const { report } = await cluster.observed(() => pause(WATCHED_MS));
+      expect(report.gaps.filter(({ durationMs }) => durationMs > 1000)).toEqual([]);
+      expect(await mainPid(host)).toBe(pid);
+      expect(await type(host, 'holdfast status')).toMatch(
+        /^0: (?!.*no node can).* site running beta/,
+      );
+    }
+    await holdfast(host, 'node', 'standby', 'beta', '--wait');
+    await leaveAlone(host);
+    await status(host).toContain('holdfast run-here site');
+    await expectLastingRun();
+    expect(await type(host, 'holdfast run-here site --stop')).toMatch(/^0: /);
+    await status(host).toContain('holdfast run-here site');
+    await expectLastingRun();
+    await other.powerOn();
+    await status(host).toMatch(/^0: (?!.*run-here).* site running alpha/);
+    await expect.poll(() => type(host, 'systemctl is-active nginx'), soon).toMatch(/^3: /);
+    expect(await type(host, 'ip -o address')).not.toContain(floatingIp);
+    await holdfast(host, 'node', 'online', 'beta', '--wait');
+    await cluster.settled();
   });
 });

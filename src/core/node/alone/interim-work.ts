@@ -458,6 +458,7 @@ export class InterimWork implements NodePart {
     const interim = this.#interim;
     switch (effect.kind) {
       case 'operate':
+        return context.emit({ ...effect, operation: { ...effect.operation, isAlone: true } });
       case 'prepare':
       case 'cancel':
       case 'watch':

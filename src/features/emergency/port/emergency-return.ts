@@ -11,8 +11,10 @@ import { isExclusive, type NodeId, primitiveOf, type ResourceId } from '../../..
 import type { Seeking } from '../../../model/lease/outside.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
 import { ocf, result } from '../../../runtime/resources/result.ts';
 import { isChanging, RunMarks } from '../host/run-marks.ts';
+import { unwantedOn } from '../model/service-plan.ts';
 import { withEmergencyRuns } from './emergency-status.ts';
 
 /** The emergency runs of the sender that the cluster has not begun to probe. */
@@ -85,12 +87,16 @@ export class EmergencyReturn implements Port {
     const claimant = action === 'start' ? this.#claimantOf(operation) : undefined;
     if (claimant !== undefined) return Promise.resolve(`run-here has started it on ${claimant}`);
     if (action !== 'monitor' || meta.interval !== '0') return undefined;
+    if (this.#isHidden(operation))
+      return Promise.resolve(result('done', ocf.notRunning, 'only run-here runs it'));
     const id = primitiveOf(instance);
     if (this.#marks.of(id) !== undefined) this.#probed.add(id);
     return this.#isEarly(operation) ? this.#delay(operation) : undefined;
   }
 
-  finished({ instance, action }: Operation, { status, exitCode }: OperationResult): void {
+  finished(operation: Operation, { status, exitCode }: OperationResult): void {
+    if (this.#isHidden(operation)) return;
+    const { instance, action } = operation;
     const id = primitiveOf(instance);
     const isOver =
       action === 'monitor'
@@ -105,6 +111,16 @@ export class EmergencyReturn implements Port {
   report(status: StatusReport): Promise<StatusReport> | undefined {
     const marks = this.#marks.all();
     return marks.length === 0 ? undefined : withEmergencyRuns(status, marks, this.#around);
+  }
+
+  /** A node that is alone stops what its probe finds. If the configuration keeps it from starting that again, it must not find the run. */
+  #isHidden({ instance, action, meta, isAlone }: Operation): boolean {
+    if (!isAlone || action !== 'monitor' || meta.interval !== '0') return false;
+    const { state, self } = this.#around;
+    const { config } = state();
+    const primitive = primitiveById(config, primitiveOf(instance));
+    if (!config || !primitive || this.#marks.of(primitive.id) === undefined) return false;
+    return unwantedOn(config, [primitive], self).length > 0;
   }
 
   #claim(): Claim | undefined {
