@@ -289,6 +289,8 @@ export const HOST_DATA_LEVEL = 29;
 export const REPLACEMENT_LEVEL = 29;
 /** A disarm keeps the mark of a unit that was stopped by hand. */
 export const DISARMED_HOLD_LEVEL = 29;
+/** A new secret also restarts an instance that is just starting. */
+export const STARTING_SECRET_LEVEL = 29;
 /** A task can belong to a service. */
 export const TASK_SERVICE_LEVEL = 29;
 /** The addresses of a warm standby change only after their node has prepared that. */

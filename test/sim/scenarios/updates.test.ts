@@ -290,6 +290,50 @@ describe('update of a clone', { timeout: 120_000 }, () => {
   });
 });
 
+describe('a secret that changes during a start', { timeout: 120_000 }, () => {
+  const nodes = ['alpha', 'bravo', 'charlie'];
+  const orders = () => newestState(served.cluster.simulation)?.facts().orders ?? [];
+
+  function change(id: string): void {
+    tell('set', { name: 'key', id });
+    for (const node of nodes) tell('held', { node, ids: [id] });
+  }
+
+  function slowDown(): void {
+    for (const host of served.cluster.simulation.hosts)
+      host.quality = { ...goodAgents, startMs: 3000 };
+  }
+
+  it('restarts a single resource that follows secrets', async () => {
+    await begin(single('"secret://key"', ', update: { on-secret: restart }'));
+    change('first');
+    await type('resource stop web --wait');
+    slowDown();
+    await type('resource start web');
+    until(() => orders().some(({ action }) => action === 'start'));
+    const [{ node }] = orders();
+    news();
+    change('second');
+    served.cluster.run(20_000);
+    expect([steps(), updates()]).toEqual([restarts(node), []]);
+  });
+
+  it('restarts copies that were all recovering from a failure', async () => {
+    await begin(clone('"secret://key"'));
+    change('first');
+    slowDown();
+    const { hosts, world } = served.cluster.simulation;
+    for (const { index } of hosts)
+      for (const instance of [...world.kernel(index).things.keys()])
+        world.kill(index, instance, true);
+    until(() => orders().filter(({ action }) => action === 'start').length === 3);
+    news();
+    change('second');
+    served.cluster.run(40_000);
+    expect([steps(), updates()]).toEqual([restarts(...nodes), []]);
+  });
+});
+
 describe('the secret of a definition to which copies have gone back', { timeout: 120_000 }, () => {
   async function goBack(): Promise<void> {
     await begin(clone('"secret://key"'));

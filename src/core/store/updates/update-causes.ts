@@ -8,6 +8,7 @@ import {
   CARRIED_UPDATES_LEVEL,
   PREPARATION_LEVEL,
   RENAMED_MEMBER_LEVEL,
+  STARTING_SECRET_LEVEL,
   UPDATE_LEVEL,
   WARM_ADDRESS_LEVEL,
 } from '../../../model/levels.ts';
@@ -293,7 +294,8 @@ function limitsOf(ids: readonly ResourceId[], config: ClusterConfig | undefined)
 
 function addRestart(state: State, rule: UpdateRule, restart: UpdateRestart): boolean {
   const working = workingInstances(state);
-  if (!restart.primitives.some((id) => working.has(id))) return false;
+  if (!restart.primitives.some((id) => working.has(id)) && !meetsStart(state, restart))
+    return false;
   const update = updateFor(state, rule.resource) ?? firstUpdate(state, rule);
   const others = update.restarts.filter((it) => nameOf(it) !== nameOf(restart));
   // A definition that has failed is not tried again: the copies restart with those that they have.
@@ -303,6 +305,14 @@ function addRestart(state: State, rule: UpdateRule, restart: UpdateRestart): boo
       : undefined;
   putUpdate(state, { ...triedAgain(state, update), restarts: [...others, restart], halt });
   return true;
+}
+
+/** A start that is under way may have read the former value of a secret, whether or not the instance has worked before. */
+function meetsStart({ level, orders }: State, { kind, primitives }: UpdateRestart): boolean {
+  if (kind !== 'secret' || level < STARTING_SECRET_LEVEL) return false;
+  return [...orders.values()].some(
+    ({ action, instance }) => action === 'start' && primitives.includes(primitiveOf(instance)),
+  );
 }
 
 function nameOf(restart: UpdateRestart): string {
