@@ -221,6 +221,8 @@ function isUnprobedHere(status: StatusReport, resource: string): boolean {
       .every(({ state }) => state !== 'unknown')
   )
     return false;
+  // A node that has applied its own removal has no row. Its first line says that it does not know what runs.
+  if (status.removedBy !== undefined) return true;
   return nodeViews(status).some(({ self, unprobed }) => self && unprobed?.includes(resource));
 }
 
