@@ -145,3 +145,14 @@ trial(
     expect(db.writer.since(begunMs).filter(({ standbys }) => standbys === '').length).toBe(0);
   },
 );
+
+trial('a mistyped setting names the command that lets later changes through', async ({ db }) => {
+  const advice = 'holdfast resource set db settings.work_mme=';
+  const correct = 'resource set db settings.work_mem=8MB --wait=2min';
+  for (const change of ['resource set db settings.work_mme=8MB --wait=2min', correct])
+    await expect(db.type(change)).rejects.toThrow(`hint: ${advice}`);
+  await db.type(advice.replace('holdfast ', ''));
+  await db.type(correct);
+  expect(await sql((await db.whole()).primary, 'show work_mem')).toBe('8MB');
+  await db.type('resource set db settings.work_mem= --wait=2min');
+});

@@ -85,7 +85,12 @@ export function copyProblem(
   }
   const isPending = isOutdated && (state === 'streaming' || state === 'primary');
   const text = `${name} on ${node}${isPending ? ' has not applied its settings' : ''}: ${trouble}`;
-  return problem('warning', 'copy-trouble', name, text, logsOf(database));
+  // A mistyped name stays in the configuration when it is set again correctly, and holds up all later changes.
+  const unknown = /rejects the settings: unrecognized configuration parameter "(\w+)"/.exec(
+    trouble,
+  );
+  const next = unknown ? `holdfast resource set ${name} settings.${unknown[1]}=` : logsOf(database);
+  return problem('warning', 'copy-trouble', name, text, next);
 }
 
 function riskProblems({ name }: DatabaseReport, copy: CopyRow): readonly StatusProblem[] {
