@@ -42,6 +42,15 @@ export const testedElsewhere: readonly {
     code: 'emergency-run',
     proposes,
   })),
+  {
+    file: 'test/kernels/volumes/daily.test.ts',
+    code: 'volume-owner',
+    proposes: 'usermod -u 950 clerk',
+  },
+  {
+    file: 'test/machines/database/edits.test.ts',
+    proposes: 'holdfast resource set db settings.work_mme=',
+  },
   { file: 'test/e2e/waiting-clients.test.ts', proposes: 'holdfast resource set ip drain=30s' },
   { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {

@@ -137,6 +137,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/costs/port.ts': 1,
   'src/features/data/host/open-files.ts': 4,
   'src/features/data/host/storage.ts': 5,
+  'src/features/volumes/host/directory-owners.ts': 1,
   'src/features/volumes/host/drbd-state.ts': 2,
   'src/features/volumes/host/mounts.ts': 1,
   'src/features/volumes/host/stuck-requests.ts': 3,

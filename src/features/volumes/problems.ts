@@ -14,7 +14,8 @@ type VolumeProblemCode =
   | 'volume-one-copy'
   | 'volume-old-data'
   | 'volume-frozen'
-  | 'volume-full';
+  | 'volume-full'
+  | 'volume-owner';
 
 export const featureStatus: FeatureStatus<VolumeProblemCode> = {
   problems: (status) =>
@@ -34,5 +35,7 @@ export const featureStatus: FeatureStatus<VolumeProblemCode> = {
       'No working node is known to have the current data of a volume, so its service does not start.',
     'volume-frozen': 'Writes to a volume wait.',
     'volume-full': 'The file system of a volume is nearly full.',
+    'volume-owner':
+      'The user or group that owns a replicated directory does not have the same id on both nodes.',
   },
 };

@@ -39,6 +39,22 @@ it('takes the data of a running service over with one restart, and keeps the ori
   expect((await site.type('status')).match(/site-data .* in sync/g)).toHaveLength(2);
 });
 
+it('warns of a user who has another id on the other node, until its advice is typed', async () => {
+  const { primary, secondary } = await site.whole();
+  const found = async () =>
+    problemsOf(await site.cluster.status()).find(({ code }) => code === 'volume-owner');
+  await script(secondary, 'useradd -N -u 951 clerk');
+  await script(primary, `useradd -N -u 950 clerk; chown clerk ${recordsDirectory}`);
+  await site.cluster.until('it warns', async () => /usermod/.test((await found())?.next), 200_000);
+  const commands = ['usermod -u 950 clerk', 'find / -xdev -uid 951 -exec chown -h clerk {} +'];
+  expect((await found()).next).toBe(
+    `on ${secondary.name}, while none of its processes runs: ${commands.join('; then give it its other files again: ')}`,
+  );
+  await script(secondary, commands.join('\n'));
+  await site.cluster.until('the warning ends', async () => (await found()) === undefined, 200_000);
+  await script(primary, `chown root ${recordsDirectory}`);
+});
+
 it('moves with its group, although a shell is in the directory', async () => {
   const { primary, secondary } = await site.whole();
   await script(primary, `systemd-run -q -p WorkingDirectory=${recordsDirectory} sleep infinity`);

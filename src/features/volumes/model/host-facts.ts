@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { accountRepair } from './owners.ts';
 import { storageOf } from './storage.ts';
 import type { Volume } from './volume.ts';
 import { usualSizeMb, type Wanted } from './wanted.ts';
@@ -126,15 +127,10 @@ function accountRefusal({ node, facts }: Checked, other: Checked): Refusal | und
   const { path, owners } = facts.directories.find((it) => it.owners.some(differs)) ?? {};
   const owner = owners?.find(differs);
   if (owner === undefined) return undefined;
-  const [[kind, name], id, theirs] = [
-    owner.split(' '),
-    facts.accounts[owner],
-    other.facts.accounts[owner],
-  ];
-  const command = `${kind}${theirs === undefined ? 'add' : 'mod'} ${kind === 'user' ? '-u' : '-g'} ${id} ${name}`;
+  const [id, theirs] = [facts.accounts[owner], other.facts.accounts[owner]];
   return {
     text: `the ${owner} has files in ${path}, and its id is ${id} on ${node} but ${theirs ?? 'missing'} on ${other.node}`,
-    hint: `on ${other.node}, while none of its processes runs: ${command}${theirs === undefined ? '' : `; then give it its other files again: find / -xdev -${kind === 'user' ? 'uid' : 'gid'} ${theirs} -exec ${kind === 'user' ? 'chown' : 'chgrp'} -h ${name} {} +`}`,
+    hint: accountRepair(other.node, owner, id, theirs),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { LinkId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
+import type { Owner } from './owners.ts';
 import type { Layout } from './volume.ts';
 
 /** `partial`: Inconsistent. `unproven`: Consistent. `current`: UpToDate. `unknown`: also a disk that is being attached or detached. */
@@ -40,6 +41,7 @@ export interface Look {
   readonly copied?: readonly string[] | undefined;
   /** The paths that the last start has mounted, or has failed to move. */
   readonly started?: { readonly paths: readonly string[]; readonly isDone: boolean } | undefined;
+  readonly owners?: readonly Owner[] | undefined;
   /** Why the last attempt at some step has failed. */
   readonly trouble?: string | undefined;
 }

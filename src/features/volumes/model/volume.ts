@@ -2,6 +2,7 @@
 
 import type { LinkId, NodeId, ResourceId } from '../../../model/ids.ts';
 import type { DrbdBan } from '../../drbd/model/bans.ts';
+import type { Owner } from './owners.ts';
 
 declare module '../../../model/status.ts' {
   interface ClusterStatus {
@@ -86,6 +87,7 @@ export interface CopyReport {
   readonly usedPercent?: number | undefined;
   readonly sizeMb?: number | undefined;
   readonly trouble?: string | undefined;
+  readonly owners?: readonly Owner[] | undefined;
   /** The holder has finished V1 in this incarnation, and reaches the other node on this path. A link that opened earlier would only be cut again. */
   readonly invites?: { readonly incarnation: number; readonly route: LinkId } | undefined;
 }

@@ -9,7 +9,7 @@ export function newsOf(
   look: Look,
   areFiguresDue: boolean,
 ): CopyReport | undefined {
-  const { device, usedPercent, sizeMb, trouble, isAhead } = look;
+  const { device, usedPercent, sizeMb, trouble, owners, isAhead } = look;
   const known = volume.copies[self];
   const isReady = isAhead && device?.disk === 'current' && isOtherPresent;
   const report: CopyReport = {
@@ -19,6 +19,7 @@ export function newsOf(
     usedPercent,
     sizeMb,
     trouble,
+    owners,
     invites: isReady && route !== undefined ? { incarnation, route } : undefined,
   };
   const figures = areFiguresDue ? {} : { percent: known?.percent, usedPercent: known?.usedPercent };

@@ -2,17 +2,19 @@ import { createHash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ownSecret } from '../../../daemon/own-secret.ts';
 import type { PortAround } from '../../../daemon/port.ts';
-import { type LinkId, primitiveOf } from '../../../model/ids.ts';
+import { type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import type { Order } from '../../../model/status.ts';
 import { ocf, result } from '../../../runtime/resources/result.ts';
+import { DirectoryOwners } from '../host/directory-owners.ts';
 import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
 import { mountFault } from '../host/mounts.ts';
 import { kernelSignsOf, StuckRequests } from '../host/stuck-requests.ts';
 import { pathsIn } from '../host/volume-files.ts';
 import { VolumeHost } from '../host/volume-host.ts';
-import { type StepCall, volumeProtocol } from '../model/protocol.ts';
+import type { Owner } from '../model/owners.ts';
+import { type Look, type StepCall, volumeProtocol } from '../model/protocol.ts';
 import { layoutOf, minorOf, otherOf, type Volume } from '../model/volume.ts';
 
 /** Writes stay frozen until the keeper knows of it. */
@@ -26,7 +28,12 @@ export class Volumes {
   readonly #around: PortAround;
   readonly #hosts = new Map<
     string,
-    { readonly host: VolumeHost; readonly requests: StuckRequests; seen?: string }
+    {
+      readonly host: VolumeHost;
+      readonly requests: StuckRequests;
+      readonly owners: DirectoryOwners;
+      seen?: string;
+    }
   >();
   readonly #timer = setInterval(() => this.#watch(), WATCH_MS).unref();
   readonly #closing = new AbortController();
@@ -39,7 +46,20 @@ export class Volumes {
     // The secret needs a moment to reach both nodes. After a failure, the first connect makes it.
     if (step.kind === 'create') await this.#secret(layout.id).catch(() => {});
     const look = await this.#hostOf(layout.id).take(layout, step);
-    this.#around.feed(volumeProtocol.answer({ volume: layout.id, look }));
+    const owners = this.#owners(layout.id, look);
+    this.#around.feed(volumeProtocol.answer({ volume: layout.id, look: { ...look, owners } }));
+  }
+
+  /** Only the holder has seen the directories last, so the other node takes their ids from it. */
+  #owners(id: string, { started }: Look): readonly Owner[] | undefined {
+    const { self } = this.#around;
+    const volume = this.#volume(id);
+    if (volume === undefined || !volume.nodes.includes(self)) return undefined;
+    const reported = (node: NodeId | undefined): readonly Owner[] =>
+      (node && volume.copies[node]?.owners) ?? [];
+    const mounted = started?.isDone && volume.holder === self ? started.paths : undefined;
+    const known = reported(volume.holder ?? self);
+    return this.#hosts.get(id)?.owners.named(mounted, known, reported(otherOf(volume, self)));
   }
 
   /** As `Port.carryOut`, for an operation of the volume itself. */
@@ -153,6 +173,7 @@ export class Volumes {
   #hostOf(id: string): VolumeHost {
     const entry = this.#hosts.get(id) ?? {
       requests: new StuckRequests(),
+      owners: new DirectoryOwners(),
       host: new VolumeHost({
         peers: (route) => this.#peers(id, route),
         changed: () => this.#around.feed(volumeProtocol.answer({ volume: id })),

@@ -2,6 +2,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { problem, type StatusProblem } from '../../../api/status-problem.ts';
 import { instanceId, primitiveOf } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { ownerFault } from '../model/owners.ts';
 import { isInUse } from '../model/parts.ts';
 import { nodesRunning } from '../model/placement.ts';
 import { areSamePaths, portOf, type Volume } from '../model/volume.ts';
@@ -19,7 +20,7 @@ export function volumeProblems(volume: Volume, status: StatusReport): readonly S
     unready(volume, status) ??
     oneCopy(volume, copies) ??
     misplaced(volume, status);
-  return [first ?? [], copies.flatMap(frozen), copies.flatMap(full)].flat();
+  return [first ?? [], copies.flatMap(frozen), copies.flatMap(full), strangeOwner(copies)].flat();
 }
 
 /** The general problems about a service that does not run say less. */
@@ -177,4 +178,12 @@ function full({ volume: { owner, sizeMb }, usedPercent = 0 }: Copy): readonly St
   return [
     problem(severity, 'volume-full', owner, `the volume of ${owner} is ${usedPercent}% full`, next),
   ];
+}
+
+function strangeOwner([one, other]: readonly Copy[]): readonly StatusProblem[] {
+  const fault = one && other && ownerFault(one, other);
+  if (one === undefined || fault === undefined) return [];
+  const { owner } = one.volume;
+  const text = `${owner} may be unable to use its data on one node: ${fault.text}`;
+  return [problem('warning', 'volume-owner', owner, text, fault.hint)];
 }
