@@ -101,7 +101,7 @@ export class HostWork {
     // A member has only the units that the cluster has started.
     if (units.length > 0 && this.facts.member === undefined)
       await this.remote.shOrThrow(
-        'its units could not be stopped',
+        'its units could not be disabled and stopped',
         `systemctl disable --now ${quotedWords(units.map(({ unit }) => unit))}`,
         installMs,
       );
