@@ -6,6 +6,7 @@ import { unreachable } from '../base/assert.ts';
 import type { AgentToHeart, HeartToAgent } from '../core/membership/heart-protocol.ts';
 import type { NodeEffect, NodeInput, PeerAddress } from '../core/node/node-io.ts';
 import { NodeMachine } from '../core/node/node-machine.ts';
+import { delayedNodes } from '../core/node/overload.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import { Driver } from '../driver/driver.ts';
 import type { ClusterSecrets } from '../model/command.ts';
@@ -154,6 +155,7 @@ export class Agent {
         if (message.kind === 'watchdog-trial') return this.#trials.heartSays(message.state);
         if (message.kind === 'no-grant') return this.#fenceDevices.heartSays(message);
         if (message.kind === 'view') {
+          this.#streams.setDelayed(delayedNodes({ view: message.view, self: node.node }));
           for (const { node: peer, links } of message.view.peers) {
             for (const { link, up, rttMs, lossPercent } of links)
               this.#streams.linkState(peer, link, up, rttMs, lossPercent);

@@ -93,10 +93,10 @@ export class StreamConnection {
     this.#socket.end();
   }
 
-  /** Call it about once a second: pings a quiet connection, cuts a silent one. `patience`: a factor for both times. */
-  check(nowMs: number, patience = 1): void {
+  /** Call it about once a second: pings a quiet connection, cuts a silent one. `patience`: a factor for both times. `loadMs`: the silence that load explains. */
+  check(nowMs: number, patience: number, loadMs: number): void {
     const quietMs = (nowMs - this.#heardAtMs) / patience;
-    if (quietMs > this.#limits.silenceMaxMs) {
+    if (quietMs > this.#limits.silenceMaxMs + loadMs / patience) {
       this.cut('silent');
     } else if (quietMs > this.#limits.pingAfterMs && this.#pingedAtMs === undefined) {
       this.#pingedAtMs = nowMs;

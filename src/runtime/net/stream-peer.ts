@@ -221,18 +221,18 @@ export class StreamPeer {
     this.#retryIn(this.#calls === 'second' ? patience : 0);
   }
 
-  /** About once a second: checks connections, and whether a better link has settled. */
-  check(nowMs: number, stalled: boolean): void {
+  /** About once a second: checks connections, and whether a better link has settled. `loadMs`: how late load may make an answer. */
+  check(nowMs: number, stalled: boolean, loadMs: number): void {
     const isRare = this.#isOfWorker || this.#member.isSharedWitness === true;
     for (const connection of [...this.#connections]) {
       if (stalled) connection.forgive(nowMs);
-      else connection.check(nowMs, isRare ? workerPatience : 1);
+      else connection.check(nowMs, isRare ? workerPatience : 1, loadMs);
     }
     const isIdle = this.#calls === 'on-demand' && nowMs - this.#usedAtMs > this.#limits.idleMs;
     if (isIdle) this.#active?.finish('idle');
     const active = this.#active;
     if (active === undefined) return;
-    const isStuck = active.unansweredMs(nowMs) > pongMs + this.distanceMs;
+    const isStuck = active.unansweredMs(nowMs) > pongMs + this.distanceMs + loadMs;
     if (isStuck && active !== this.#outdated) this.#evade(active, nowMs);
     else if (this.#chooser) this.#considerMove(active, nowMs);
   }

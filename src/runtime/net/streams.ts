@@ -1,5 +1,6 @@
 import { connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import type { LinkId, NodeId } from '../../model/ids.ts';
+import { BUSY_MAX_MS } from '../../model/nodes/progress.ts';
 import type { NodeCredentials } from '../pki/node-credentials.ts';
 import { everySecond } from '../time/every-second.ts';
 import { encodeFrame, FrameReader, parseBody } from './frames.ts';
@@ -59,6 +60,7 @@ export class Streams {
   /** One context for all calls, because it takes time and memory to create. */
   #callContext: SecureContext | undefined;
   #endChecks: (() => void) | undefined;
+  #delayed: readonly NodeId[] = [];
   #checkedAtMs = 0;
   #closed = false;
 
@@ -141,6 +143,11 @@ export class Streams {
     this.#peers.get(peer)?.linkState(link, up, rttMs, lossPercent);
   }
 
+  /** Load delays the answers of exactly these peers, so their streams may be silent for longer. A new stream would only add to the load. */
+  setDelayed(peers: readonly NodeId[]): void {
+    this.#delayed = peers;
+  }
+
   /** Queues a message to a peer, as it is if it is a `Uint8Array` and otherwise as JSON; false where there is no stream to it at present, or it is too large. */
   send(peer: NodeId, message: unknown): boolean {
     const sent = this.#peers.get(peer)?.send(message) ?? false;
@@ -221,7 +228,8 @@ export class Streams {
     const nowMs = performance.now();
     const stalled = nowMs - this.#checkedAtMs > 2 * checkMs;
     this.#checkedAtMs = nowMs;
-    for (const peer of this.#peers.values()) peer.check(nowMs, stalled);
+    for (const [node, peer] of this.#peers)
+      peer.check(nowMs, stalled, this.#delayed.includes(node) ? BUSY_MAX_MS : 0);
   }
 
   #judge(socket: TLSSocket, expected: NodeId | undefined): CertificateVerdict {

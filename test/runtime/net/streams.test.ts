@@ -342,6 +342,19 @@ describe('streams and links', () => {
     expect(a.events).not.toContain('down beta silent');
   });
 
+  it('wait longer for a silent peer whose answers load delays', async () => {
+    const a = await host('alpha', undefined, { pingAfterMs: 300, silenceMaxMs: 900 });
+    const b = await host('beta', undefined, { pingAfterMs: 300, silenceMaxMs: 2900 });
+    const { port, swallow } = await relay(b.links[0] ?? { host: '', port: 0 });
+    a.streams.configure([{ node: beta, addresses: [{ link: net0, host: '127.0.0.1', port }] }]);
+    b.streams.configure([{ node: alpha, addresses: [] }]);
+    await until(() => a.events.length === 1 && b.events.length === 1);
+    a.streams.setDelayed([beta]);
+    swallow();
+    await until(() => b.events.includes('down alpha silent'), 10_000);
+    expect(a.events).not.toContain('down beta silent');
+  });
+
   it('stand while nothing is said: pings are answered', async () => {
     const { a, b } = await pair({ pingAfterMs: 100, silenceMaxMs: 1500 });
     const end = performance.now() + 3500;
