@@ -232,7 +232,7 @@ export class StreamPeer {
     if (isIdle) this.#active?.finish('idle');
     const active = this.#active;
     if (active === undefined) return;
-    const isStuck = active.unansweredMs(nowMs) > pongMs + this.distanceMs + loadMs;
+    const isStuck = active.unansweredMs(nowMs) > pongMs + this.distanceMs;
     if (isStuck && active !== this.#outdated) this.#evade(active, nowMs);
     else if (this.#chooser) this.#considerMove(active, nowMs);
   }

@@ -143,7 +143,7 @@ export class Streams {
     this.#peers.get(peer)?.linkState(link, up, rttMs, lossPercent);
   }
 
-  /** Load delays the answers of exactly these peers, so their streams may be silent for longer. A new stream would only add to the load. */
+  /** Load delays the answers of exactly these peers, so their streams may be silent for longer. */
   setDelayed(peers: readonly NodeId[]): void {
     this.#delayed = peers;
   }

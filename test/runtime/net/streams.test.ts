@@ -308,25 +308,30 @@ describe('streams and links', () => {
   });
 
   it.each([
-    ['alpha', 'beta'],
-    ['beta', 'alpha'],
-  ])('of %s leave a link that carries heartbeats and loses their data', async (own, other) => {
-    const limits = { pingAfterMs: 300, silenceMaxMs: 60_000 };
-    const a = await host(own, undefined, limits);
-    const b = await host(other, undefined, limits);
-    const { port, swallow } = await relay(b.links[0] ?? { host: '', port: 0 });
-    const through = [{ link: net0, host: '127.0.0.1', port }, ...b.links.slice(1)];
-    const peer = nodeId(other);
-    a.streams.configure([{ node: peer, addresses: through }]);
-    b.streams.configure([{ node: nodeId(own), addresses: [] }]);
-    for (const link of [net0, net1]) a.streams.linkState(peer, link, true, 1);
-    await until(() => a.events.length === 1 && b.events.length === 1);
-    swallow();
-    await until(() => a.events.length > 1 && b.events.length > 1, 5000);
-    expect(a.events).toEqual([`up ${other} net0`, `up ${other} net1`]);
-    a.streams.send(peer, 'arrives');
-    await until(() => b.received.length > 0);
-  });
+    ['alpha', 'idle', 'beta'],
+    ['beta', 'idle', 'alpha'],
+    ['alpha', 'busy', 'beta'],
+  ])(
+    'of %s leave a link that carries heartbeats and loses their data (%s)',
+    async (own, load, other) => {
+      const limits = { pingAfterMs: 300, silenceMaxMs: 60_000 };
+      const a = await host(own, undefined, limits);
+      const b = await host(other, undefined, limits);
+      const { port, swallow } = await relay(b.links[0] ?? { host: '', port: 0 });
+      const through = [{ link: net0, host: '127.0.0.1', port }, ...b.links.slice(1)];
+      const peer = nodeId(other);
+      a.streams.configure([{ node: peer, addresses: through }]);
+      b.streams.configure([{ node: nodeId(own), addresses: [] }]);
+      if (load === 'busy') a.streams.setDelayed([peer]);
+      for (const link of [net0, net1]) a.streams.linkState(peer, link, true, 1);
+      await until(() => a.events.length === 1 && b.events.length === 1);
+      swallow();
+      await until(() => a.events.length > 1 && b.events.length > 1, 5000);
+      expect(a.events).toEqual([`up ${other} net0`, `up ${other} net1`]);
+      a.streams.send(peer, 'arrives');
+      await until(() => b.received.length > 0);
+    },
+  );
 
   it('wait longer for a silent shared witness', async () => {
     const limits = { pingAfterMs: 300, silenceMaxMs: 900 };
