@@ -55,6 +55,30 @@ test('a write of many steps, which ends just after the load, is no fault of the 
   expect(lines.filter((line) => /\bbehind\b/.test(line))).toEqual([]);
 });
 
+test.each([
+  [3600, 5200],
+  [4000, 5500],
+  [4700, 6700],
+  [4700, 9000],
+])('writes that wait %i and %i ms for a busy agent are no fault of the disk', (...stalls) => {
+  const { cluster, leader, lines, term } = watched();
+  cluster.calmly(() => {
+    for (const ms of stalls) {
+      leader.starveAgent(1900);
+      cluster.run(2000);
+      leader.disk.hang();
+      cluster.ask(leader.index, { kind: 'cleanup', by: 'test' });
+      cluster.run(20);
+      leader.starveAgent(ms);
+      leader.disk.repair();
+      cluster.run(ms + 50);
+    }
+    cluster.run(5000);
+  });
+  expect(lines.filter((line) => /\bbehind\b/.test(line))).toEqual([]);
+  expect(statusOf(cluster, leader).raft).toMatchObject({ role: 'leader', term });
+});
+
 test('a hanging disk is found behind a load that never ends', () => {
   const { cluster, leader } = starvedWithOpenWrite(70);
   expect(cluster.leader()).not.toBe(leader);

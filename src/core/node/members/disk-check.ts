@@ -63,8 +63,9 @@ export class DiskCheck {
   written({ now, view }: Pick<NodeContext, 'now' | 'view'>): void {
     const writeMs = this.times.openMs(now);
     // A busy agent learns late of the end of each write.
-    if (writeMs !== undefined && !view?.progress?.isBusy) this.#slowWrites.add(writeMs, now);
-    this.#wasTooSlow = this.times.pass(now);
+    const isBusy = view?.progress?.isBusy;
+    if (writeMs !== undefined && !isBusy) this.#slowWrites.add(writeMs, now);
+    this.#wasTooSlow = this.times.pass(now, isBusy);
   }
 
   /** `reason`: why the log cannot be written; undefined: it can again. */

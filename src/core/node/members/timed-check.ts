@@ -104,12 +104,13 @@ export class TimedCheck {
     this.#isOverdue = false;
   }
 
-  /** Returns whether it took so long that this was a fault. */
-  pass(now: Instant): boolean {
+  /** Returns whether it took so long that this was a fault. `isDelayed`: as in `wake`. */
+  pass(now: Instant, isDelayed = false): boolean {
     const ms = msBetween(this.#open?.since ?? now, now);
     const isTooLong = ms > this.#slowness.maxMs;
+    const isUnexplained = !isDelayed && ms <= (this.#open?.patienceMs ?? 0);
     // Otherwise this agent was stalled or busy, and the answer has waited for it.
-    const isFault = isTooLong && (this.#isOverdue || ms <= (this.#open?.patienceMs ?? 0));
+    const isFault = isTooLong && (this.#isOverdue || isUnexplained);
     const slow = this.#recentlySlow(now);
     if (!isTooLong && ms >= Math.max(PATIENCE_MS, slow.ms) / SLOW_FACTOR) {
       const until = addMs(now, this.#slowness.rememberedMs);
