@@ -37,6 +37,7 @@ const firstVersions: readonly (readonly [level: number, version: string])[] = [
   [27, '0.2.2482'],
   [28, '0.2.2499'],
   [29, '0.2.2872'],
+  [30, '0.2.3126'],
 ];
 
 export function firstVersionOf(level: number): string {

@@ -297,3 +297,6 @@ export const TASK_SERVICE_LEVEL = 29;
 export const WARM_ADDRESS_LEVEL = 29;
 /** The log has the volumes of `replicate`. */
 export const VOLUME_LEVEL = 29;
+
+/** The defaults that keep data from being lost, doubled or exposed, as far as the log or other nodes must know them. */
+export const SAFE_DEFAULTS_LEVEL = 30;

@@ -13,7 +13,7 @@ import { projectRoot } from '../lab/project.ts';
 
 export const firstRelease = 'cb7a3c4';
 /** `.ci/run` upgrades a cluster of this one. */
-export const lastRelease = '02277421';
+export const lastRelease = '4a063df5';
 
 /**
  * What nodes run before an upgrade: the commits or tags in `HOLDFAST_UPGRADE_FROM`, with commas, or else the oldest and the

@@ -22,6 +22,11 @@ export interface LevelChanges {
  */
 export const levelChanges: readonly LevelChanges[] = [
   {
+    level: 30,
+    after: '0.2.3125',
+    changes: [],
+  },
+  {
     level: 29,
     after: '0.2.2871',
     changes: [
