@@ -15,6 +15,7 @@ export type DebianPackage =
   | 'binutils-x86-64-linux-gnu'
   | 'bird2'
   | 'bridge-utils'
+  | 'btrfs-progs'
   | 'busybox-static'
   | 'certbot'
   | 'chromium'
@@ -126,6 +127,7 @@ const proofs: Readonly<Record<DebianPackage, readonly string[]>> = {
   'binutils-x86-64-linux-gnu': ['x86_64-linux-gnu-strip'],
   bird2: ['bird', 'birdc'],
   'bridge-utils': ['brctl'],
+  'btrfs-progs': ['mkfs.btrfs'],
   'busybox-static': ['/usr/share/doc/busybox-static'],
   certbot: ['certbot'],
   chromium: ['chromium'],
@@ -333,6 +335,7 @@ export const quickPackages: readonly DebianPackage[] = [
 /** For all tests, those on real hosts too. */
 export const testPackages: readonly DebianPackage[] = [
   ...quickPackages,
+  'btrfs-progs',
   'graphviz',
   ...servicePackages,
   ...discoveryPackages,

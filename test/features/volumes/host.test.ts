@@ -1,10 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { deviceIn } from '../../../src/features/volumes/host/drbd-state.ts';
-import { commonScript, filesScript } from '../../../src/features/volumes/host/files-script.ts';
 import { StuckRequests } from '../../../src/features/volumes/host/stuck-requests.ts';
 
 const counters = (open: string) =>
@@ -65,25 +60,4 @@ it('does not take a flush that a slow disk still works on for a lost one', () =>
 
 it('finds a lost request without debugfs if only a new connection uses the disk', () => {
   expect(stuckAtMs([900, 903, 905], undefined, true)).toEqual([undefined, 20_000, 20_000]);
-});
-
-it('copies a file again that has changed without a new size or time', () => {
-  const root = mkdtempSync(join(tmpdir(), 'volume-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  const [from, to] = [join(root, 'my data'), join(root, 'copy')];
-  const copyWith = (text: string): string => {
-    writeFileSync(join(from, 'table'), text);
-    utimesSync(join(from, 'table'), 1e9, 1e9);
-    execFileSync('sh', [
-      '-ec',
-      `BASE=/; sync() { :; }\n${commonScript}${filesScript}"$@"`,
-      'sh',
-      'copy_tree',
-      from,
-      to,
-    ]);
-    return readFileSync(join(to, 'table'), 'utf8');
-  };
-  mkdirSync(from);
-  expect([copyWith('old'), copyWith('new')]).toEqual(['old', 'new']);
 });

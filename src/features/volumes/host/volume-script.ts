@@ -4,6 +4,7 @@ import { type ProgramOptions, runProgram } from '../../../runtime/run-program.ts
 import { storageOf, volumeDirectory } from '../model/storage.ts';
 import { type Layout, minorOf } from '../model/volume.ts';
 import { deviceScript } from './device-script.ts';
+import { directoryScript } from './directory-script.ts';
 import { commonScript, filesScript } from './files-script.ts';
 
 /** It outlives holdfast's own directory in /run, because a device stays up while holdfast is stopped. */
@@ -24,7 +25,7 @@ export function scriptFor(layout: Layout): string {
     ...{ KIND: storage.kind, STORAGE: storage.path, GROUP: layout.storage ?? '' },
   };
   const head = Object.entries(values).map(([name, value]) => `${name}='${value}'`);
-  return `set -e\n${head.join(' ')}\n${commonScript}${filesScript}${deviceScript}\n"$@"\n`;
+  return `set -e\n${head.join(' ')}\n${commonScript}${filesScript}${directoryScript}${deviceScript}\n"$@"\n`;
 }
 
 /** Runs a function of a volume's script, and returns its output. */
