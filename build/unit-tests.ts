@@ -8,7 +8,7 @@ const root: string = join(import.meta.dirname, '..');
  * need a large Debian package, and those that take more than about 2 s. The reports in `.cache/test` have the time of each file.
  */
 export const slowUnitPatterns: readonly string[] = [
-  'test/sim/scenarios/{database-repairs,databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,one-view,overload,screens,self-stop,volumes}.test.ts',
+  'test/sim/scenarios/{database-repairs,databases,deleted-address,evidence,fencing,guard,health-patience,hiccups,loss,maintenance,manual-stops,one-view,overload,screens,self-stop,volume-returns,volumes}.test.ts',
   'test/api/quorum.test.ts',
   'test/features/postgresql/archive/world.test.ts',
   'test/bench/scheduler/clusters.test.ts',

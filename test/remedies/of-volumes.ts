@@ -37,6 +37,21 @@ export const ofVolumes: readonly RemedyCase[] = [
     repair: (scene) => scene.type('resource start sessions --wait'),
   },
   {
+    status: 'volume-earlier',
+    async cause(scene) {
+      await withVolume(scene);
+      const [copy] = portOn(scene, 'bravo').copies.values();
+      const { note } = copy;
+      await scene.type('resource set sessions replicate= --yes --wait');
+      scene.wait(5000);
+      copy.note = note;
+      await scene.type('resource set sessions replicate=/var/lib/redis');
+    },
+    proposes:
+      'to use the directories on charlie: holdfast resource force-promote sessions charlie; or, to use the earlier volume instead: holdfast resource force-promote sessions bravo',
+    answer: 'sessions',
+  },
+  {
     status: 'volume-full',
     async cause(scene) {
       await withVolume(scene);

@@ -2,6 +2,7 @@ import { unreachable } from '../../base/assert.ts';
 import * as registry from '../../features/stores.ts';
 import type { FeatureCommand } from '../../model/command.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { Objection, Outcome } from '../../model/outcome.ts';
 import type { RunRecord } from '../../model/runs/run-record.ts';
 import type { ClusterStatus } from '../../model/status.ts';
@@ -20,8 +21,10 @@ export interface FeatureStore<Own extends FeatureCommand = FeatureCommand> {
   follow?(state: State): void;
   /** Why this configuration cannot follow the present one now. */
   objection?(state: Running, next: ClusterConfig): Objection | undefined;
-  /** Why the cluster cannot return to a level below the present one. */
-  againstLowering?(facts: ClusterStatus): Objection | undefined;
+  /** A node has been removed. A later member of its name is another machine. */
+  removed?(state: State, node: NodeId): void;
+  /** Why the cluster cannot return to this level, which is below the present one. */
+  againstLowering?(facts: ClusterStatus, level: number): Objection | undefined;
   /** Its fields of the facts, for the scheduler and the screens. */
   facts?(state: State): Partial<ClusterStatus>;
 }
@@ -48,8 +51,15 @@ export function factsOfFeatures(state: State): Partial<ClusterStatus> {
   return Object.assign({}, ...stores.map((store) => store.facts?.(state)));
 }
 
-export function featuresAgainstLowering(facts: ClusterStatus): Objection | undefined {
-  return stores.flatMap((store) => store.againstLowering?.(facts) ?? [])[0];
+export function noteRemovalInFeatures(state: State, node: NodeId): void {
+  for (const store of stores) store.removed?.(state, node);
+}
+
+export function featuresAgainstLowering(
+  facts: ClusterStatus,
+  level: number,
+): Objection | undefined {
+  return stores.flatMap((store) => store.againstLowering?.(facts, level) ?? [])[0];
 }
 
 export function reportsProgress(kind: string): boolean {

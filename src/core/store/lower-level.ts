@@ -31,7 +31,7 @@ export function againstLowering(state: ClusterState, level: number): Objection |
   if (level >= state.level) return undefined;
   const { members, orders, updates = [], runs = [] } = state.facts();
   const [ofMember] = members.flatMap((member) => againstMember(member, level) ?? []);
-  const first = ofMember ?? featuresAgainstLowering(state.facts());
+  const first = ofMember ?? featuresAgainstLowering(state.facts(), level);
   if (first !== undefined) return first;
   for (const { section, state: held } of state.sections.all) {
     if (section.level > level && section.save(held).length > 0)

@@ -29,6 +29,7 @@ import { storedTexts } from '../../model/stored-texts.ts';
 import { afterJoin, tokens, tokenTrouble } from '../../sections/tokens/tokens.ts';
 import { confirmUnarmed, isUnarmed, noteArrival, noteMemberEnds } from './disarming.ts';
 import { record } from './event-log.ts';
+import { noteRemovalInFeatures } from './feature-store.ts';
 import { endFencing, fencedAlone, fenceLost } from './fencing.ts';
 import { joinedWhileHalted } from './halt.ts';
 import { forgetChecksOn } from './health.ts';
@@ -114,6 +115,7 @@ export function removeNode(state: State, command: Of<'remove-node'>): Outcome {
   if (keepsRuns(state)) forgetFindings(state, command.node);
   forgetChecksOn(state, command.node);
   noteNodeRemoved(state, command.node);
+  noteRemovalInFeatures(state, command.node);
   state.sections.removed(command.node, state.level);
   if (command.newDatagramSecret !== undefined) {
     const newest = state.secrets.datagramKeys[0];

@@ -6,6 +6,7 @@ import type { NodePart } from '../../core/node/node-part.ts';
 import { Currency } from '../../core/node/work/currency.ts';
 import type { PortAnswer } from '../../model/port-protocol.ts';
 import { hostsOf } from '../postgresql/model/replicas/candidates.ts';
+import { earlierOn } from './model/earlier.ts';
 import { mayHaveVolumes } from './model/parts.ts';
 import { volumeProtocol } from './model/protocol.ts';
 import { Keeper } from './node/keeper.ts';
@@ -23,12 +24,14 @@ export const featureNode: FeatureNode = {
     if (volume === undefined)
       return refuse('not-found', `${resource} has no replicated directories`);
     if (incarnation === undefined) return refuse('not-found', `there is no node ${node}`);
+    const around = state.config && { config: state.config, status: state.facts() };
+    const isPlain = volume.earlier && around && !earlierOn(node, volume, around);
     return append({
       kind: 'volume',
       volume: volume.id,
       node,
       incarnation,
-      change: { kind: 'force' },
+      change: { kind: 'force', ...(isPlain && { isPlain }) },
     });
   },
 };

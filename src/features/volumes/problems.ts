@@ -11,6 +11,7 @@ declare module '../../api/status-problem.ts' {
 
 type VolumeProblemCode =
   | 'volume-unready'
+  | 'volume-earlier'
   | 'volume-one-copy'
   | 'volume-old-data'
   | 'volume-frozen'
@@ -29,6 +30,8 @@ export const featureStatus: FeatureStatus<VolumeProblemCode> = {
   meanings: {
     'volume-unready':
       'Data is moving into a volume or out of it, so its service stays on one node.',
+    'volume-earlier':
+      'A node has kept an earlier volume of a service, and you have to choose between that and the plain directories.',
     'volume-one-copy':
       'Only one node has the current data of a volume, so its service cannot fail over.',
     'volume-old-data':

@@ -1,8 +1,8 @@
 import type { FeatureStore } from '../../core/store/feature-store.ts';
 import type { Volume, VolumeCommand } from './model/volume.ts';
 import { changeVolume } from './store/changes.ts';
-import { followVolumes } from './store/follow.ts';
-import { againstChange } from './store/objection.ts';
+import { followRemoval, followVolumes } from './store/follow.ts';
+import { againstChange, againstLowering } from './store/objection.ts';
 
 declare module '../../core/store/state.ts' {
   interface State {
@@ -15,10 +15,7 @@ export const featureStore: FeatureStore<VolumeCommand & { readonly atMs: number 
   apply: changeVolume,
   follow: followVolumes,
   objection: againstChange,
-  againstLowering: ({ volumes: [volume] = [] }) =>
-    volume && {
-      text: `${volume.owner} has replicated directories`,
-      hint: `holdfast resource set ${volume.owner} replicate=`,
-    },
+  removed: followRemoval,
+  againstLowering,
   facts: ({ volumes }) => (volumes === undefined ? {} : { volumes }),
 };

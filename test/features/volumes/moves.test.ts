@@ -6,6 +6,7 @@ const only = { current: ['a'], link: 'cut', outdated: 'b' };
 const old = { current: ['b'], holder: 'b', link: 'cut', outdated: 'a' };
 const primary = { isPrimary: true, isMounted: true };
 const apart = { link: 'none', peerDisk: 'unknown' };
+const returned = { invitedRoute: 'net0', isWatched: false };
 
 /** The move of the node `a`, which is a connected secondary unless the arguments say otherwise. */
 function moveOf(volume, seen, view = {}) {
@@ -17,6 +18,7 @@ function moveOf(volume, seen, view = {}) {
         volume: { paths: ['/srv'], ordered: ['/srv'], ...paired, ...volume },
       },
       { hasStorage: true, device: { ...usual, ...seen }, ...seen },
+      view.isWatched ?? true,
     ) ?? {};
   return [ask, step?.kind].filter(Boolean).join(', then ') || 'nothing';
 }
@@ -67,6 +69,14 @@ it.each([
   ['a copy without a device', 'detached, then attach', {}, { device: undefined }],
   ['an old copy before the holder is ready', 'nothing', old, apart],
   ['an old copy that is invited', 'link, then connect', old, apart, { invitedRoute: 'net0' }],
+  ['one that may have gone back in time', 'detached, then invalidate', old, apart, returned],
+  [
+    'one that has said goodbye',
+    'link, then connect',
+    old,
+    { ...apart, disk: 'outdated' },
+    returned,
+  ],
   [
     'a holder after a restart of its agent',
     'alone, then thaw',

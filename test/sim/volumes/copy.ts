@@ -1,5 +1,5 @@
 import type { Layout } from '../../../src/features/volumes/model/volume.ts';
-import type { Backing, Block } from './backing.ts';
+import { Backing, type Block } from './backing.ts';
 import type { Drbd } from './drbd.ts';
 
 /** A program on the host. It yields while it waits, and ends with the agent. */
@@ -29,6 +29,20 @@ export class Copy {
     backing?.cached.clear();
     device?.end();
     [this.device, this.mount, this.started] = [undefined, undefined, undefined];
+  }
+
+  /** The storage as a power cut would leave it now. The result puts it back, while the host is off. */
+  snapshot(): () => void {
+    const { backing, device, note } = this;
+    const saved = backing && {
+      ...backing,
+      ...{ durable: backing.blocks, cached: new Set(), marked: new Set(backing.marked) },
+      ...(device && { stored: device.isGood ? 'unproven' : device.disk }),
+      hasCrashed: backing.hasCrashed || device?.isPrimary === true,
+    };
+    return () => {
+      [this.note, this.backing] = [note, saved && Object.assign(new Backing(), saved)];
+    };
   }
 
   /** Returns whether the write has succeeded. */

@@ -96,7 +96,13 @@ export class Steps {
     yield* port.pause(10, 80);
     switch (step.kind) {
       case 'survey':
-        this.#survey = { ...this.#survey, found: port.notes.map(layoutOf) };
+        this.#survey = {
+          ...this.#survey,
+          found: port.notes.map((it) => ({
+            ...layoutOf(it),
+            ...(port.copies.get(it.id)?.started && { isMounted: true }),
+          })),
+        };
         return step.paths.length > 0 ? this.#begin(this.#measure()) : undefined;
       case 'create':
         if (copy.backing?.isBroken) throw new Error('input/output error');
@@ -106,6 +112,11 @@ export class Steps {
         return;
       case 'attach':
         return this.#attach();
+      case 'invalidate':
+        if (this.#device.view.link !== 'none') throw new Error('DRBD is connecting');
+        if (this.#device.disk === 'none') throw new Error('it has no disk');
+        [this.#device.disk, this.#device.backing.needsFullSync] = ['partial', true];
+        return;
       case 'disconnect':
         return yield* this.#seal();
       case 'connect':

@@ -8,7 +8,7 @@ import { MYSQL, type VolumeCluster, type VolumeFile, WWW } from './volume-cluste
 import type { VolumePort } from './volume-port.ts';
 
 const steps: readonly Step['kind'][] = [
-  ...(['create', 'attach', 'disconnect', 'connect', 'thaw', 'thaw'] as const),
+  ...(['create', 'attach', 'invalidate', 'disconnect', 'connect', 'thaw', 'thaw'] as const),
   ...(['promote', 'promote', 'leave', 'copy', 'retire'] as const),
 ];
 
@@ -90,6 +90,24 @@ function faultsOf(cluster: VolumeCluster): Acts {
       [copy.note, copy.deviceMb] = [undefined, 0];
       copy.backing = Object.assign(new Backing(), { hasFailed: true });
       return undo;
+    },
+    'secondary restored': ({ volume, secondary, primary }) => {
+      const copy = volume && secondary.copies.get(volume.id);
+      if (copy?.device?.disk !== 'current' || volume?.current.length !== 2) return;
+      const restore = copy.snapshot();
+      return () => {
+        // The other copy must have all data, and must know that without this one.
+        const { holder, current } = cluster.volumes.find(({ id }) => id === volume.id) ?? {};
+        const other = primary.copies.get(volume.id)?.device;
+        if (holder !== primary.id || !current?.includes(holder) || other?.disk !== 'current')
+          return;
+        if (!other.isPrimary || !mayFail(secondary, volume.id)) return;
+        const undo = powerOff(secondary);
+        secondary.tell(`the storage of ${volume.name} is restored from a snapshot`);
+        restore();
+        Object.assign(copy.backing ?? {}, { hasFailed: true });
+        undo();
+      };
     },
     'off during a takeover': ({ prng, primary, secondary, remember }) => {
       simulation.ambushes.add({

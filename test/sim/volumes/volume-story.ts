@@ -81,12 +81,17 @@ export class Volumes extends VolumeCluster {
     this.configure({});
   }
 
-  /** Empties all disks of a host that is off. */
-  reinstall(port) {
+  /** Removes the state of holdfast from a host that is off. */
+  forgetLog(port) {
     const host = this.hostOf(port);
     host.disk.image = emptyImage();
-    for (const files of [port.copies, port.directories]) files.clear();
     return host;
+  }
+
+  /** Empties all disks of a host that is off. */
+  reinstall(port) {
+    for (const files of [port.copies, port.directories]) files.clear();
+    return this.forgetLog(port);
   }
 
   copyOn(port) {

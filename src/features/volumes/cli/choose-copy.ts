@@ -4,8 +4,10 @@ import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { earlierOn, keepersOf, plainUsers } from '../model/earlier.ts';
 import type { Volume } from '../model/volume.ts';
 import { membersOf } from '../model/wanted.ts';
+import { earlierProblem } from '../problems/earlier-problem.ts';
 import { choicesIn } from '../problems/volume-problems.ts';
 import { copiesOf } from '../problems/volume-views.ts';
 
@@ -24,6 +26,40 @@ export async function forceVolume(
   volume: Volume,
   { node: named, yes }: { readonly node: string | undefined; readonly yes: boolean },
 ): Promise<NodeId> {
+  const { node, risk } =
+    volume.earlier === undefined
+      ? chosenCopy(status, volume, named)
+      : chosenOrigin(status, volume, named);
+  await confirm(risk, volume.owner, yes);
+  await client.ask('choose-copy', { resource: volume.owner, node });
+  return node;
+}
+
+interface Choice {
+  readonly node: NodeId;
+  readonly risk: string;
+}
+
+/** Between an earlier volume and the plain directories. */
+function chosenOrigin(status: StatusReport, volume: Volume, named: string | undefined): Choice {
+  const { owner } = volume;
+  const around = { config: status, status: status.facts };
+  const running = plainUsers(volume, around);
+  const plain = running.length > 0 ? running : volume.surveyed;
+  const choices = [...new Set([...keepersOf(volume), ...plain])];
+  const node = choices.find((it) => it === named);
+  if (node === undefined) {
+    const text = `the data of ${owner} can come from ${listText(choices)}`;
+    throw new UserError('unsafe', text, earlierProblem(volume, status)?.next ?? 'holdfast status');
+  }
+  const risk =
+    earlierOn(node, volume, around) === undefined
+      ? `${owner} will use the plain directories on ${node}, without the data of the earlier volume`
+      : `${owner} will use the earlier volume on ${node}, without anything that was written elsewhere`;
+  return { node, risk };
+}
+
+function chosenCopy(status: StatusReport, volume: Volume, named: string | undefined): Choice {
   const { owner } = volume;
   const choices = choicesIn(volume, copiesOf(volume, status));
   if (choices === undefined)
@@ -55,7 +91,5 @@ export async function forceVolume(
   const risk = isPartial
     ? `the copy of ${owner} on ${node} is incomplete, so its files may be damaged; the other copy will be overwritten`
     : `all that ${owner} has written without ${node} will be lost`;
-  await confirm(risk, owner, yes);
-  await client.ask('choose-copy', { resource: owner, node });
-  return node;
+  return { node, risk };
 }

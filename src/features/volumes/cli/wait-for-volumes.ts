@@ -6,6 +6,7 @@ import { type Unfinished, waitForCopies } from '../../postgresql/cli/wait-for-da
 import { nodesRunning } from '../model/placement.ts';
 import type { Volume } from '../model/volume.ts';
 import { membersOf, wantedOf } from '../model/wanted.ts';
+import { earlierProblem } from '../problems/earlier-problem.ts';
 import { oneCopy, unready } from '../problems/volume-problems.ts';
 import { copiesOf } from '../problems/volume-views.ts';
 
@@ -31,7 +32,10 @@ export async function waitForVolumes(
 
 function awaited(volume: Volume, status: StatusReport): readonly Unfinished[] {
   const { owner, name, nodes, sizeMb, isEnded } = volume;
+  const earlier = earlierProblem(volume, status);
+  if (earlier !== undefined) return [{ text: earlier.text, obstacle: earlier }];
   const isIdle =
+    volume.earlier === undefined &&
     nodes.length === 0 &&
     status.settled &&
     volume.surveyed.length > 1 &&

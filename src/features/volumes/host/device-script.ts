@@ -49,7 +49,13 @@ attach() {
   echo 10 >"/sys/class/bdi/147:$MINOR/max_ratio"
   adm check-resize >/dev/null 2>&1 || true
   adm attach
-  if is ds:Inconsistent; then drbdsetup invalidate "$MINOR"; fi
+  if is ds:Inconsistent; then invalidate; fi
+}
+
+# On a connected device, this command would begin a resync that the log has not granted.
+invalidate() {
+  is cs:StandAlone || fail 'DRBD is connecting'
+  drbdsetup invalidate "$MINOR"
 }
 
 disconnect() {

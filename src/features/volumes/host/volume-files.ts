@@ -5,7 +5,7 @@ import { canonicalJson } from '../../../base/canonical-json.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { replaceFile, replaceFileAsync } from '../../../runtime/replace-file.ts';
 import { volumeDirectory } from '../model/storage.ts';
-import type { Layout } from '../model/volume.ts';
+import { type Found, type Layout, layoutOf } from '../model/volume.ts';
 import { runDirectory, shellOutput } from './volume-script.ts';
 
 /** Volume note 1. It exists from the moment that the storage is complete until the node has retired it. */
@@ -23,11 +23,11 @@ export function readNote(id: string): Note | undefined {
   return note;
 }
 
-export function allNotes(): readonly Note[] {
+export function foundVolumes(): readonly Found[] {
   const names = existsSync(volumeDirectory) ? readdirSync(volumeDirectory) : [];
-  return names.flatMap(
-    (name) => (name.endsWith('.json') && readNote(name.slice(0, -'.json'.length))) || [],
-  );
+  return names
+    .flatMap((name) => (name.endsWith('.json') && readNote(name.slice(0, -'.json'.length))) || [])
+    .map((note) => ({ ...layoutOf(note), ...(startedPaths(note.id) && { isMounted: true }) }));
 }
 
 export async function writeNote(note: Note): Promise<void> {

@@ -13,7 +13,7 @@ import { deviceIn, deviceSizeMb, readDevices } from './drbd-state.ts';
 import { measure } from './host-facts.ts';
 import { mountsOf } from './mounts.ts';
 import {
-  allNotes,
+  foundVolumes,
   makeDirectories,
   readNote,
   startedPaths,
@@ -119,7 +119,7 @@ export class VolumeHost {
       case 'look':
         return;
       case 'survey':
-        this.#survey = { ...this.#survey, found: allNotes().map(layoutOf) };
+        this.#survey = { ...this.#survey, found: foundVolumes() };
         if (step.paths.length === 0) return;
         return this.#background.begin(async (signal) => {
           this.#survey = { found: [], ...(await measure(step.paths, layout.storage, signal)) };
@@ -159,6 +159,7 @@ export class VolumeHost {
         });
       case 'grow':
         return this.#background.begin(() => this.#grow(layout));
+      case 'invalidate':
       case 'demote':
       case 'cut-off':
       case 'leave':

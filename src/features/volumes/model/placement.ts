@@ -36,8 +36,10 @@ function bansOn(node: NodeId, volume: Volume, around: Tied): readonly Unpromotab
   const ban = (ids: readonly ResourceId[], reason: Reason | undefined): readonly Unpromotable[] =>
     reason === undefined ? [] : ids.map((id) => ({ resource: id, node, reason }));
   if (nodes.length === 0) {
+    const isChosen = pin === undefined ? volume.earlier === undefined : pin === node;
     const isFree =
-      isSurveyed(volume, around) || nodesRunning(members, around.status).includes(node);
+      (isChosen && isSurveyed(volume, around)) ||
+      nodesRunning(members, around.status).includes(node);
     return ban(members, isFree ? undefined : { rule: 'data-unchosen', resource });
   }
   const isHeld = pin !== undefined && pin !== node && needsPlainData(volume, around.config);
@@ -67,7 +69,7 @@ function hasOtherData(node: NodeId, { users }: Volume, { isTiedAway }: Tied): bo
 }
 
 /** An earlier volume has two copies, so one node may be missing. */
-export function isSurveyed({ surveyed }: Volume, around: Around): boolean {
+export function isSurveyed({ surveyed }: Volume, around: Parameters<typeof hostsOf>[0]): boolean {
   const unheard = hostsOf(around).filter((node) => !surveyed.includes(node));
   const isJoined = (node: NodeId): boolean =>
     around.status.members.some((it) => it.node === node && it.presence === 'joined');

@@ -3,7 +3,7 @@
 import type { LinkId } from '../../../model/ids.ts';
 import { PortProtocol } from '../../../model/port-protocol.ts';
 import type { Owner } from './owners.ts';
-import type { Layout } from './volume.ts';
+import type { Found, Layout } from './volume.ts';
 
 /** `partial`: Inconsistent. `unproven`: Consistent. `current`: UpToDate. `unknown`: also a disk that is being attached or detached. */
 export type Disk = 'none' | 'partial' | 'outdated' | 'unproven' | 'current' | 'unknown';
@@ -47,7 +47,7 @@ export interface Look {
 }
 
 export interface Survey {
-  readonly found: readonly Layout[];
+  readonly found: readonly Found[];
   /** Undefined: it is still being measured, or the step has named no paths. */
   readonly usedMb?: number | undefined;
   /** Of the device that `storage` names. */
@@ -61,6 +61,8 @@ export type Step =
   | { readonly kind: 'create' }
   /** An inconsistent disk then needs a full resync, because DRBD does not flush what a resync writes. */
   | { readonly kind: 'attach' }
+  /** Marks the disk of a secondary that stands alone as inconsistent, so that the next resync is a full one. */
+  | { readonly kind: 'invalidate' }
   /** A secondary also flushes its disk. */
   | { readonly kind: 'disconnect' }
   /** `outdates`: it first marks its disk as outdated. `discards`: it gives way in a split brain. */

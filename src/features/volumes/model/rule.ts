@@ -1,7 +1,8 @@
-/* V1 to V7 of docs/dev/model/volumes.md, as the log applies them. */
+/* V1 to V7, V9 and V10 of docs/dev/model/volumes.md, as the log applies them. */
 
 import { sortedTexts } from '../../../base/order.ts';
 import type { LinkId, NodeId } from '../../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { otherOf, type Request, type Standing, type Volume } from './volume.ts';
 
 export interface Asking {
@@ -10,6 +11,8 @@ export interface Asking {
   readonly route?: LinkId | undefined;
   /** Another node runs the volume, or has the order to start it. */
   readonly hasRival: boolean;
+  /** The feature level of the cluster. */
+  readonly level: number;
 }
 
 /** The fields that a request changes; undefined: it is refused. */
@@ -17,6 +20,7 @@ export function granted(volume: Volume, asking: Asking): Partial<Standing> | und
   const { node, request, route, hasRival } = asking;
   const { current, holder, link, outdated, deposed, nodes } = volume;
   const other = otherOf(volume, node);
+  const doubts = asking.level >= SAFE_DEFAULTS_LEVEL;
   if (!nodes.includes(node)) return undefined;
   switch (request) {
     case 'alone':
@@ -33,12 +37,16 @@ export function granted(volume: Volume, asking: Asking): Partial<Standing> | und
     case 'link':
       if (link === 'open') return {};
       return link === 'cut' && outdated === node && deposed !== node
-        ? { link: 'open', route }
+        ? { link: 'open', route, ...(doubts && { hasReopened: true }) }
         : undefined;
     case 'pair':
-      return link === 'open' && holder === node
-        ? { current: sortedTexts(nodes), outdated: undefined, isForced: undefined }
-        : undefined;
+      if (link !== 'open' || holder !== node) return undefined;
+      // Both have restarted, so DRBD's bitmap does not say all that they differ in.
+      if (doubts && current.length === 0) return onlyCopy(volume, node);
+      return {
+        current: sortedTexts(nodes),
+        ...{ outdated: undefined, isForced: undefined, hasReopened: undefined },
+      };
     case 'yield':
       return current.length === 0 && other !== undefined && other !== outdated
         ? onlyCopy(volume, other)
@@ -56,4 +64,13 @@ export function onlyCopy(volume: Volume, node: NodeId): Partial<Standing> {
     outdated: otherOf(volume, node),
     deposed: holder === node ? deposed : holder,
   };
+}
+
+/** V10. A later member of this name may have an old disk, so its copy never counts again by itself. */
+export function withoutNode(volume: Volume, node: NodeId): Partial<Standing> {
+  const other = otherOf(volume, node);
+  if (!volume.nodes.includes(node) || volume.outdated === node) return {};
+  return other === undefined || other === volume.outdated
+    ? { current: [], link: 'cut' }
+    : onlyCopy(volume, other);
 }

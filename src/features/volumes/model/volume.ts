@@ -33,6 +33,11 @@ export interface Layout {
   readonly paths: readonly string[];
 }
 
+/** A volume of which a host has a note. */
+export interface Found extends Layout {
+  readonly isMounted?: true | undefined;
+}
+
 /** The part of the record that decides who may write. `current` and `index` mean the same as for DRBD by hand. */
 export interface Standing extends DrbdBan {
   readonly holder?: NodeId | undefined;
@@ -43,6 +48,8 @@ export interface Standing extends DrbdBan {
   readonly isForced?: true | undefined;
   /** The path of the cluster that an open link uses. */
   readonly route?: LinkId | undefined;
+  /** A resync may have begun since both copies were current, so the holder may have forgotten some changes. Since feature level 30. */
+  readonly hasReopened?: true | undefined;
 }
 
 export interface Volume extends Layout, Standing {
@@ -50,8 +57,10 @@ export interface Volume extends Layout, Standing {
   readonly owner: ResourceId;
   /** The primitives of the owner, and those of earlier owners until their directories have left. */
   readonly users: readonly ResourceId[];
-  /** The nodes that have looked for an earlier volume of this name, and have found none. */
+  /** The nodes that have looked for an earlier volume of this name. */
   readonly surveyed: readonly NodeId[];
+  /** What they have found, until it is decided which data counts. Since feature level 30. */
+  readonly earlier?: Readonly<Record<string, Found>> | undefined;
   /** The directories that its next start mounts. That start moves the data of those that differ from `paths`. */
   readonly ordered: readonly string[];
   /** The node with the plain directories, while data moves into the volume or out of it. */
@@ -99,9 +108,11 @@ export type VolumeChange =
       readonly seen: number;
       readonly route?: LinkId | undefined;
     }
-  /** A person gives up the newest data. */
-  | { readonly kind: 'force' }
-  | { readonly kind: 'surveyed'; readonly found?: Layout | undefined }
+  /** A person chooses the data of this node, and gives up what may be newer. `isPlain`: its directories instead of an earlier volume. */
+  | { readonly kind: 'force'; readonly isPlain?: true }
+  | { readonly kind: 'surveyed'; readonly found?: Found | undefined }
+  /** The earlier volume of this node counts, because nothing speaks against it. Since feature level 30. */
+  | { readonly kind: 'recall'; readonly seen: number }
   /** The first node chooses itself, and later the holder chooses the other one. */
   | {
       readonly kind: 'place';

@@ -2,6 +2,7 @@
 
 import { primitiveOf } from '../../../model/ids.ts';
 import { isIntact } from '../../../model/status.ts';
+import { isHeard, isUndisputed, keepersOf } from '../model/earlier.ts';
 import { isSurveyed, nodesRunning } from '../model/placement.ts';
 import type { Look, Step } from '../model/protocol.ts';
 import { areSamePaths, type VolumeChange } from '../model/volume.ts';
@@ -29,6 +30,12 @@ export function outsideChore(view: View, look: Look | undefined): Chore | undefi
         !status.volumes?.some((it) => it !== volume && it.id === id),
     );
     return { change: { kind: 'surveyed', found } };
+  }
+  if (volume.earlier !== undefined) {
+    const isDue = keepersOf(volume)[0] === self && isHeard(volume, view);
+    return isDue && isUndisputed(volume, view)
+      ? { change: { kind: 'recall', seen: volume.index } }
+      : undefined;
   }
   if (!isSurveyed(volume, view) || !hasPlainData(view)) return undefined;
   if (survey?.usedMb === undefined) return { step: { kind: 'survey', paths: wanted.paths } };

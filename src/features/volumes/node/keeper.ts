@@ -27,6 +27,8 @@ export class Keeper {
   /** The newest request of this agent. It is repeated until the index changes. */
   #asked: Pick<Grant, 'request' | 'seen'> | undefined;
   #dueAt: Instant | undefined;
+  /** The incarnation in which it last saw both copies current, if the disk has been attached ever since (V9). */
+  #watchedIn: number | undefined;
   #isStale = false;
   #wasOrdered = false;
   #reportedAt: Instant | undefined;
@@ -44,6 +46,7 @@ export class Keeper {
     if (seen === undefined) this.#isStale = true;
     else if (this.#busySince !== undefined) {
       this.#seen = { look: seen, index: this.#busySince };
+      if ((seen.device?.disk ?? 'none') === 'none') this.#watchedIn = undefined;
       [this.#busySince, this.#dueAt] = [undefined, addMs(now, LOOK_MS)];
     }
   }
@@ -78,7 +81,10 @@ export class Keeper {
     const { now } = context;
     const seen = this.#seen;
     if (seen === undefined || this.#isStale || seen.index !== volume.index) return look;
-    const move = nextMove(view, seen.look);
+    const { link, disk } = seen.look.device ?? {};
+    if (volume.current.length === 2 && link === 'connected' && disk === 'current')
+      this.#watchedIn = view.incarnation;
+    const move = nextMove(view, seen.look, this.#watchedIn === view.incarnation);
     const [asked, { grant }] = [this.#asked, volume];
     if (asked?.seen !== volume.index) this.#asked = undefined;
     const isOwn =

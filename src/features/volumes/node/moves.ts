@@ -12,8 +12,11 @@ export interface Move {
 
 const look: Step = { kind: 'look' };
 
-/** Undefined: the device is as the log wants it. */
-export function nextMove(view: View, seen: Look): Move | undefined {
+/**
+ * Undefined: the device is as the log wants it. `isWatched`: the disk has been attached, and the node a member, since this run of
+ * the agent saw both copies current.
+ */
+export function nextMove(view: View, seen: Look, isWatched: boolean): Move | undefined {
   const { self, volume } = view;
   const { device } = seen;
   const isCurrent = volume.current.includes(self);
@@ -31,21 +34,25 @@ export function nextMove(view: View, seen: Look): Move | undefined {
   if (volume.link === 'cut' && device.link !== 'none') return { step: { kind: 'disconnect' } };
   const move = isCurrent ? ofCurrent(view, seen, device) : ofOther(view, device);
   if (move !== undefined || device.link !== 'none' || device.isFrozen) return move;
-  return linkMove(view, seen, device);
+  return linkMove(view, seen, device, isWatched);
 }
 
-/** V5, for a device that stands alone. */
+/** V5 and V9, for a device that stands alone. */
 function linkMove(
   { self, volume, isOtherPresent, invitedRoute }: View,
   { isAhead }: Look,
   { disk }: Device,
+  isWatched: boolean,
 ): Move | undefined {
-  const { link, current, route, grant } = volume;
+  const { link, current, route, grant, hasReopened } = volume;
   const discards = volume.outdated === self;
   const isInvited = isOtherPresent && invitedRoute !== undefined;
   const isOpen = link === 'open' || (link === 'cut' && discards && isInvited);
   const isBehind = disk === 'partial' || disk === 'outdated';
   if (!isOpen || (current.includes(self) && !isAhead) || (isBehind && !discards)) return undefined;
+  const isVouchedFor = isWatched || (disk === 'outdated' && !hasReopened);
+  if (link === 'cut' && disk !== 'partial' && !isVouchedFor)
+    return { ask: 'detached', step: { kind: 'invalidate' } };
   return {
     ask: 'link',
     step: { kind: 'connect', route, outdates: discards && grant?.wasCut === true, discards },

@@ -7,6 +7,7 @@ import { isInUse } from '../model/parts.ts';
 import { nodesRunning } from '../model/placement.ts';
 import { areSamePaths, portOf, type Volume } from '../model/volume.ts';
 import { membersOf, wantedOf } from '../model/wanted.ts';
+import { earlierProblem } from './earlier-problem.ts';
 import { type Copy, copiesOf, copyText } from './volume-views.ts';
 
 const FULL_PERCENT = 85;
@@ -16,6 +17,7 @@ export function volumeProblems(volume: Volume, status: StatusReport): readonly S
   if (volume.isEnded) return [];
   const copies = copiesOf(volume, status);
   const first =
+    earlierProblem(volume, status) ??
     oldData(volume, copies) ??
     unready(volume, status) ??
     oneCopy(volume, copies) ??
@@ -30,7 +32,7 @@ export function isReplaced({ code, about = '' }: StatusProblem, status: StatusRe
     (volume) =>
       code === 'resource-not-running' &&
       [volume.name, volume.owner, ...membersOf(volume.owner, status)].includes(resource) &&
-      oldData(volume, copiesOf(volume, status)) !== undefined,
+      (earlierProblem(volume, status) ?? oldData(volume, copiesOf(volume, status))) !== undefined,
   );
 }
 

@@ -4,6 +4,7 @@ import { record } from '../../../core/store/event-log.ts';
 import { noteDataArrived } from '../../../core/store/host-data.ts';
 import type { State } from '../../../core/store/state.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import { granted, onlyCopy } from '../model/rule.ts';
 import { storageOf } from '../model/storage.ts';
@@ -30,7 +31,7 @@ export function changeVolume(state: State, entry: Entry): Outcome {
   const [rival] = rivalsOf(state, before, node);
   if (change.kind === 'force' && rival !== undefined)
     return refused('unsafe', `${before.name} runs on ${rival}`);
-  if (change.kind === 'force' && !before.nodes.includes(node))
+  if (change.kind === 'force' && !before.nodes.includes(node) && before.earlier === undefined)
     return refused('not-found', `${node} has no copy of ${before.name}`);
   const after = { ...before, ...changed(state, before, entry) };
   if (canonicalJson(after) === canonicalJson(before)) return unchanged;
@@ -53,22 +54,32 @@ function changed(state: State, volume: Volume, { node, change, atMs }: Entry): P
       const { request, seen, route } = change;
       if (seen !== volume.index) return {};
       const hasRival = rivalsOf(state, volume, node).length > 0;
-      const next = granted(volume, { node, request, route, hasRival });
+      const next = granted(volume, { node, request, route, hasRival, level: state.level });
       return {
         ...voided,
         ...(next && { ...next, grant: { node, request, seen, wasCut: volume.link === 'cut' } }),
       };
     }
     case 'force':
+      if (volume.earlier !== undefined)
+        return { ...chosen(volume, node, change.isPlain), ...voided };
       return {
         ...{ ...voided, ...onlyCopy(volume, node), isForced: true },
         // The plain directories of the other node are given up too.
         ...(pin !== undefined && pin !== node && { pin: node, ordered: paths }),
       };
-    case 'surveyed':
+    case 'surveyed': {
+      const { found } = change;
       if (nodes.length > 0 || volume.isEnded) return {};
-      if (change.found === undefined) return { surveyed: [...new Set([...volume.surveyed, node])] };
-      return { ...voided, ...recalled(change.found) };
+      const surveyed = [...new Set([...volume.surveyed, node])];
+      if (found === undefined || pin !== undefined) return { surveyed };
+      if (state.level < SAFE_DEFAULTS_LEVEL) return { ...voided, ...recalled(found) };
+      return { ...voided, surveyed, earlier: { ...volume.earlier, [node]: found } };
+    }
+    case 'recall': {
+      const found = volume.earlier?.[node];
+      return found && change.seen === volume.index ? { ...voided, ...recalled(found) } : {};
+    }
     case 'place':
       return change.seen === volume.index ? { ...voided, ...placed(volume, node, change) } : {};
     case 'order':
@@ -101,9 +112,18 @@ function changed(state: State, volume: Volume, { node, change, atMs }: Entry): P
 function recalled(found: Layout): Partial<Volume> {
   const [holder, partner] = found.nodes;
   return {
-    ...{ ...layoutOf(found), ordered: found.paths, holder },
+    ...{ ...layoutOf(found), ordered: found.paths, holder, earlier: undefined },
     ...(partner === undefined ? { current: found.nodes } : { current: [], link: 'open' }),
   };
+}
+
+/** The earlier volumes that the person has not chosen stay on their disks. */
+function chosen(volume: Volume, node: NodeId, isPlain: boolean | undefined): Partial<Volume> {
+  const found = isPlain ? undefined : volume.earlier?.[node];
+  if (found === undefined) return { earlier: undefined, pin: node };
+  const nodes = found.nodes.includes(node) ? found.nodes : [node];
+  const next = { ...volume, ...recalled({ ...found, nodes }), holder: node };
+  return { ...next, ...onlyCopy(next, node), isForced: true };
 }
 
 function placed(
@@ -113,7 +133,7 @@ function placed(
 ): Partial<Volume> {
   const { nodes, link, holder, former, copies, isEnded } = volume;
   const next = partner === undefined ? [node] : [node, partner];
-  if (isEnded || next.some((it) => former.includes(it))) return {};
+  if (isEnded || volume.earlier !== undefined || next.some((it) => former.includes(it))) return {};
   if (nodes.length === 0)
     return {
       nodes: next,

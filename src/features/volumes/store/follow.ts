@@ -4,8 +4,10 @@ import { canonicalJson } from '../../../base/canonical-json.ts';
 import { sortedTexts } from '../../../base/order.ts';
 import type { State } from '../../../core/store/state.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
-import { VOLUME_LEVEL } from '../../../model/levels.ts';
+import type { NodeId } from '../../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL, VOLUME_LEVEL } from '../../../model/levels.ts';
 import { isInUse, isRuleOf } from '../model/parts.ts';
+import { withoutNode } from '../model/rule.ts';
 import { areSamePaths, SLOTS, type Volume } from '../model/volume.ts';
 import {
   isLosingPaths,
@@ -86,7 +88,14 @@ function followed(volume: Volume, config: ClusterConfig): Volume {
   // An owner would stop together with a resource that it still depends on.
   const hasRules = config.rules.some((rule) => isRuleOf(name, rule));
   if (wanted === undefined && !isInUse(volume) && !hasRules)
-    return { ...volume, isEnded: true, nodes: [], former: [...former, ...nodes], copies: {} };
+    return {
+      ...volume,
+      isEnded: true,
+      nodes: [],
+      former: [...former, ...nodes],
+      copies: {},
+      earlier: undefined,
+    };
   if (nodes.length === 0) return { ...volume, storage: wanted?.storage };
   const earlier = isLosingPaths(volume, config) ? volume.users : [];
   const copier = areSamePaths(wanted?.paths ?? [], paths) ? undefined : holder;
@@ -96,4 +105,16 @@ function followed(volume: Volume, config: ClusterConfig): Volume {
     pin: needsPlainData(volume, config) ? (pin ?? holder) : copier,
     sizeMb: Math.max(sizeMb, wanted?.sizeMb ?? 0),
   };
+}
+
+export function followRemoval(state: State, node: NodeId): void {
+  if (state.level < SAFE_DEFAULTS_LEVEL) return;
+  state.volumes = state.volumes?.map((volume) => {
+    const { [node]: _, ...earlier } = volume.earlier ?? {};
+    return {
+      ...{ ...volume, ...withoutNode(volume, node), index: state.index, grant: undefined },
+      surveyed: volume.surveyed.filter((it) => it !== node),
+      earlier: Object.keys(earlier).length === 0 ? undefined : earlier,
+    };
+  });
 }

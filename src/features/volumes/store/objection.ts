@@ -1,9 +1,11 @@
 import { isSameData } from '../../../base/same-data.ts';
 import type { Running } from '../../../core/store/feature-store.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { VOLUME_LEVEL } from '../../../model/levels.ts';
 import type { Objection } from '../../../model/outcome.ts';
 import { isWithin } from '../../../model/readiness/file-paths.ts';
 import { allPrimitives, primitivesOf, resourceById } from '../../../model/resources/resources.ts';
+import type { ClusterStatus } from '../../../model/status.ts';
 import { isInUse, isVolume } from '../model/parts.ts';
 import type { Volume } from '../model/volume.ts';
 import { volumeFor, volumeName, type Wanted, wantedVolumes } from '../model/wanted.ts';
@@ -93,4 +95,18 @@ function againstOthers(
       };
   }
   return undefined;
+}
+
+export function againstLowering(
+  { volumes = [] }: ClusterStatus,
+  level: number,
+): Objection | undefined {
+  const [first] = volumes;
+  if (first !== undefined && level < VOLUME_LEVEL)
+    return {
+      text: `${first.owner} has replicated directories`,
+      hint: `holdfast resource set ${first.owner} replicate=`,
+    };
+  const open = volumes.find(({ nodes, earlier, pin }) => nodes.length === 0 && (earlier ?? pin));
+  return open && { text: `the volume of ${open.owner} is not set up yet`, hint: 'holdfast status' };
 }
