@@ -1,8 +1,10 @@
 import { exceptText } from '../model/event-text.ts';
+import { awaitingProof } from '../model/fencing/awaiting-proof.ts';
 import { mayOverlap } from '../model/fencing/takeover-needs.ts';
 import type { ResourceId } from '../model/ids.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
 import { mustRunOnce } from '../model/lease/outlasting.ts';
+import { listText } from '../model/reason-text.ts';
 import { settingsOf } from '../model/resources/resource-settings.ts';
 import { primitivesOf } from '../model/resources/resources.ts';
 import { unreportedRuns } from '../model/runs/run-record.ts';
@@ -41,6 +43,12 @@ export function downProblem(status: StatusReport, member: MemberStatus): StatusP
   }
   const isAtRisk = (id: ResourceId): boolean =>
     mustRunOnce(status, id) && !mayOverlap(settingsOf(status, id), status.facts.level);
+  const canBeFenced = status.fencing?.unfenceable.includes(node) === false;
+  const waiting = canBeFenced ? [] : awaitingProof(member, status.facts, status, false);
+  if (waiting.length > 0) {
+    const text = `, and may still run ${listText(waiting)}, which no other node starts before you confirm that ${node} is off`;
+    return said(text, `once it is off: holdfast fence confirm ${node}`);
+  }
   const left = outlasting.filter(isAtRisk);
   if (left.length > 0) {
     const text = `; its resources count as stopped${exceptText(left)}: switch ${node} off`;

@@ -1,7 +1,6 @@
 import { sortedTexts } from '../base/order.ts';
 import type { ResourceConfig } from '../model/config.ts';
 import { kindOf } from '../model/kinds/kinds.ts';
-import { type Unstoppable, unstoppable } from '../model/lease/unstoppable.ts';
 import { behindText } from '../model/nodes/progress.ts';
 import { unsteadyNodes } from '../model/nodes/unsteady.ts';
 import { isStateless } from '../model/quorum/survival.ts';
@@ -49,6 +48,7 @@ import { slowDiskProblems } from './slow-disks.ts';
 import { type ProblemCode, problem, type Severity, type StatusProblem } from './status-problem.ts';
 import { timeProblems } from './time-problems.ts';
 import { twoNodeText } from './two-node-report.ts';
+import { unstoppableProblems } from './unstoppable-problems.ts';
 import { updateProblems } from './update-problems.ts';
 import { withUsableAdvice } from './usable-advice.ts';
 import { seenStatus } from './view/seen-status.ts';
@@ -323,23 +323,4 @@ function upgradeProblems({ facts, raft }: StatusReport): readonly StatusProblem[
   const text = `the upgrade is not finished: all nodes support feature level ${known}, but the cluster still uses level ${level}, so newer features and fixes are off`;
   const next = 'holdfast cluster upgrade --finish';
   return [problem('note', 'upgrade-unfinished', undefined, text, next)];
-}
-
-/** Resources that two nodes may run after a network partition. */
-function unstoppableProblems(status: StatusReport): readonly StatusProblem[] {
-  const known = status.facts.members.filter(({ presence }) => presence !== 'left');
-  const found = known.length > 1 ? unstoppableOf(status) : [];
-  const [first] = found;
-  if (first === undefined) return [];
-  const names = found.map(({ resource }) => resource).join(', ');
-  const whys = new Set(found.map(({ why }) => why));
-  const why = whys.size === 1 ? first.why : [...whys].join('; ');
-  const text = `split brain is possible: after a network partition two nodes may run ${names}, because ${why}, and a node that is cut off does not stop it`;
-  return [problem('note', 'unstoppable', first.resource, text, 'holdfast help protection')];
-}
-
-function unstoppableOf(status: StatusReport): readonly Unstoppable[] {
-  const { fencing, nodes } = status;
-  const unfenceable = fencing?.unfenceable.filter((node) => nodes[node]?.role !== 'witness');
-  return unstoppable(status, unfenceable?.length === 0, status.facts);
 }

@@ -12,8 +12,8 @@ const warnings = (text: string): readonly string[] =>
 test('a resource that the end of the lease cannot stop is a warning with its way out', () => {
   const box = 'resources: { box: { agent: "ocf:heartbeat:docker", with: { image: a } } }';
   expect(warnings(box)).toEqual([
-    'box: the Docker daemon runs the container, and the end of the lease does not stop it: after a network partition ' +
-      'two nodes may run it (split brain); use the agent container, add a fence device, or accept it with accept-split-brain: true',
+    'box has no automatic failover: the Docker daemon runs the container, and a node that is cut off cannot stop it, so it waits for ' +
+      'holdfast fence confirm; use the agent container, add a fence device, or set accept-split-brain: true if it may run twice',
   ]);
   expect(warnings(box.replace('box:', 'other:'))).toEqual([]);
   const device = 'fencing: { devices: { pdu: { agent: fence_apc, nodes: { alpha: 1 } } } }';
@@ -47,9 +47,9 @@ test('resource create warns once about the text that it writes, and with --dry-r
   for (const flags of [['--dry-run'], []]) {
     const argv = ['resource', 'create', 'box', 'ocf:heartbeat:docker', 'image=a', ...flags];
     const { asked, error } = await runAtTerminal(agent.socket, '', ...argv);
-    expect([error, asked.match(/warning: box: the Docker daemon/g)]).toEqual([
+    expect([error, asked.match(/warning: box has no automatic failover/g)]).toEqual([
       '',
-      ['warning: box: the Docker daemon'],
+      ['warning: box has no automatic failover'],
     ]);
     // A dry run then simulates the change.
     expect(agent.asked.at(-1)?.kind).toBe(flags.length === 0 ? 'configure' : 'state');

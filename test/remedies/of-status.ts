@@ -332,11 +332,16 @@ export const ofStatus: readonly RemedyCase[] = [
     shows: /fence device/,
   },
   { status: 'unprotected', proposes: 'holdfast help protection', shows: /watchdog/ },
+  ...['needs=fencing', 'accept-split-brain=true'].map((setting) => ({
+    status: 'unstoppable',
+    cause: ['resource create ip2 ocf:heartbeat:IPaddr2 ip=10.0.0.101'],
+    proposes: `holdfast resource set ip2 ${setting}`,
+  })),
   {
     status: 'unstoppable',
     cause: ['resource create ip2 ocf:heartbeat:IPaddr2 ip=10.0.0.101'],
-    proposes: 'holdfast help protection',
-    shows: /split brain/,
+    proposes: 'holdfast fence create --help',
+    shows: /fence/,
   },
   {
     status: 'single-point-of-failure',

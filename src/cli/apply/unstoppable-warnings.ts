@@ -2,7 +2,7 @@ import type { ClusterConfig } from '../../model/config.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import { unstoppable } from '../../model/lease/unstoppable.ts';
 
-/** New resources that two nodes may run after a network partition, one line each with the way out. */
+/** New resources that cannot fail over without a person, one line each with the way out. */
 export function unstoppableWarnings(
   config: ClusterConfig,
   fresh: ReadonlySet<ResourceId>,
@@ -13,8 +13,8 @@ export function unstoppableWarnings(
     .map(({ resource, why, instead }) => {
       const better = instead === undefined ? '' : `use ${instead}, `;
       return (
-        `${resource}: ${why}, and the end of the lease does not stop it: after a network partition two nodes may run it (split brain); ` +
-        `${better}add a fence device, or accept it with accept-split-brain: true`
+        `${resource} has no automatic failover: ${why}, and a node that is cut off cannot stop it, so it waits for holdfast fence confirm; ` +
+        `${better}add a fence device, or set accept-split-brain: true if it may run twice`
       );
     });
 }

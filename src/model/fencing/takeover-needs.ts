@@ -2,7 +2,7 @@ import { beyondLeaseIn, isOwnProcess } from '../agents/beyond-lease.ts';
 import type { ClusterConfig, ClusterOptions, Needs, PrimitiveConfig, Settings } from '../config.ts';
 import type { ResourceId } from '../ids.ts';
 import type { HazardFacts } from '../lease/hazards.ts';
-import { OVERLAP_LEVEL } from '../levels.ts';
+import { OVERLAP_LEVEL, SAFE_DEFAULTS_LEVEL } from '../levels.ts';
 import { settingsOf } from '../resources/resource-settings.ts';
 import { allPrimitives } from '../resources/resources.ts';
 import type { MemberStatus } from '../status.ts';
@@ -19,18 +19,19 @@ export function needsProof(needs: Needs | undefined, { takeover }: Options): boo
 }
 
 /**
- * The same for one lost node. Where nothing is said, a resource that the end of the lease cannot stop waits for the proof if a
- * device can give it.
+ * The same for one lost node. A resource that the end of the lease cannot stop always waits for the proof, unless it may run twice.
+ * Below `SAFE_DEFAULTS_LEVEL` it waits only if a device can give the proof, and `needs` is not set.
  */
 export function waitsForProof(
   { primitive, settings }: { readonly primitive: PrimitiveConfig; readonly settings: Settings },
   options: Options,
   canBeFenced: boolean,
-  facts: HazardFacts,
+  facts: HazardFacts & { readonly level?: number | undefined },
 ): boolean {
   if (needsProof(settings.needs, options)) return true;
-  const isFree = settings.needs !== undefined || settings.acceptSplitBrain === true;
-  return canBeFenced && !isFree && beyondLeaseIn(facts, primitive) !== undefined;
+  const waits =
+    (facts.level ?? 1) >= SAFE_DEFAULTS_LEVEL || (canBeFenced && settings.needs === undefined);
+  return waits && !settings.acceptSplitBrain && beyondLeaseIn(facts, primitive) !== undefined;
 }
 
 export function resourceNeedsProof(config: ClusterConfig, resource: ResourceId): boolean {

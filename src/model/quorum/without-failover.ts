@@ -3,6 +3,8 @@
 import { type ClusterConfig, INFINITY_SCORE, type PrimitiveConfig, type Rule } from '../config.ts';
 import { stuckRules } from '../config-file/checks/stuck-rules.ts';
 import type { ResourceId } from '../ids.ts';
+import { unstoppable } from '../lease/unstoppable.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../levels.ts';
 import type { DataConfig, DataFacts } from '../local-data/data-facts.ts';
 import { dataNotices } from '../local-data/data-notices.ts';
 import { dataTies } from '../local-data/data-ties.ts';
@@ -72,7 +74,8 @@ export function survivalByRules(
     joinStranded(known, strandedByRules(config, nodes, nowMs)),
   );
   if (limited !== survival || survival.pointsOfFailure.length > 0) return limited;
-  if (stuck === undefined) return withLocalData(survival, config, facts);
+  if (stuck === undefined)
+    return withUnstoppable(withLocalData(survival, config, facts), config, facts);
   return { ...survival, text: `a failover is not certain, because of rule ${stuck.rule}` };
 }
 
@@ -113,6 +116,15 @@ export function withLocalData(survival: Survival, config: DataConfig, facts: Dat
     pointsOfFailure: [...new Set(ties.flatMap(({ places }) => places.map(({ node }) => node)))],
     text: `if a node fails, the cluster continues, but ${parts.join(', and ')}`,
   };
+}
+
+function withUnstoppable(survival: Survival, config: ClusterConfig, facts: DataFacts): Survival {
+  const hasDevice = (config.fencing?.devices.length ?? 0) > 0;
+  const names = unstoppable(config, hasDevice, facts).map(({ resource }) => resource);
+  if (names.length === 0 || (facts.level ?? 1) < SAFE_DEFAULTS_LEVEL) return survival;
+  const verb = names.length === 1 ? 'fails' : 'fail';
+  const text = `${survival.text}; ${namesText(names)} ${verb} over only after holdfast fence confirm`;
+  return { ...survival, text };
 }
 
 function namesText(all: readonly string[]): string {

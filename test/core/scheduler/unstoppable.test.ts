@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../src/model/levels.ts';
 import { reasonText } from '../../../src/model/reason-text.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from './world.ts';
@@ -8,7 +9,12 @@ const nodes = ['alpha', 'bravo'].map(nodeId);
 const device = 'fencing: { devices: { pdu: { agent: fence_apc, nodes: { alpha: 1, bravo: 2 } } } }';
 
 /** What keeps a resource from starting elsewhere when its node is lost and the time to stop is over. */
-function heldAfterLoss(agent: string, more = '', fencing = device): string | undefined {
+function heldAfterLoss(
+  agent: string,
+  more = '',
+  fencing = device,
+  level = SAFE_DEFAULTS_LEVEL,
+): string | undefined {
   const resource = `{ agent: "${agent}", ${more} }`;
   const world = new World(
     configOf(
@@ -19,6 +25,7 @@ function heldAfterLoss(agent: string, more = '', fencing = device): string | und
     world.add(node);
     world.join(node);
   }
+  world.apply({ kind: 'raise-level', level, by: 'test' });
   world.settle();
   const owner = nodes.find((node) => world.running.has(`vm@${node}`));
   if (owner === undefined) throw new Error('it runs nowhere');
@@ -29,17 +36,24 @@ function heldAfterLoss(agent: string, more = '', fencing = device): string | und
 }
 
 describe('a resource that the end of the lease cannot stop', () => {
-  test('waits for the proof that its lost node is off, where a device can give it', () => {
-    const held = 'its node is lost and may still be running vm until fencing is confirmed';
-    expect(heldAfterLoss('ocf:heartbeat:VirtualDomain')).toBe(held);
-    expect(heldAfterLoss('ocf:heartbeat:Filesystem')).toBe(held);
+  const held = 'its node is lost and may still be running vm until fencing is confirmed';
+  const agent = 'ocf:heartbeat:VirtualDomain';
+
+  test('waits for the proof that its lost node is off, also without a device', () => {
+    expect(heldAfterLoss(agent)).toBe(held);
+    expect(heldAfterLoss('ocf:heartbeat:Filesystem', '', '')).toBe(held);
+    expect(heldAfterLoss(agent, 'needs: quorum', '')).toBe(held);
   });
 
-  test('starts elsewhere where no device can, or where its owner accepts that', () => {
-    const agent = 'ocf:heartbeat:VirtualDomain';
-    expect(heldAfterLoss(agent, '', '')).toBeUndefined();
+  test('starts elsewhere if its owner accepts that', () => {
     expect(heldAfterLoss(agent, 'accept-split-brain: true')).toBeUndefined();
-    expect(heldAfterLoss(agent, 'needs: quorum')).toBeUndefined();
+  });
+
+  test('waits only for a device until the upgrade is finished', () => {
+    const level = SAFE_DEFAULTS_LEVEL - 1;
+    expect(heldAfterLoss(agent, '', device, level)).toBe(held);
+    expect(heldAfterLoss(agent, '', '', level)).toBeUndefined();
+    expect(heldAfterLoss(agent, 'needs: quorum', device, level)).toBeUndefined();
   });
 
   test('is none whose processes end with the lease', () => {
