@@ -2,3 +2,4 @@
 
 export { featureImport as alerts } from './alerts/import.ts';
 export { featureImport as containers } from './containers/import.ts';
+export { featureImport as data } from './data/import.ts';

@@ -34,6 +34,12 @@ describe('the import of a Pacemaker configuration', () => {
     expect(importCib(cib, 0).decidesTheSame).toBe(true);
   });
 
+  test('lets a service move as before, but not a database', () => {
+    const { text } = importCib(cib, 0);
+    expect(text).toMatch(/two: \{.*data: disposable/);
+    expect(text).not.toMatch(/pgsql[^}]*data: disposable[^}]*monitor/);
+  });
+
   test('shows no secret', () => {
     expect(importCib(cib, 0).text).not.toContain('hunter2');
   });
@@ -165,7 +171,7 @@ describe('resources', () => {
       resources: `<clone id="none"/><group id="empty"/><primitive id="p" template="gone"/>${dummy('web')}`,
     });
     expect(config.resources.map(({ id }) => id)).toEqual(['web']);
-    expect(said.filter((text) => !text.startsWith('options'))).toEqual([
+    expect(said.filter((text) => !/^(?:options|resources:)/.test(text))).toEqual([
       ': clone none: there is nothing to be cloned',
       ': group empty: it has no members',
       ": resource p: there is no template 'gone'",

@@ -28,6 +28,8 @@ templates:
     agent: ocf:pacemaker:Dummy
     monitor: { timeout: 30s }
 
+# Pacemaker moved site and two without regard to local data, and "data: disposable" keeps that. Remove it from a
+#  service that must stay with its data
 resources:
   # left out: start-delay=3s of monitor has no counterpart (line 41)
   ip:
@@ -46,12 +48,13 @@ resources:
     monitor:
       - { every: 15s }
       - { every: 7s, role: promoted, on-fail: demote }
-  two: { template: dummy, stopped: true }
+  two: { template: dummy, stopped: true, data: disposable }
 
 groups:
   site:
     members: [ip, one]
     stickiness: 500
+    data: disposable
 
 clones:
   database:
