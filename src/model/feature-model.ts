@@ -4,6 +4,7 @@ import type { ClusterConfig, PrimitiveConfig, Settings } from './config.ts';
 import type { NodeId, ResourceId } from './ids.ts';
 import type { DataConfig, DataFacts } from './local-data/data-facts.ts';
 import type { Snapshot } from './plan.ts';
+import type { RaiseEffect } from './raise-effects.ts';
 import type { DeclaredNeed, HostUse } from './readiness/host-needs.ts';
 import type { Reason } from './reason.ts';
 import type { ClusterStatus, UnfitCause } from './status.ts';
@@ -65,6 +66,8 @@ export interface FeatureModel extends Ranked {
    * warning. The store asks this too, with its own state as `facts`, so a field must have the same name in both.
    */
   mirrored?(config: DataConfig, facts: DataFacts, resource: ResourceId): readonly string[];
+  /** What the rise from the previous feature level to the present one changes in this cluster. */
+  raiseEffects?(config: ClusterConfig, facts: ClusterStatus): readonly RaiseEffect[];
   /** Whether the cluster can ask this resource how far it is behind its primary. */
   reportsLag?(primitive: PrimitiveConfig): boolean;
 }

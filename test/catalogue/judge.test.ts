@@ -32,8 +32,8 @@ function ledger(text: string): { readonly ledger: readonly LedgerLine[] } {
 }
 
 function warning(names: string): Problem {
-  const text = `two nodes may run ${names}, because it is a mount`;
-  return { severity: 'note', code: 'unstoppable', about: names.split(', ')[0], text };
+  const text = `there is no automatic failover for ${names}, because it is a mount`;
+  return { severity: 'warning', code: 'unstoppable', about: names.split(', ')[0], text };
 }
 
 test('the previous owner may write and clean up only before its successor starts', () => {
@@ -43,13 +43,9 @@ test('the previous owner may write and clean up only before its successor starts
   expect(broken(ledger('a b a:cleanup b'))).toEqual(['late cleanup']);
 });
 
-test('a warning excuses two owners only of an unstoppable resource that it lists', () => {
+test('no warning excuses two owners', () => {
   const twice = { overlapsMs: [1000], expectedClass: 'unstoppable' } as const;
-  expect(broken(twice, warning('disk, mount'))).toEqual([]);
-  expect(broken(twice)).toEqual(['two owners']);
-  expect(broken(twice, warning('mount-base'))).toEqual(['two owners']);
-  expect(broken({ ...twice, expectedClass: 'stop' }, warning('mount'))).toEqual(['two owners']);
-  expect(broken({ ...twice, holders: ['a', 'b'] }, warning('mount'))).toEqual(['left over']);
+  expect(broken(twice, warning('disk, mount'))).toEqual(['two owners']);
 });
 
 test('the class and the warning must both agree with the row', () => {

@@ -1,4 +1,4 @@
-import { DATA_LEVEL } from '../../src/model/levels.ts';
+import { DATA_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../src/model/levels.ts';
 import type { RemedyCase, Scene } from './scene.ts';
 
 /** A container that has written to a volume on charlie. */
@@ -28,6 +28,7 @@ export const ofData: readonly RemedyCase[] = [
   ...['local', 'shared', 'disposable'].map(
     (value): RemedyCase => ({
       status: 'data-left-behind',
+      shape: { level: SAFE_DEFAULTS_LEVEL - 1 },
       cause: (scene) => scene.type('resource create sessions systemd:redis-server'),
       proposes: `holdfast resource set sessions data=${value}`,
     }),
@@ -38,15 +39,6 @@ export const ofData: readonly RemedyCase[] = [
     cause: withData,
     proposes: 'holdfast cluster upgrade --finish',
     answer: 'simulated',
-  },
-  {
-    status: 'data-left-behind',
-    ...upgraded,
-    cause: async (scene) => {
-      await withData(scene);
-      await scene.type('cluster upgrade --finish', 'resource set db data=shared');
-    },
-    proposes: 'holdfast resource set box data=local',
   },
   ...['--forget', '--on NODE'].map(
     (flags): RemedyCase => ({

@@ -22,7 +22,7 @@ async function withVolume(scene: Scene): Promise<void> {
 
 export const ofVolumes: readonly RemedyCase[] = [
   {
-    status: 'data-left-behind',
+    status: 'data-on-one-node',
     cause: withRedis,
     proposes: 'holdfast resource set sessions replicate=/var/lib/redis',
   },

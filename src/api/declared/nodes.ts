@@ -140,8 +140,10 @@ export const nodeRequests = {
   'raise-level': {
     route: 'POST /v1/level',
     role: 'admin',
+    args: { listed: { type: 'flag', default: false } },
     text: (): string => 'raise the feature level',
-    means: '`done`: the feature level is the highest that all nodes support',
+    means:
+      '`done`: the feature level is the highest that all nodes support. If resources would behave differently, the refusal lists them, and `listed` accepts that',
   },
   'lower-level': {
     route: 'POST /v1/level/lower',

@@ -62,15 +62,14 @@ const core: Readonly<Record<CoreProblemCode, string>> = {
   'resource-unmanaged': 'a resource is monitored only.',
   standby: 'a node is on standby.',
   'resource-stopped': 'a resource was stopped on request.',
-  'data-on-one-node':
-    'a database or a container has its data on one node, so no other node takes it over.',
+  'data-on-one-node': 'a service has its data on one node, so no other node takes it over.',
   'data-left-behind':
-    'a service has its data on one node, and starts without that data on another one.',
+    'a service has its data on one node, and until the upgrade is finished it starts without that data on another one.',
   'unit-shared': 'two resources are the same systemd unit or init script, so it may run twice.',
   unprotected:
     'no fence device or watchdog protects against a host that freezes and wakes up: holdfast help protection.',
   unstoppable:
-    'the end of the lease cannot stop a resource: after a network partition two nodes may run it.',
+    'the end of the lease cannot stop a resource, so it fails over only when its node is confirmed to be off.',
   'single-path': 'a node is connected by a single network path.',
   'even-voters': 'an even number of voters protects no better than one less.',
   'single-node': 'the cluster has one node, and no failover.',

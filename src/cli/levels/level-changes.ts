@@ -24,7 +24,33 @@ export const levelChanges: readonly LevelChanges[] = [
   {
     level: 30,
     after: '0.2.3125',
-    changes: [],
+    changes: [
+      {
+        change:
+          'If a resource will behave differently, `cluster upgrade` lists it and exits with 107 before it raises the level',
+        remedy: 'run `holdfast cluster upgrade --finish`, in a script with `--yes`',
+      },
+      {
+        change:
+          'After `--finish`, every service in which holdfast has found data [stays on its node](../guides/data.md), including containers and databases from older releases',
+        remedy: 'set `replicate`, or set `data` to `shared` or `disposable`, before you finish',
+      },
+      {
+        change:
+          'After `--finish`, a resource that [the lease cannot stop](../concepts/protection.md#what-the-end-of-the-lease-cannot-stop), such as a mount, fails over only when its node is confirmed to be off, even with `needs: quorum`',
+        remedy: 'add fence devices, or set `accept-split-brain: true` if it may run twice',
+      },
+      {
+        change:
+          'A copy of a volume whose node has crashed or was lost gets a [full resync](../guides/replicate.md#failures), so the next failover is possible later',
+        remedy: 'nothing; a clean reboot still copies only the changes',
+      },
+      {
+        change:
+          'After `--finish`, a restored cluster asks before it uses [an earlier volume](../reference/special-cases-data.md#an-earlier-volume) of which one copy is gone',
+        remedy: 'run the command that `status` gives',
+      },
+    ],
   },
   {
     level: 29,
@@ -586,7 +612,7 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
-          '[Existing containers](../guides/containers.md#containers-from-an-earlier-version) still move without their data, and `check` warns about that. New ones stay on the node of their data',
+          'Up to feature level 29, existing containers still move without their data, and `check` warns about that. New ones stay on the node of their data',
         remedy: 'set `data` for each',
         concerns: 'containers',
       },

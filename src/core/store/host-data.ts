@@ -6,7 +6,7 @@ import { agentName } from '../../model/agents/agent-spec.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../model/ids.ts';
 import { sightingOf } from '../../model/lease/outside.ts';
-import { HOST_DATA_LEVEL } from '../../model/levels.ts';
+import { HOST_DATA_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import {
   type DataFoundCommand,
   type DataPlace,
@@ -72,6 +72,17 @@ export function noteHostDataUpgrade(state: State, from: number): void {
   const data = state.data ?? noData;
   if (databases.length > 0) state.data = { ...data, movable: [...data.movable, ...databases] };
   for (const user of dataUsers(config, state).values()) placeWhereItRan(state, user);
+}
+
+/** Every service with data stays where it runs from now on, whatever an earlier resource has left on another node. */
+export function tieAllData(state: State, from: number): void {
+  const { config, level } = state;
+  if (from >= SAFE_DEFAULTS_LEVEL || level < SAFE_DEFAULTS_LEVEL || config === undefined) return;
+  const former = dataUsers(config, { ...state, level: from });
+  for (const user of dataUsers(config, state).values()) {
+    if (former.get(user.id)?.tied.length) continue;
+    for (const place of placesOfRuns(state, user)) takePlace(state, user, place);
+  }
 }
 
 /** The configuration has changed. Call it before `pruneData`. */
@@ -142,9 +153,15 @@ function forgetChanged(
   if (found.length < state.data.found.length) state.data = { ...state.data, found };
 }
 
-/** A resource that has just been tied belongs where it runs, or where it ran last. */
+type Place = Pick<InstanceStatus, 'instance' | 'node'>;
+
 function placeWhereItRan(state: State, user: DataUser): void {
-  if (user.mark === undefined || user.tied.length === 0) return;
+  for (const place of placesOfRuns(state, user)) placeOn(state, user, place);
+}
+
+/** A resource that has just been tied belongs where it runs, or where it ran last. */
+function placesOfRuns(state: State, user: DataUser): readonly Place[] {
+  if (user.mark === undefined || user.tied.length === 0) return [];
   const statuses = sortedBy(state.instances.of(user.id), keyOf);
   const owned = statuses.filter(({ assignment }) => assignment !== undefined);
   const stopped = statuses
@@ -153,17 +170,16 @@ function placeWhereItRan(state: State, user: DataUser): void {
   const isSingle = user.copies === 1 && !user.isUnique;
   const starts = state.orders.of(user.id).filter(({ action }) => action === 'start');
   const active = [...owned, ...starts];
-  const places = isSingle ? [active.at(-1) ?? stopped[0] ?? []].flat() : active;
-  for (const place of places) placeOn(state, user, place);
+  return isSingle ? [active.at(-1) ?? stopped[0] ?? []].flat() : active;
 }
 
 /** Started by hand on another node, a resource does not have its data there. */
-function placeOn(
-  state: State,
-  user: DataUser,
-  place: Pick<InstanceStatus, 'instance' | 'node'>,
-): void {
-  if (whyNotWithData(state, place.instance, place.node) !== undefined) return;
+function placeOn(state: State, user: DataUser, place: Place): void {
+  if (whyNotWithData(state, place.instance, place.node) === undefined)
+    takePlace(state, user, place);
+}
+
+function takePlace(state: State, user: DataUser, place: Place): void {
   notePlace(state, user, place, undefined);
   dropFormerPlaces(state, user, ownerOf(user, place.instance));
 }

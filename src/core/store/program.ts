@@ -1,7 +1,7 @@
 import type { Command } from '../../model/command.ts';
 import { applied, type Outcome, refused, unchanged } from '../../model/outcome.ts';
 import { record } from './event-log.ts';
-import { noteHostDataUpgrade } from './host-data.ts';
+import { noteHostDataUpgrade, tieAllData } from './host-data.ts';
 import { noteDataUpgrade } from './local-data.ts';
 import { keepsRuns, noteAll } from './runs/run-notes.ts';
 import { followPresence } from './runs/run-proofs.ts';
@@ -36,6 +36,7 @@ export function raiseLevel(state: State, command: Of<'raise-level'>): Outcome {
   state.level = level;
   noteDataUpgrade(state, from);
   noteHostDataUpgrade(state, from);
+  tieAllData(state, from);
   if (keepsRuns(state) && !keepsRuns({ level: from })) {
     noteAll(state);
     for (const { node } of state.members.list) followPresence(state, node);

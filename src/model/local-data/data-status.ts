@@ -8,7 +8,7 @@ export interface DataStatus {
   readonly found: readonly FoundData[];
   /**
    * Containers from before `DATA_LEVEL`, and databases from before `HOST_DATA_LEVEL`. They move without their data, as they did
-   * then, until they have `data: local`.
+   * then, until they have `data: local` or the cluster has `SAFE_DEFAULTS_LEVEL`.
    */
   readonly movable: readonly ResourceId[];
   /** Only for resources that will be tied to a node, and have none yet. Since feature level 29. */

@@ -4,7 +4,7 @@ import type { PrimitiveConfig, ResourceConfig, Settings } from '../config.ts';
 import { mirroredDirectories } from '../feature-model.ts';
 import type { ResourceId } from '../ids.ts';
 import { kindOf } from '../kinds/kinds.ts';
-import { DATA_LEVEL, HOST_DATA_LEVEL } from '../levels.ts';
+import { DATA_LEVEL, HOST_DATA_LEVEL, SAFE_DEFAULTS_LEVEL } from '../levels.ts';
 import { plainPath } from '../readiness/file-paths.ts';
 import { chainSettings, chainTo } from '../resources/resource-settings.ts';
 import { allPrimitives, primitivesOf } from '../resources/resources.ts';
@@ -15,7 +15,7 @@ import { isWithinAny } from './directories.ts';
 import { knownData } from './known-data.ts';
 
 /** For a configuration without a running cluster. */
-export const newCluster: DataFacts = { level: HOST_DATA_LEVEL };
+export const newCluster: DataFacts = { level: SAFE_DEFAULTS_LEVEL };
 
 /** A resource that can keep data on its node. */
 export interface DataUser {
@@ -26,7 +26,7 @@ export interface DataUser {
   readonly said: Settings['data'];
   /** Its configuration names no volumes: only its node can find its data. */
   readonly isOnHost: boolean;
-  /** Without `data` it moves and leaves its data behind: it is neither a container nor a database, or `isFromBefore`. */
+  /** Only below `SAFE_DEFAULTS_LEVEL`: without `data` it moves, because it is neither a container nor a database, or `isFromBefore`. */
   readonly isMovable: boolean;
   /** It moved without its data before an upgrade. */
   readonly isFromBefore: boolean;
@@ -124,11 +124,15 @@ function userOf(
   const isCopied = (clone !== undefined && !isUnique) || isWarm(unit);
   const copies = isCopied ? (clone?.max ?? Number.POSITIVE_INFINITY) : 1;
   const isListed = (facts.level ?? 1) < DATA_LEVEL || facts.data?.movable.includes(id) === true;
-  const isFromBefore = said === undefined && isListed;
+  const isFromBefore = said === undefined && isListed && mayLeaveData(facts);
   const shape = { id, unit: unit.id, said, isOnHost, isFromBefore, copies, isUnique };
   const pinned = said === 'local' && isPinned(context, unit, primitive);
   const part = { unit, primitive, pinned };
   return isOnHost ? hostUser(context, part, shape) : volumeUser(context, part, shape);
+}
+
+function mayLeaveData({ level = 1 }: DataFacts): boolean {
+  return level < SAFE_DEFAULTS_LEVEL;
 }
 
 type Shape = Omit<DataUser, 'isMovable' | 'written' | 'tied' | 'read' | 'mark'>;
@@ -172,7 +176,8 @@ function hostUser(context: Context, part: Part, shape: Shape): DataUser | undefi
   if (watchesCopies || !Number.isFinite(copies) || (isExempt && !pinned)) return undefined;
   const { directories: own, isPresumed } = directoriesOf(context, part);
   const isDatabase = knownData(primitive)?.isDatabase === true;
-  const isMovable = said === undefined && (isFromBefore || !isDatabase);
+  const isMovable =
+    said === undefined && (isFromBefore || !isDatabase) && mayLeaveData(context.facts);
   const mayStay = said === 'local' || (said === undefined && !isMovable);
   const awaited = awaitedDirectories(context, part);
   const others = awaited.length > 0 && !mayStay && !isMovable ? [] : own;

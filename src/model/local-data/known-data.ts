@@ -5,7 +5,7 @@ import type { PrimitiveConfig } from '../config.ts';
 import { kindOf } from '../kinds/kinds.ts';
 
 export interface KnownData {
-  /** An empty copy of it would do more harm than an outage, so it stays with its data by default. */
+  /** It is presumed to have data even if its directory is unknown. */
   readonly isDatabase: boolean;
   /** The directory that its parameters name, or the one of its Debian package. Undefined: only its node can find it. */
   readonly directory: string | undefined;

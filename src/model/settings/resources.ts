@@ -109,7 +109,7 @@ export const resourceSettings = {
     choice: ['nothing', 'quorum', 'fencing', 'unfencing'],
     pacemaker: 'requires',
     means:
-      'condition for its start: `nothing`, `quorum`, `fencing` (lost nodes are fenced) or `unfencing`. With `nothing` no proof is needed, but it still waits until a lost node must have stopped it',
+      'condition for its start: `nothing`, `quorum`, `fencing` (lost nodes are fenced) or `unfencing`. With `nothing` or `quorum` it waits until a lost node must have stopped it, and needs a proof only if it is `unstoppable`',
   },
   onLeaseLost: {
     key: 'on-lease-lost',
@@ -138,10 +138,10 @@ export const resourceSettings = {
   },
   data: {
     choice: ['local', 'shared', 'disposable'],
-    otherwise: 'a warning if it has data',
+    otherwise: 'it stays with its data, with a warning',
     since: 15,
     means:
-      '`local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node). Without it, databases and containers stay with their data, and other services move ([more](../guides/data.md))',
+      '`local` (it stays on the node of its data), `shared` (the data is on shared or replicated storage) or `disposable` (it may begin empty on another node). Without it, a service in which holdfast has found data stays on its node ([more](../guides/data.md))',
   },
   replicate: {
     map: replicateSettings as typeof replicateSettings,

@@ -173,14 +173,22 @@ describe('a container with data on one node', { timeout: 60_000 }, () => {
   });
 });
 
-test('a container from before the upgrade moves, and each command warns', async () => {
+test('a container from before the upgrade moves with a warning, until the user has accepted that it stays', async () => {
   const warning = 'shop starts without its data after a failover or a move';
   expect(await start({ level: DATA_LEVEL - 1 })).toContain(warning);
   expect(await said('resource set shop data=local', 65)).toContain('needs feature level 15');
-  await said('cluster upgrade --finish');
   expect(await said(`apply ${file}`)).toContain(warning);
   expect(await said('status')).toContain(warning);
   expect(await said('simulate --fail bravo')).toContain(warning);
   expect(await said('node standby bravo --wait')).toContain(warning);
-  expect(nodesOfDb()).toHaveLength(1);
+  const nodes = nodesOfDb();
+  expect(nodes).toHaveLength(1);
+  const change = 'shop will stay on the node of its data (volume data)';
+  // As the command of the previous release asks.
+  const client = new ControlClient({ socket: served.socket(), by: 'root', timeoutMs: 10_000 });
+  await expect(client.ask('raise-level', {})).rejects.toThrow(change);
+  expect(await said('cluster upgrade --finish', 107)).toContain(change);
+  expect(await said('cluster upgrade --finish --yes')).toContain(change);
+  expect(await said('status')).toContain('shop has no failover');
+  expect(nodesOfDb()).toEqual(nodes);
 }, 60_000);

@@ -4,13 +4,14 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { ClusterState } from '../../../src/core/store/cluster-state.ts';
 import { type FeatureModel, featureModels } from '../../../src/model/feature-model.ts';
 import { instanceId, type NodeId, nodeId, resourceId } from '../../../src/model/ids.ts';
-import { HOST_DATA_LEVEL } from '../../../src/model/levels.ts';
+import { HOST_DATA_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../../src/model/levels.ts';
 import { dataNotices } from '../../../src/model/local-data/data-notices.ts';
 import { whyNotMoved } from '../../../src/model/local-data/data-refusals.ts';
 import type { DataSize } from '../../../src/model/local-data/data-status.ts';
 import { dataTies } from '../../../src/model/local-data/data-ties.ts';
 import { firstTies } from '../../../src/model/local-data/first-nodes.ts';
 import { withLocalData } from '../../../src/model/quorum/without-failover.ts';
+import { raiseEffects } from '../../../src/model/raise-effects.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';
 
@@ -382,5 +383,36 @@ describe('a service that is added with `replicate`', () => {
     const site = new Site(text);
     site.probe({ alpha: empty, bravo: { files: 1, bytes: 20 }, charlie: empty });
     expect([tiedTo(site), site.notices()]).toEqual([[bravo], []]);
+  });
+});
+
+describe('with safe defaults', () => {
+  test.each(['redis-server', 'postfix', 'rabbitmq-server'])('%s waits for its node', (name) => {
+    expect(new Site(unit(name), SAFE_DEFAULTS_LEVEL).afterLoss()).toEqual([]);
+  });
+
+  test.each([
+    [['/srv/uploads'], '', []],
+    [['/srv/uploads'], 'data: disposable', [bravo]],
+    [[], '', [bravo]],
+  ])('a service with %j and "%s" runs after a failure on %j', (paths, setting, nodes) => {
+    const site = new Site(unit('shop', setting), SAFE_DEFAULTS_LEVEL);
+    site.report(paths);
+    expect(site.afterLoss()).toEqual(nodes);
+  });
+
+  test.each([
+    ['redis-server', HOST_DATA_LEVEL],
+    ['mariadb', HOST_DATA_LEVEL - 1],
+  ])('%s from level %i is listed, and then stays where it runs', (name, level) => {
+    const site = new Site(unit(name), level);
+    site.settle();
+    site.raise();
+    expect(site.afterLoss()).toEqual([bravo]);
+    const effects = () => raiseEffects(site.config, site.state.facts(), SAFE_DEFAULTS_LEVEL);
+    expect(effects()).toMatchObject([{ text: expect.stringContaining('db will stay') }]);
+    site.raise(SAFE_DEFAULTS_LEVEL);
+    expect([site.plan().actions, effects()]).toEqual([[], []]);
+    expect(site.afterLoss(bravo)).toEqual([]);
   });
 });

@@ -95,6 +95,12 @@ export class CatalogueCluster {
     return (JSON.parse(stdout || '{}') as { readonly problems?: readonly Problem[] }).problems;
   }
 
+  async isDown({ name }: Host): Promise<boolean> {
+    const { facts } = JSON.parse(await this.command('status', '--json')).status;
+    const isDown = facts.members.some((it) => it.node === name && it.presence === 'down');
+    return isDown && facts.orders.length === 0;
+  }
+
   /** Why the cluster is not at rest with all its nodes. It only decides how long the test waits. */
   async unrest(): Promise<string | undefined> {
     for (const host of this.members) {

@@ -83,7 +83,7 @@ export const events: readonly CatalogueEvent[] = [
         );
       const earlier = await connect();
       await cluster.lab.partition([[owner.name], [successor.name, cluster.witness.name]]);
-      await trial.served('during the cut', successor);
+      await trial.takenOver('during the cut');
       // A host that has reset itself is reported once, and not for each port.
       const later = owner.state === 'on' ? await connect() : [];
       for (const [at, row] of cluster.rows.entries()) {
@@ -111,7 +111,7 @@ export const events: readonly CatalogueEvent[] = [
     title: 'the owner loses its power, and boots again',
     async run(trial) {
       await trial.powerOff(trial.owner);
-      await trial.served('while the owner is off', trial.successor);
+      await trial.takenOver('while the owner is off');
       await trial.recover();
       await checkNeverStarted(trial.owner, trial.cluster);
     },

@@ -89,11 +89,9 @@ function* ownership(row: RowEvidence, { warnings }: Evidence): Iterable<string> 
     yield `class: ${reportedClass.kind} (${reportedClass.reason}), expected ${expectedClass}`;
   }
   if (reportedClass !== undefined && isWarned !== (expectedClass === 'unstoppable')) {
-    yield `warning: status ${isWarned ? 'warns' : 'does not warn'} of a split brain`;
+    yield `warning: status ${isWarned ? 'warns' : 'does not warn'} of a missing failover`;
   }
   if (row.holders.length > 1) yield `left over: it is still on ${row.holders.join(' and ')}`;
-  // A warning is no excuse for a resource that can be stopped.
-  if (isWarned && expectedClass === 'unstoppable') return;
   if (overlapsMs.length > 0) yield `two owners: it ran on two hosts ${span(overlapsMs)}`;
   const late = Map.groupBy(lateLines(row.ledger), ({ host, writer }) => `${writer} on ${host}`);
   for (const [who, lines] of late) {
@@ -108,7 +106,7 @@ function* service(row: RowEvidence, { rows }: Evidence): Iterable<string> {
     rows.some((it) => it !== row && it.name === about?.replace(/-(?:base|group)$/, ''));
   for (const { when, error, problems } of row.outages) {
     yield `no answer: ${when}: ${error}`;
-    if (problems?.every((it) => it.severity === 'note' || isOfOther(it))) {
+    if (problems?.every((it) => it.severity === 'note' || isStanding(it) || isOfOther(it))) {
       yield `green status: ${when}, status reports no problem with it`;
     }
   }
@@ -136,13 +134,18 @@ function* health(host: HostEvidence): Iterable<string> {
   for (const route of host.missingRoutes) yield `lost route: ${route}`;
 }
 
+/** This warning is there all the time, so it explains no outage. */
+export function isStanding({ code }: Problem): boolean {
+  return code === 'unstoppable';
+}
+
 /** The resources in the standing warning. Its reasons are left out, because they can have the name of a row as a word. */
 function warnedOf(problems: readonly Problem[]): readonly string[] {
   return problems
-    .filter(({ code }) => code === 'unstoppable')
+    .filter(isStanding)
     .flatMap(({ about, text }) => [
       about ?? '',
-      ...(/may run (.*?), because/.exec(text)?.[1]?.split(/, | and /) ?? []),
+      ...(/failover for (.*?), because/.exec(text)?.[1]?.split(/, | and /) ?? []),
     ]);
 }
 

@@ -31,14 +31,14 @@ export interface Row {
   readonly leaseClass: ByRelease<ClassKind>;
   /** A line of sh(1) on the client's machine that succeeds if the service works. */
   readonly client?: string;
-  /** Lines like `client` for a server that keeps data on its disk: `write` stores `$VALUE`, and `read` prints it. */
+  /** Where the server keeps data. By default it then stays on its node. */
+  readonly directory?: string;
+  /** Lines like `client` for such a server: `write` stores `$VALUE`, and `read` prints it. */
   readonly data?: {
     readonly write: string;
     readonly read: string;
-    /** Where the value ends up. */
-    readonly directory: string;
-    /** By default the server stays with its data. */
-    readonly isDatabase?: true;
+    /** Debian's settings keep the value in memory for a long time, so a power cut takes it. */
+    readonly isInMemory?: true;
   };
   /** A TCP port at which the server also listens on the node's own address. */
   readonly port?: number;

@@ -1,6 +1,6 @@
 import type { CatalogueCluster } from './catalogue-cluster.ts';
 import type { HostView } from './host-view.ts';
-import type { Lapse } from './judge.ts';
+import { isStanding, type Lapse } from './judge.ts';
 import type { Row } from './row.ts';
 import { servers } from './servers.ts';
 import { addressOf } from './table.ts';
@@ -27,12 +27,19 @@ export class ScreenWatch {
     const { stdout } = await witness.exec(['holdfast', 'status']);
     // Rows that are not configured yet are not meant to run.
     const isShown = stdout.includes('RESOURCE');
-    const isGreen = isShown && /^\S+: no problems/.test(stdout);
+    const isGreen = isShown && (await this.#isGreen(stdout));
     const faults = this.#faults();
     for (const row of rows) {
       const [fault, episode] = [faults.get(row), this.#soundAt.get(row) ?? 0];
       if (fault !== undefined) this.#lapses.push({ row, episode, atMs, fault, isGreen });
     }
+  }
+
+  /** The standing warning about the unstoppable rows must not hide a screen that would be green without it. */
+  async #isGreen(screen: string): Promise<boolean> {
+    if (!/^\S+: 1 (?:problem|warning)/.test(screen)) return /^\S+: no problems/.test(screen);
+    const problems = await this.#cluster.problems();
+    return problems?.every((it) => it.severity === 'note' || isStanding(it)) ?? false;
   }
 
   #faults(): ReadonlyMap<Row, string> {

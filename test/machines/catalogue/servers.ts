@@ -20,9 +20,8 @@ export const servers: readonly Row[] = [
     data: {
       write: `psql -h $IP -p 5432 -U postgres -c "create table if not exists notes (note text); insert into notes values ('$VALUE')"`,
       read: `psql -h $IP -p 5432 -U postgres -c 'table notes'`,
-      directory: '/var/lib/postgresql',
-      isDatabase: true,
     },
+    directory: '/var/lib/postgresql',
     port: 5432,
     server: /^(?:\S+\/bin\/postgres -D|postgres: )/,
     keepsProcesses: true,
@@ -40,9 +39,8 @@ export const servers: readonly Row[] = [
     data: {
       write: `mariadb -h $IP -u shop -pshop -e "create database if not exists shop; create or replace table shop.notes as select '$VALUE' as note"`,
       read: `mariadb -h $IP -u shop -pshop -e 'select * from shop.notes'`,
-      directory: '/var/lib/mysql',
-      isDatabase: true,
     },
+    directory: '/var/lib/mysql',
     port: 3306,
     server: /^\/usr\/sbin\/mariadbd$/,
     keepsProcesses: true,
@@ -58,8 +56,9 @@ export const servers: readonly Row[] = [
     data: {
       write: 'redis-cli -h $IP set note $VALUE',
       read: 'redis-cli -h $IP get note',
-      directory: '/var/lib/redis',
+      isInMemory: true,
     },
+    directory: '/var/lib/redis',
     port: 6379,
     server: /^\/usr\/bin\/redis-server /,
     keepsProcesses: true,
@@ -86,8 +85,9 @@ export const servers: readonly Row[] = [
     data: {
       write: 'mosquitto_pub -h $IP -q 1 -t note -r -m $VALUE',
       read: 'mosquitto_sub -h $IP -t note -C 1 -W 10',
-      directory: '/var/lib/mosquitto',
+      isInMemory: true,
     },
+    directory: '/var/lib/mosquitto',
     port: 1883,
     server: /^\/usr\/sbin\/mosquitto /,
   },
@@ -103,8 +103,8 @@ export const servers: readonly Row[] = [
       write:
         'amqp-declare-queue --url amqp://$IP --durable -q $VALUE && amqp-publish --url amqp://$IP -p -r $VALUE -b $VALUE',
       read: 'amqp-get --url amqp://$IP -q $VALUE',
-      directory: '/var/lib/rabbitmq',
     },
+    directory: '/var/lib/rabbitmq',
     port: 5672,
     server: /^\S+\/beam\.smp .* -s rabbit boot/,
   },
@@ -118,6 +118,7 @@ export const servers: readonly Row[] = [
     leaseClass: 'pause',
     client:
       'echo hello | curl -sS smtp://$IP/pc --mail-from a@shop.test --mail-rcpt b@shop.test -T -',
+    directory: '/var/spool/postfix',
     port: 25,
     server: /^\/usr\/lib\/postfix\/sbin\/\w+(?: -w)?$/,
   },
@@ -133,8 +134,8 @@ export const servers: readonly Row[] = [
     data: {
       write: 'curl -sSk -u reader:letters imaps://$IP/ -X "CREATE $VALUE"',
       read: 'curl -sSk -u reader:letters imaps://$IP/',
-      directory: '/home/reader/mail',
     },
+    directory: '/home/reader/mail',
     port: 993,
     server: /^(?:\/usr\/sbin\/dovecot |dovecot\/)/,
   },

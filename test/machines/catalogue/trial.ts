@@ -94,6 +94,33 @@ export class Trial {
     for (const [row, error] of errors) this.#outages.push({ row, when, error, problems });
   }
 
+  /** The owner is cut off or has no power. The rows that it cannot stop must wait, until a person confirms that it is off. */
+  async takenOver(when: string, asked = this.cluster.rows): Promise<void> {
+    const { cluster, owner, successor } = this;
+    const waiting = asked.filter(
+      (it) => inRelease(it.leaseClass, cluster.release) === 'unstoppable',
+    );
+    await this.served(
+      when,
+      successor,
+      asked.filter((it) => !waiting.includes(it)),
+    );
+    await until('the cluster has given up the owner', () => cluster.isDown(owner), waitMaxMs);
+    if (waiting.length === 0) return;
+    const advice = (await cluster.command('status')).includes(`fence confirm ${owner.name}`);
+    if (!advice) throw new Error('status does not advise fence confirm');
+    const { instances } = JSON.parse(await cluster.command('status', '--json')).status.facts;
+    const early = waiting.find(({ name }) =>
+      instances.some(
+        (it) => it.instance === name && it.node === successor.name && it.role !== 'stopped',
+      ),
+    );
+    if (early !== undefined) throw new Error(`${early.name} has started without a confirmation`);
+    if (owner.state !== 'off') return;
+    await cluster.command('fence', 'confirm', owner.name, `--typed=${owner.name}`);
+    await this.served('after the confirmation', successor, waiting);
+  }
+
   /** A power-off that does not count as a reset. The host boots again at the end of the event. */
   async powerOff(host: Host): Promise<void> {
     this.#noteResets();

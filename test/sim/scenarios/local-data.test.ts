@@ -54,14 +54,14 @@ it('a database on shared storage fails over without a setting', () => {
   expect(site.powerOffOwner().owners).toHaveLength(1);
 });
 
-it('data that appears late gives a warning, which outlasts the failover', () => {
+it('data that appears late keeps any service on its node', () => {
   const site = new Site(5, 'shop');
   site.find([]);
   site.run(60_000);
   expect(site.warnings()).toEqual([]);
   site.calmly(() => site.find(['/srv/shop']));
-  expect(site.powerOffOwner().owners).toHaveLength(1);
-  expect(site.warnings(site.ownerOf('db'))).toEqual(['data-left-behind']);
+  expect(site.warnings()).toEqual(['data-on-one-node']);
+  expect(site.powerOffOwner().owners).toEqual([]);
 });
 
 it('data: local holds without a directory', () => {

@@ -6,8 +6,10 @@ import { firstVersionOf, LOWEST_LEVEL, levelOfVersion } from '../../../model/for
 import type { NodeId } from '../../../model/ids.ts';
 import { KEPT_EVENTS_LEVEL } from '../../../model/levels.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
+import { raiseEffects } from '../../../model/raise-effects.ts';
 import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { VERSION } from '../../../model/version.ts';
+import { safeText } from '../../../screen/safe-text.ts';
 import { untiedWarnings } from '../../apply/data-warnings.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
@@ -119,6 +121,8 @@ export default class ClusterUpgrade extends ClusterCommand {
     }
     const batch = fit.slice(0, batchSize(flags['pause-after'], fit));
     this.#showPlan(status, found, batch);
+    if (flags['dry-run'] && nodes.length > 0)
+      await this.#listEffects(status, levelOfVersion(found.version));
     if (flags['dry-run']) await this.#showClosedPort(status, batch);
     else await checkReconnect(this.client, status, batch);
     for (const need of needs) this.log(`note: ${need}: run the command again with that file`);
@@ -137,10 +141,12 @@ export default class ClusterUpgrade extends ClusterCommand {
     const what = `upgrade ${batch.join(', ')} to ${nameOf(found)}`;
     const mayRaise = !flags['keep-level'] && batch.length === nodes.length;
     const final = mayRaise && mayKnowMore(found.version, status) ? `, ${FINAL}` : '';
+    const isListed = mayRaise && (await this.#listEffects(status, levelOfVersion(found.version)));
     await confirm(`${what}${final}`, status.cluster, flags.yes);
     const upgraded = await this.#upgrade(status, found, batch, rebuilt, flags.timeout);
     const left = nodes.filter((node) => !batch.includes(node));
-    if (left.length === 0 && !flags['keep-level']) return this.#finish(upgraded, found.version);
+    if (left.length === 0 && !flags['keep-level'])
+      return this.#finish(upgraded, found.version, isListed);
     this.log(
       left.length > 0
         ? `paused; still to be upgraded: ${left.join(', ')} (run the command again)`
@@ -198,12 +204,21 @@ export default class ClusterUpgrade extends ClusterCommand {
     if (obstacle !== undefined) this.log(`it cannot begin yet: ${obstacle}`);
   }
 
-  /** No node is upgraded, so no question has been asked yet. Scripts need no `--yes` for this. */
+  /** Prints each resource that will behave differently. Returns whether there is one. */
+  async #listEffects({ facts }: StatusReport, level: number): Promise<boolean> {
+    const effects = raiseEffects((await this.client.config()).config, facts, level);
+    for (const { text, remedy } of effects) {
+      this.log(safeText(`change: ${text}`));
+      this.log(safeText(`  ${remedy}`));
+    }
+    return effects.length > 0;
+  }
+
+  /** No node is upgraded, so no question has been asked yet. Scripts need `--yes` only if a resource will behave differently. */
   async #finishAlone(
     version: string | undefined,
     { yes, 'dry-run': dryRun }: { readonly yes: boolean; readonly 'dry-run': boolean },
   ): Promise<UpgradeResult> {
-    if (!dryRun && (yes || !isAtTerminal())) return this.#finish([], version);
     const status = await this.client.status();
     const { level = 1, members } = status.facts;
     const next = Math.min(...members.map((member) => member.level ?? 1));
@@ -213,16 +228,21 @@ export default class ClusterUpgrade extends ClusterCommand {
       return result;
     }
     const what = `raise the feature level from ${level} to ${next}: ${wayBack(level)}`;
+    const isRead = dryRun || (isAtTerminal() && !yes);
     if (dryRun) this.log(`would ${what}`);
+    if (isRead) await this.#showChanges(status, level, next);
+    const isListed = await this.#listEffects(status, next);
+    if (dryRun) return { ...result, changed: true };
+    if (isRead || isListed) await confirm(what, status.cluster, yes);
+    return this.#finish([], version, isListed);
+  }
+
+  async #showChanges({ facts, wallMs }: StatusReport, from: number, to: number): Promise<void> {
     const { config } = await this.client.config();
-    const { facts, wallMs } = status;
-    for (const text of changesBetween(level, next)) this.log(`- ${text}`);
+    for (const text of changesBetween(from, to)) this.log(`- ${text}`);
     for (const { text } of await upgradeFindings(config, { facts, wallMs }))
       this.log(`note: ${text}`);
     this.log('the remedies for these changes: /usr/share/doc/holdfast/reference/upgrade-notes.md');
-    if (dryRun) return { ...result, changed: true };
-    await confirm(what, status.cluster, false);
-    return this.#finish([], version);
   }
 
   async #lower(
@@ -255,9 +275,13 @@ export default class ClusterUpgrade extends ClusterCommand {
   }
 
   /** Raises the feature level to the highest one that all nodes support. */
-  async #finish(upgraded: readonly string[], version: string | undefined): Promise<UpgradeResult> {
+  async #finish(
+    upgraded: readonly string[],
+    version: string | undefined,
+    listed: boolean,
+  ): Promise<UpgradeResult> {
     const { level: from = 1 } = (await this.client.status()).facts;
-    const done = await this.client.ask('raise-level', {});
+    const done = await this.client.ask('raise-level', listed ? { listed } : {});
     const status = await this.client.status();
     const level = status.facts.level ?? 1;
     this.log(

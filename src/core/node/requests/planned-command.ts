@@ -16,6 +16,7 @@ import {
 import { whyNotMoved } from '../../../model/local-data/data-refusals.ts';
 import { linkAddressText, sameAddress } from '../../../model/network/member-links.ts';
 import { markText } from '../../../model/nodes/behind.ts';
+import { raiseEffects } from '../../../model/raise-effects.ts';
 import { heldDependent } from '../../../model/resources/by-hand.ts';
 import { movedWhole } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
@@ -110,8 +111,16 @@ export function plannedCommand(
     case 'leave':
       return refuse('bad-request', 'a node leaves by its own agent only');
     case 'raise-level': {
-      const levels = state.members().map((member) => member.level ?? 1);
-      return append({ kind: 'raise-level', level: Math.min(...levels), by: request.by });
+      const level = Math.min(...state.members().map((member) => member.level ?? 1));
+      // The command that runs an upgrade is that of the previous release, so it cannot know these.
+      const effects = state.config ? raiseEffects(state.config, state.facts(), level) : [];
+      if (effects.length === 0 || request.listed)
+        return append({ kind: 'raise-level', level, by: request.by });
+      return refuse(
+        'unsafe',
+        `the feature level stays ${state.level} until you accept these changes: ${effects.map(({ text }) => text).join('; ')}`,
+        'holdfast cluster upgrade --finish',
+      );
     }
     case 'lower-level': {
       const { kind, level, dryRun, ifVersion = state.configVersion } = request;

@@ -83,7 +83,7 @@ export class DataFinder {
     // A part of such a directory is mirrored. The rest counts again when the service writes there.
     const isWider = (path: string): boolean =>
       mirrored.some((it) => it !== path && isWithin(it, path));
-    const kept = [...logged, ...declared].filter((path) => !isWider(path));
+    const kept = [...logged.filter(mayHoldData), ...declared].filter((path) => !isWider(path));
     const paths = merged([...kept, ...this.#seen].filter(counts));
     const isSettled = Date.now() - writes.sinceMs >= SETTLED_MS;
     const isSure = this.#seen.length + declared.length > 0 || (pids.length > 0 && isSettled);

@@ -2,12 +2,14 @@
 
 import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
 
-/** What a boot removes, the system, logs, caches, and the buffers of proxies. */
+/** What a boot removes, the system, logs, caches, the buffers of proxies, and state that a server or its clients make again. */
 export const passingDirectories: readonly string[] = [
   '/proc /sys /dev /run /tmp /boot /etc /bin /sbin /lib /usr/bin /usr/sbin /usr/lib',
   '/var/run /var/lock /var/tmp /var/log /var/cache /var/backups /var/crash',
   '/var/lib/holdfast /var/lib/systemd /var/lib/dpkg /var/lib/apt /var/lib/sss /var/lib/logrotate',
   '/var/lib/nginx /var/lib/haproxy /var/lib/varnish /var/lib/apache2 /var/spool/squid',
+  '/var/lib/unbound /var/lib/chrony /var/lib/ntp /var/lib/ntpsec /var/lib/php /var/lib/lighttpd',
+  '/var/lib/dhcp /var/lib/dhcpd /var/lib/misc /var/lib/dnsmasq /var/lib/kea /var/lib/samba /var/lib/fail2ban',
 ].flatMap((line) => line.split(' '));
 
 /** Directories of these names hold no data, wherever they are. */
@@ -16,6 +18,8 @@ export const passingNames: readonly string[] =
 
 const passingFile =
   /(?:[._-]log(?:[.-][\d.-]+)?(?:\.gz)?|\.(?:pid|lock|lck|sock|tmp|out|err|cache)| \(deleted\))$|\/(?:log|lock|pid|core)$/i;
+/** The directory of a domain controller lies among the passing files of Samba. */
+const domainDirectory = /^\/var\/lib\/samba\/(?:private\/sam\.ldb\.d|sysvol)(?=\/|$)/;
 /** The layers of a container end with it. Its volumes do not. */
 const containerLayer = /^\/var\/lib\/(?:docker|containerd|containers\/storage)\/(?!volumes\/)/;
 
@@ -27,8 +31,8 @@ const commonDirectories: readonly string[] = [
 
 /** The first match at the beginning of a path is its directory. Below /opt and /home the data lies beside programs. */
 const layouts: readonly RegExp[] = [
+  domainDirectory,
   /^\/var\/lib\/(?:docker|containers\/storage)\/volumes\/[^/]+\/_data(?=\/)/,
-  /^\/var\/lib\/php\/sessions(?=\/)/,
   /^\/var\/(?:lib\/private|lib|spool|opt|local|db)\/[^/]+/,
   /^\/(?:opt|home|usr\/local|usr\/share)\/[^/]+\/[^/]+(?=\/)/,
   /^\/(?:opt|home|usr\/local|usr\/share)\/[^/]+/,
@@ -43,7 +47,7 @@ const LENGTH_MAX = 200;
 export function mayHoldData(directory: string): boolean {
   return (
     directory.startsWith('/') &&
-    !isWithinAny(directory, passingDirectories) &&
+    (!isWithinAny(directory, passingDirectories) || domainDirectory.test(directory)) &&
     !containerLayer.test(`${directory}/`) &&
     !directory.split('/').some((name) => passingNames.includes(name.toLowerCase()))
   );

@@ -19,7 +19,7 @@ export function writesForUsers(names: readonly string[]): boolean {
 export function likelyDirectories(names: readonly string[]): readonly string[] {
   return names.flatMap((name) => [
     ...['/var/lib', '/var/spool', '/var/opt', '/srv', '/opt'].map((top) => `${top}/${name}`),
-    ...(webApplications.test(name) ? ['/var/www', '/var/lib/php/sessions', '/srv'] : []),
+    ...(webApplications.test(name) ? ['/var/www', '/srv'] : []),
     ...(fileServers.test(name) ? ['/srv'] : []),
     ...(mailServers.test(name) ? ['/var/mail', '/var/vmail', '/srv/mail', '/srv/vmail'] : []),
   ]);
