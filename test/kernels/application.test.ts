@@ -1,5 +1,6 @@
 /** docs/start/application.md, typed on hosts with kernels. Each test continues where the previous one has ended. */
 
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -63,10 +64,10 @@ async function expectSiteOn(host: Host): Promise<void> {
   await visitor.expectAll();
 }
 
-/** WordPress does not sync an upload, so a power-off can lose the last seconds, as on a single server. */
-async function publishOn(host: Host): Promise<void> {
+/** WordPress does not sync an upload. holdfast has half a second for that. */
+async function publish(): Promise<void> {
   await visitor.publish();
-  await script(host, 'sync -f /var/lib/wordpress');
+  await pause(500 * cluster.lab.slow);
 }
 
 function untilInSync(): Promise<void> {
@@ -106,12 +107,12 @@ test('one command makes the cluster, with one restart', async () => {
 
 test('posts, uploads and the login survive a power-off', async () => {
   await untilInSync();
-  await publishOn(alpha);
+  await publish();
   await alpha.powerOff();
   await expectSiteOn(bravo);
   await page.next('holdfast status', { shown: /^site-data +(?:alpha|bravo)/ });
   await script(bravo, 'holdfast task run wp-cron --wait=2min');
-  await publishOn(bravo);
+  await publish();
 });
 
 test('they survive a planned move', async () => {
@@ -123,7 +124,7 @@ test('they survive a planned move', async () => {
 
 test('they survive a partition', async () => {
   await untilInSync();
-  await publishOn(alpha);
+  await publish();
   await cluster.lab.partition([['alpha'], ['bravo', 'gamma']]);
   await expectSiteOn(bravo);
   await cluster.lab.heal();

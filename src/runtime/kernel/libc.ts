@@ -25,6 +25,9 @@ const signatures = {
   lgetxattr: 'long lgetxattr(const char *, const char *, void *, size_t)',
   fsetxattr: 'int fsetxattr(int, const char *, const void *, size_t, int)',
   fremovexattr: 'int fremovexattr(int, const char *)',
+  fanotifyInit: 'int fanotify_init(uint32_t, uint32_t)',
+  fanotifyMark: 'int fanotify_mark(int, uint32_t, uint64_t, int, const char *)',
+  read: 'long read(int, void *, size_t)',
   /** For calls that glibc 2.28 has no function for. */
   syscall: 'long syscall(long, long, long)',
   strerror: 'const char *strerror(int)',

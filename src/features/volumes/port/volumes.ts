@@ -3,18 +3,24 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ownSecret } from '../../../daemon/own-secret.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
+import { kindOf } from '../../../model/kinds/kinds.ts';
+import { knownData } from '../../../model/local-data/known-data.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { primitiveById } from '../../../model/resources/resources.ts';
 import type { Order } from '../../../model/status.ts';
+import { journal } from '../../../runtime/journal.ts';
 import { ocf, result } from '../../../runtime/resources/result.ts';
 import { DirectoryOwners } from '../host/directory-owners.ts';
 import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
+import { Flusher } from '../host/flusher.ts';
 import { mountFault } from '../host/mounts.ts';
 import { kernelSignsOf, StuckRequests } from '../host/stuck-requests.ts';
 import { pathsIn } from '../host/volume-files.ts';
 import { VolumeHost } from '../host/volume-host.ts';
 import type { Owner } from '../model/owners.ts';
 import { type Look, type StepCall, volumeProtocol } from '../model/protocol.ts';
+import { volumeDirectory } from '../model/storage.ts';
 import { layoutOf, minorOf, otherOf, type Volume } from '../model/volume.ts';
 
 /** Writes stay frozen until the keeper knows of it. */
@@ -35,6 +41,7 @@ export class Volumes {
       seen?: string;
     }
   >();
+  readonly #flushers = new Map<string, Flusher>();
   readonly #timer = setInterval(() => this.#watch(), WATCH_MS).unref();
   readonly #closing = new AbortController();
 
@@ -70,6 +77,8 @@ export class Volumes {
   ): Promise<OperationResult> {
     const fromMs = performance.now();
     const end = (await this.#prepare(operation, volume)) ?? (await perform());
+    // A new agent finds a mounted volume by its first monitor.
+    if (operation.action !== 'stop' && end.exitCode === ocf.ok) this.#beginFlushes(volume);
     return { ...end, durationMs: Math.round(performance.now() - fromMs) };
   }
 
@@ -78,16 +87,42 @@ export class Volumes {
     const { action } = operation;
     if (action === 'stop') {
       await this.#hosts.get(volume.id)?.host.interrupt();
+      await this.#endFlushes(volume.id);
       await this.#awaitStarts(volume);
     }
     // The keeper removes what a former holder has left.
     if (action === 'monitor' && volume.holder !== this.#around.self)
       return result('done', ocf.notRunning, 'another node has it');
     if (action !== 'start') return undefined;
+    // The keeper may have unmounted it without a stop, and a watch ends with its mount.
+    await this.#endFlushes(volume.id);
     return await this.#start(operation, volume.id).then(
       () => undefined,
       (error: Error) => result('done', ocf.error, error.message),
     );
+  }
+
+  /** A database syncs what it confirms, and further flushes would only slow it down. */
+  #beginFlushes({ id, name, users }: Volume): void {
+    const { config } = this.#around.state();
+    const isSynced = users.every((user) => {
+      const primitive = primitiveById(config, user);
+      if (primitive === undefined) return true;
+      const { writesOnHost, data } = kindOf(primitive.agent);
+      return !(writesOnHost || data) || knownData(primitive)?.isDatabase;
+    });
+    if (isSynced || this.#flushers.has(id)) return;
+    try {
+      this.#flushers.set(id, new Flusher(`${volumeDirectory}/${id}`));
+    } catch (error) {
+      journal('warning', `agent: ${name}: closed files are not flushed: ${error}`);
+    }
+  }
+
+  async #endFlushes(id: string): Promise<void> {
+    const flusher = this.#flushers.get(id);
+    this.#flushers.delete(id);
+    await flusher?.close();
   }
 
   /** A service must never begin on the plain directories that lie below its mounts. */
@@ -102,6 +137,7 @@ export class Volumes {
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#closing.abort();
+    for (const id of this.#flushers.keys()) void this.#endFlushes(id);
     await Promise.all(this.#hosts.values().map(({ host }) => host.interrupt()));
   }
 
@@ -151,6 +187,7 @@ export class Volumes {
     for (const [id, entry] of this.#hosts) {
       const volume = this.#volume(id);
       if (volume === undefined) this.#hosts.delete(id);
+      if (volume === undefined) void this.#endFlushes(id);
       const seen = JSON.stringify({ ...(volume && deviceIn(text, minorOf(volume))), percent: 0 });
       if (seen !== entry.seen) this.#around.feed(volumeProtocol.answer({ volume: id }));
       entry.seen = seen;
