@@ -144,8 +144,10 @@ test('they survive a reboot, and each due time of the task has run once', async 
 
 test('the units start on a plain server after the end of the cluster', async () => {
   await visitor.publish();
+  await script(bravo, 'systemctl enable -q mariadb');
   await page.next('cluster destroy', { shown: /is destroyed|current data/ });
-  await page.next('systemctl start');
+  expect((await bravo.exec(['systemctl', 'is-enabled', 'mariadb'])).stdout).toBe('disabled\n');
+  await page.next('systemctl enable');
   visitor.address = alpha.address();
   await expectSiteOn(alpha);
   expect(page.left).toEqual([]);

@@ -135,6 +135,9 @@ describe('a cluster that is managed on one of its own servers', () => {
 
   test('is destroyed without a quorum, and by a second run after a failure', async () => {
     expect(await run(create)).toMatchObject({ exitCode: 0 });
+    const bravo = lab.host('bravo');
+    const note = 'mkdir /var/lib/holdfast-volumes; touch /var/lib/holdfast-volumes/site-data.json';
+    await bravo.execOrThrow(['sh', '-c', `${note}; systemctl enable nginx`]);
     // alpha, the only voter, is half removed already. Its key cannot be deleted while something is mounted on it.
     await alpha.execOrThrow(['sh', '-c', 'mount --bind /dev/null /etc/holdfast/node.key']);
     await alpha.execOrThrow([
@@ -153,6 +156,9 @@ describe('a cluster that is managed on one of its own servers', () => {
       112,
       expect.stringContaining('alpha: its files could not be removed'),
     ]);
+    // At its next boot, bravo would serve the old directories below its volume.
+    expect((await bravo.exec(['systemctl', 'is-enabled', 'nginx'])).stdout).toBe('disabled\n');
+    await bravo.execOrThrow(['rm', '-r', '/var/lib/holdfast-volumes']);
     await alpha.execOrThrow(['umount', '/etc/holdfast/node.key']);
     expect(await run(destroy)).toMatchObject({
       exitCode: 0,

@@ -6,7 +6,12 @@ import type { Fault } from './fault.ts';
 import { type HostFacts, parseHostFacts } from './host-facts.ts';
 import { type Progress, stateRemoval, until } from './host-work.ts';
 import { followerMark } from './origin/server-facts.ts';
-import { endReplication, type PlainData, volumeWarnings } from './plain-data.ts';
+import {
+  disableVolumeUsers,
+  endReplication,
+  type PlainData,
+  volumeWarnings,
+} from './plain-data.ts';
 import { probeScript } from './probe-script.ts';
 import type { RemoteHost } from './remote-host.ts';
 import { type OpenHost, openHosts, type WantedHost } from './survey.ts';
@@ -79,6 +84,8 @@ export async function destroyCluster(options: DestroyOptions): Promise<DestroyRe
       doomed.map(({ host, facts }) => facts.member?.node ?? `${host} (remains of a former node)`),
     );
     const side = await wholeCluster(doomed);
+    const status = 'status' in side ? side.status : undefined;
+    await Promise.all(doomed.map(({ remote }) => disableVolumeUsers(remote, status)));
     const data =
       'status' in side ? await endReplication(side.remote, side.status, options.say) : [];
     if ('severity' in data)

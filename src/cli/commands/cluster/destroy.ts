@@ -77,5 +77,5 @@ function endLines(
 }
 
 function dataLine({ resource, node, paths }: PlainData): string {
-  return `only ${node} has the current data of ${resource}, in ${listText(paths)}: enable and start its units there, and disable them on the other servers`;
+  return `only ${node} has the current data of ${resource}, in ${listText(paths)}: enable and start its units there; they are disabled on all servers`;
 }
