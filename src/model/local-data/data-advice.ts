@@ -15,22 +15,30 @@ export interface UndecidedData {
 }
 
 export interface DataChoice extends Remedy {
+  /** The two arguments of the command. */
+  readonly resource: string;
+  readonly word: string;
   /** The same as a line of the configuration file. */
   readonly setting: string;
 }
 
 /** The first choice is the one that a screen shows if it has room for only one. */
 export function dataAdvice({ unit, kind, replicable }: UndecidedData): readonly DataChoice[] {
-  const choice = (text: string, value: string): DataChoice => ({
-    text,
-    command: `holdfast resource set ${unit} data=${value}`,
-    setting: `data: ${value}`,
+  const setting = (text: string, resource: string, word: string, line: string): DataChoice => ({
+    ...{ text, resource, word, setting: line },
+    command: `holdfast resource set ${resource} ${word}`,
   });
-  const replicating = replicable && {
-    text: 'to make the data follow it',
-    command: `holdfast resource set ${replicable.owner} replicate=${replicable.paths.join(',')}`,
-    setting: `replicate: [${replicable.paths.join(', ')}]`,
-  };
+  const choice = (text: string, value: string): DataChoice =>
+    setting(text, unit, `data=${value}`, `data: ${value}`);
+  const { owner = unit, paths } = replicable ?? {};
+  const replicating =
+    paths &&
+    setting(
+      'to make the data follow it',
+      owner,
+      `replicate=${paths.join(',')}`,
+      `replicate: [${paths.join(', ')}]`,
+    );
   return [
     ...(replicating ? [replicating] : []),
     choice(kind === 'stays' ? 'to accept that' : 'to keep it on the node of its data', 'local'),

@@ -49,7 +49,7 @@ export function dataNotices(config: DataConfig, facts: DataFacts): readonly Data
       const anonymous = `${text}. An anonymous volume is never shared: mount a shared directory in its place`;
       return [{ ...notice, text: anonymous, remedies: [disposing(first.id)] }];
     }
-    const remedies = dataAdvice(data).map(({ setting: _, ...remedy }) => remedy);
+    const remedies = dataAdvice(data).map(({ text, command }) => ({ text, command }));
     return [
       { ...notice, text, remedies: (facts.level ?? 1) < DATA_LEVEL ? [finishing] : remedies },
     ];

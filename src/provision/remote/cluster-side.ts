@@ -92,6 +92,11 @@ export class RemoteCluster implements ClusterSide {
     if (ids.length > 0) await this.#edit((text) => text, ids, true);
   }
 
+  /** Runs a command of holdfast, and throws with its error. */
+  run(command: string): Promise<unknown> {
+    return this.#ask(`${command} --json`);
+  }
+
   async #edit(
     edit: (text: string) => string,
     ids: readonly string[],

@@ -65,6 +65,10 @@ export interface CreateOptions {
   readonly say: (progress: Progress) => void;
   /** Gets what the nodes of a new cluster with volumes have found out about its data. */
   readonly onData?: (facts: DataFacts) => void;
+  /** Called last, when the cluster runs. `run` carries out a command on one of its nodes, and throws if that fails. */
+  readonly decide?:
+    | ((facts: DataFacts, run: (command: string) => Promise<unknown>) => Promise<void>)
+    | undefined;
 }
 
 /** The planned steps, host by host. */
@@ -380,7 +384,7 @@ async function applied(
   side: RemoteCluster,
   work: readonly HostWork[],
   origin: Origin | undefined,
-  { config, say }: CreateOptions,
+  { config, say, decide }: CreateOptions,
 ): Promise<Built> {
   const unwanted = work.filter(({ failure }) => failure !== undefined);
   try {
@@ -403,6 +407,7 @@ async function applied(
     }
     await side.setByCommand(config.byFlags);
     const { facts } = await side.status();
+    await decide?.(facts, (command) => side.run(command));
     const built = { configFailure: undefined, voters, ...(facts.volumes && { dataFacts: facts }) };
     return { ...built, configChanged: isNeeded || origin !== undefined };
   } catch (error) {

@@ -7,6 +7,7 @@ import type { CreateOptions, CreateReport } from '../../../provision/remote/crea
 import type { WantedHost } from '../../../provision/remote/survey.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { survivalLines } from '../../../screen/survival-lines.ts';
+import { isAtTerminal } from '../../confirm.ts';
 import { dryRunFlag } from '../../flags.ts';
 import { readConfigFile } from '../../input/config-input.ts';
 import { endLines, planLines } from '../../render/create-lines.ts';
@@ -87,6 +88,8 @@ export default class ClusterCreate extends SshCommand {
     const { name } = config.parsed;
     const { newCluster } = await import('../../../model/local-data/data-users.ts');
     let facts = newCluster;
+    const { askAboutData } = await import('../../apply/ask-about-data.ts');
+    const mayAsk = isAtTerminal() && !this.jsonEnabled() && hosts.length > 1;
     process.once('SIGINT', sayInterrupted);
     const report = await createCluster({
       cluster: name,
@@ -106,11 +109,17 @@ export default class ClusterCreate extends SshCommand {
       onData: (found) => {
         facts = found;
       },
+      decide: async (found, run) => {
+        if (!mayAsk) return;
+        await askAboutData(config.parsed, found, ({ command }) => run(command)).catch(
+          (error: Error) => this.doubt([`the setting was not made: ${error.message}`]),
+        );
+      },
     }).finally(() => process.off('SIGINT', sayInterrupted));
     // Warnings are shown with the plan.
     const faults = report.outcome === 'unfit' ? report.faults : [];
     const { dataWarnings } = await import('../../apply/data-warnings.ts');
-    if (report.survival && report.changed && hosts.length > 1)
+    if (report.survival && report.changed && hosts.length > 1 && !mayAsk)
       this.doubt(dataWarnings(config.parsed, { facts }));
     await this.showEnd({ ...report, faults }, [
       ...endLines(report),
