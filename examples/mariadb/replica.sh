@@ -1,6 +1,7 @@
 #!/bin/sh
 # Replaces the data of this node by a dump of the primary, and keeps the former data beside it. As root:
 #   holdfast node standby NODE --wait
+#   umask 077
 #   ssh PRIMARY mariadb-dump --all-databases --routines --events --single-transaction --master-data --gtid > dump.sql
 #   sh replica.sh dump.sql
 #   holdfast node online NODE
