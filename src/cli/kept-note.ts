@@ -16,12 +16,12 @@ export interface KeptNote {
 
 /** A file takes over the settings that it has, except with `--exact`: such a text is often the cluster's own. */
 export function keptNote(
-  { settings, mentioned }: KeptText,
+  { settings, mentioned, untouched }: KeptText,
   { facts }: StatusReport,
   isExact: boolean,
 ): KeptNote {
   const named = process.env[BY_COMMAND_VARIABLE]?.split(',') ?? [];
-  const ids = [...settings, ...(isExact ? mentioned : [])].map(({ id }) => id);
+  const ids = [...settings, ...untouched, ...(isExact ? mentioned : [])].map(({ id }) => id);
   const kept = [...new Set([...ids, ...named])].join(',');
   if ((facts.level ?? 1) < KEPT_LEVEL || kept.length > NOTE_MAX) return { isNews: false };
   return { kept, isNews: named.length > 0 || (!isExact && mentioned.length > 0) };

@@ -59,7 +59,7 @@ async function tryAgents(
       for (const [path, text] of files) await host.writeFile(path, text);
     }
     await owner.writeFile('/srv/agents.yaml', batchConfig(agents, owner));
-    await holdfast(owner, 'apply', '-f', '/srv/agents.yaml');
+    await holdfast(owner, 'apply', '--yes', '-f', '/srv/agents.yaml');
     const failures = await startFailures(owner, agents);
     const started = agents.filter(
       (one) => !failures.has(one.agent) && watch.hosts(one).includes(owner.name),

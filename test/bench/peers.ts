@@ -95,7 +95,7 @@ async function startOurs(host: Host, deb: string): Promise<void> {
   await host.execOrThrow(['systemctl', 'start', 'holdfast']);
   await host.writeFile('/srv/cluster.yaml', ourConfig);
   await until('holdfast has applied it', async () => {
-    await holdfast(host, 'apply', '-f', '/srv/cluster.yaml', '--wait');
+    await holdfast(host, 'apply', '--yes', '-f', '/srv/cluster.yaml', '--wait');
     return true;
   });
   await host.writeFile('/srv/empty.js', '');

@@ -40,7 +40,7 @@ export async function operate(
     case 'apply': {
       const edit = `holdfast config show > /var/chaos.yaml &&
         sed -i 's/fake: "[0-9]*"/fake: "${draw}"/' /var/chaos.yaml &&
-        holdfast apply -f /var/chaos.yaml`;
+        holdfast apply --yes -f /var/chaos.yaml`;
       // A file that replaces what others wrote between reading and applying is no loss but a wish.
       await chaos.turns.take(() =>
         shell.exec(['/bin/sh', '-c', edit], { timeoutMs: commandTimeoutMs }),

@@ -33,7 +33,7 @@ function apply(text: string, ...flags: readonly string[]): Promise<CommandEnd> {
 
 beforeEach(async () => {
   served = await ServedCluster.start({ seed: 1, nodes: 3 });
-  expect((await apply(site, '--exact')).error).toBe('');
+  expect((await apply(site, '--exact', '--yes')).error).toBe('');
 });
 afterEach(() => served.stop());
 

@@ -32,7 +32,7 @@ function apply(text: string, ...flags: readonly string[]): Promise<CommandEnd> {
 
 async function begin(shape: ClusterShape, text: string, ...lines: readonly string[]) {
   served = await ServedCluster.start(shape);
-  expect((await apply(text, '--exact', '--wait')).error).toBe('');
+  expect((await apply(text, '--exact', '--yes', '--wait')).error).toBe('');
   for (const line of lines) expect((await run(line)).error, line).toBe('');
 }
 
@@ -112,13 +112,13 @@ describe('settings of commands that decide what the cluster survives', () => {
     for (const [, end = ''] of ends) expect((await run(end)).error, end).toBe('');
     expect(plainFile(await shown())).toEqual(plainFile(site));
     for (const line of lines) await run(line);
-    await apply(site, '--exact');
+    await apply(site, '--exact', '--yes');
     expect(await shown()).toBe(site);
   });
 
   test('the members keep the overlap of a group that the file does not have', async () => {
     await begin({ nodes: 2 }, site, 'group create site web', 'resource set site overlap=allowed');
-    expect((await apply(site)).out).toContain('unchanged: web has overlap: allowed');
+    expect((await apply(site, '--yes')).out).toContain('unchanged: web has overlap: allowed');
     expect((await apply(site)).out).toMatch(/^unchanged: the cluster has/);
     expect(takesOver()).toBe(true);
   });
@@ -156,7 +156,7 @@ describe('settings of commands that decide what the cluster survives', () => {
     await begin({}, `${site}options: { placement: balanced }\n`);
     const { version } = await client().config();
     await apply(site);
-    await run(`config rollback ${version}`);
+    await run(`config rollback --yes ${version}`);
     await apply(site);
     expect(await shown()).toBe(site);
   });
@@ -230,7 +230,7 @@ async function pointsOfFailure(): Promise<number> {
 async function checkApply(text: string, commanded: Set<Knob>): Promise<void> {
   const [was, risks, inFile] = [await shown(), await pointsOfFailure(), valuesIn(text)];
   const before = valuesIn(was);
-  const { exitCode, error } = await apply(text);
+  const { exitCode, error } = await apply(text, '--yes');
   if (exitCode === 65) return expect(await shown()).toBe(was);
   expect(error).toBe('');
   const kept = [...before].filter(([knob]) => commanded.has(knob));
@@ -252,7 +252,7 @@ test('after any commands an earlier file never reduces what the cluster survives
     fc.array(files, { maxLength: 2 }),
     fc.array(steps, { minLength: 4, maxLength: 10 }),
     async (others, sequence) => {
-      await apply(site, '--exact');
+      await apply(site, '--exact', '--yes');
       const texts = [site, ...others.map(textOf)];
       const commanded = new Set<Knob>();
       for (const step of [...sequence, { earlier: 0 }]) {

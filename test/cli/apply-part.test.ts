@@ -46,7 +46,7 @@ async function expectRefusal(text: string, exitCode: number, error: RegExp, ...f
 
 beforeEach(async () => {
   served = await ServedCluster.start({ seed: 1, nodes: 3 });
-  for (const [text, ...flags] of [[site, '--exact'], [shop], [blog]] as const) {
+  for (const [text, ...flags] of [[site, '--exact', '--yes'], [shop], [blog]] as const) {
     expect(await apply(text, ...flags)).toMatchObject({ exitCode: 0, error: '' });
   }
 });
@@ -58,14 +58,14 @@ test('a part changes and removes only its own things, and can be applied again',
   expect((await apply(shop.replace('score: 100', 'score: 200'))).out).toContain('1 changed');
 
   const smaller = 'part: shop\nresources:\n  db: { agent: process, with: { command: db } }\n';
-  expect((await apply(smaller, '--wait')).out).toContain('removes app, shop, rule');
+  expect((await apply(smaller, '--yes', '--wait')).out).toContain('removes app, shop, rule');
   expect(await resources()).toEqual(['web', 'db', 'blog']);
   expect(await file()).not.toHaveProperty('rules');
   expect((await served.run('config', 'parts')).out).toMatch(/shop +resources +db\nblog/);
 
   expect((await served.run('config', 'delete-part', 'shpo')).error).toContain("mean 'shop'");
-  await served.run('config', 'delete-part', 'shop');
-  await served.run('config', 'delete-part', 'blog');
+  await served.run('config', 'delete-part', '--yes', 'shop');
+  await served.run('config', 'delete-part', '--yes', 'blog');
   expect(await shown()).toBe(site);
 });
 
@@ -103,12 +103,12 @@ test('a part cannot remove what a rule of somebody else names, and the advice wo
     75,
     /would break rule \S+ of part blog.*change the file of blog/s,
   );
-  await apply(blog);
+  await apply(blog, '--yes');
   await served.run('rule', 'prefer', 'app', 'bravo');
   await served.run('resource', 'ban', 'db', 'charlie');
   const { error } = await apply('part: shop');
   await served.run(...(/holdfast (rule delete \S+)/.exec(error)?.[1] ?? '').split(' '));
-  expect((await apply('part: shop')).exitCode).toBe(0);
+  expect((await apply('part: shop', '--yes')).exitCode).toBe(0);
   expect(await resources()).toEqual(['web', 'blog']);
 });
 
@@ -122,7 +122,7 @@ test('settings of commands stay, and --exact ends only those of the part', async
 
   await apply(shop, '--exact');
   expect(await file()).not.toHaveProperty('resources.db.stopped');
-  await apply(blog);
+  await apply(blog, '--yes');
   const others = { nodes: { charlie: { standby: true } }, resources: { blog: { stopped: true } } };
   expect(await file()).toMatchObject(others);
 });
@@ -150,13 +150,13 @@ test('a section of the whole cluster belongs to one part, and is replaced as a w
 test('a resource that gets the name of a deleted one does not go with the part', async () => {
   await served.run('resource', 'delete', 'blog', '--yes');
   await served.run('resource', 'create', 'blog', 'process', 'command=mine');
-  await apply('part: blog');
+  await apply('part: blog', '--yes');
   expect(await resources()).toContain('blog');
 });
 
 test('a whole file keeps its meaning: the shown one changes nothing, an old one removes the parts', async () => {
   expect((await apply(await shown())).out).toContain('unchanged');
-  expect((await apply(site)).out).toMatch(/removes .*part shop, part blog/);
+  expect((await apply(site, '--yes')).out).toMatch(/removes .*part shop, part blog/);
   expect(await shown()).toBe(site);
 });
 

@@ -16,7 +16,7 @@ let file: string;
 beforeEach(async () => {
   served = await ServedCluster.start();
   file = join(served.directory, 'cluster.yaml');
-  await apply('cluster: simulated\n', '--wait');
+  await apply('cluster: simulated\n', '--yes', '--wait');
 });
 afterEach(() => served.stop());
 
@@ -79,11 +79,17 @@ test('a running resource that no node could start again is a reason for a questi
 describe('what a file no longer has', () => {
   const less = site.replace(/ {2}db: .*\n/, '');
 
-  test('is listed, and removed without a question where no person can answer', async () => {
+  test('is listed, and a script needs --yes to remove it', async () => {
     expect((await apply(site, '--wait')).out).toBe(`applied ${file}: 2 added (web, db)\n`);
     const dry = await apply(less, '--dry-run');
     expect(dry.out).toMatch(/^removes db\nstops db\nwould change: 1 removed \(db\)\n/);
-    const { out, exitCode } = await apply(less, '--wait');
+    expect(dry.out).toMatch(/--index=\d+ --yes\n/);
+    expect(await apply(less)).toMatchObject({
+      exitCode: 107,
+      error: expect.stringMatching(/removes db; stops db\n.*add --yes/),
+    });
+    expect(await configuration()).toBe(site);
+    const { out, exitCode } = await apply(less, '--yes', '--wait');
     expect([exitCode, out]).toEqual([0, `removes db\nstops db\napplied ${file}: 1 removed (db)\n`]);
     expect(running()).toEqual(['web']);
   });
@@ -122,7 +128,7 @@ describe('what a file no longer has', () => {
   test('--json names what was added, changed, removed and stopped', async () => {
     await apply(site, '--wait');
     const changed = `${less.replace('nginx', 'apache2')}  new: { agent: "systemd:new" }\n`;
-    const { out } = await apply(changed, '--json');
+    const { out } = await apply(changed, '--yes', '--json');
     expect(JSON.parse(out)).toMatchObject({
       changed: true,
       changes: {
@@ -238,7 +244,7 @@ describe('what people have set for a while', () => {
     await served.run('resource', 'stop', 'db');
     await served.run('resource', 'ban', 'db', 'charlie');
     const less = site.replace(/ {2}db: .*\n/, '');
-    expect((await apply(less)).error).toBe('');
+    expect((await apply(less, '--yes')).error).toBe('');
     expect(await configuration()).toBe(less);
   });
 });

@@ -21,7 +21,7 @@ async function pairWith(...names: readonly string[]): Promise<void> {
   const resources = names.map((name) => `  ${name}: { agent: "systemd:${name}" }\n`).join('');
   const nodes = 'nodes: { charlie: { role: witness } }';
   writeFileSync(file, `cluster: simulated\n${nodes}\nresources:\n${resources}`);
-  await served.run('apply', '-f', file, '--wait');
+  await served.run('apply', '--yes', '-f', file, '--wait');
   for (const name of names) await served.run('resource', 'move', name, 'alpha', '--wait');
 }
 

@@ -19,7 +19,7 @@ const written = (name: string, text: string): string => {
 };
 beforeAll(async () => {
   served = await ServedCluster.start();
-  const { error } = await served.run('apply', '-f', written('site.yaml', site), '--wait');
+  const { error } = await served.run('apply', '--yes', '-f', written('site.yaml', site), '--wait');
   expect(error).toBe('');
 });
 afterAll(() => served.stop());

@@ -33,7 +33,7 @@ async function run(line: string): Promise<string> {
 async function apply(text: string): Promise<void> {
   const file = join(served.directory, 'cluster.yaml');
   writeFileSync(file, text);
-  await run(`apply -f ${file} --wait`);
+  await run(`apply --yes -f ${file} --wait`);
 }
 
 /** From now on web starts on no node. */

@@ -129,7 +129,7 @@ const trials: Readonly<Record<string, Trial>> = {
   'ticket revoke': { sets: ['berlin'] },
   'config show': { reads: [] },
   'config history': { reads: [] },
-  'config rollback': { sets: ['REVISION'] },
+  'config rollback': { sets: ['REVISION', '--yes'] },
   'config edit': { elsewhere: 'an editor: test/cli/commands.test.ts' },
   'config check': { elsewhere: 'needs no cluster: test/cli/commands.test.ts' },
   'config diff': { reads: ['more.yaml'], exitCode: 1 },
@@ -266,7 +266,13 @@ async function started(): Promise<ServedCluster> {
   const served = await ServedCluster.start({ protection: 'lease' });
   writeFileSync(join(served.directory, 'site.yaml'), text);
   writeFileSync(join(served.directory, 'more.yaml'), `${text}options: { probes: true }\n`);
-  const { error } = await served.run('apply', '-f', join(served.directory, 'site.yaml'), '--wait');
+  const { error } = await served.run(
+    'apply',
+    '--yes',
+    '-f',
+    join(served.directory, 'site.yaml'),
+    '--wait',
+  );
   expect(error).toBe('');
   served.revision = served.status.configVersion;
   return served;

@@ -52,7 +52,7 @@ afterEach(() => served.stop());
 function applying(text: string): readonly string[] {
   const file = join(served.directory, 'cluster.yaml');
   writeFileSync(file, text);
-  return ['apply', '-f', file];
+  return ['apply', '--yes', '-f', file];
 }
 
 /** Runs a command as a dry run and then really; both must agree in their steps, or in their refusal. */

@@ -68,7 +68,7 @@ test('one that is stored already is no obstacle to other changes, nor to a way b
       ['resource', 'create', 'p', 'process', 'command=sleep 9'],
       ['backup', 'create', file],
       ['resource', 'delete', 'old', '--yes'],
-      ['config', 'rollback', String(version)],
+      ['config', 'rollback', '--yes', String(version)],
       ['resource', 'delete', 'old', '--yes'],
       ['backup', 'restore', file, '--yes'],
     ];

@@ -32,7 +32,7 @@ resources:
   db: { agent: "ocf:heartbeat:pgsql" }
 `,
   );
-  expect((await served.run('apply', '-f', file)).error).toBe('');
+  expect((await served.run('apply', '--yes', '-f', file)).error).toBe('');
 });
 afterAll(() => served.stop());
 afterEach(() => {

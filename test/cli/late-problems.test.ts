@@ -60,13 +60,13 @@ test('what the cluster has already is no obstacle to other changes by a file', a
 test('the command that applies an edited text gives the cluster exactly that text', async () => {
   await edited("sed -i '$ a odd: 1'", async () => {
     const { error } = await run('config', 'edit');
-    expect(placeIn(error)).toMatch(/^holdfast apply -f \S+ --exact$/);
+    expect(placeIn(error)).toMatch(/^holdfast apply -f \S+ --exact --index=\d+$/);
     discard(placeIn(error));
   });
   await edited("sed -i 's/^cluster:.*/cluster: shop/'", async () => {
     const { out } = await run('config', 'edit', '--dry-run');
     const [, ...words] = placeIn(out).split(' ');
-    expect(words.slice(-2)).toEqual(['--exact', '--rename']);
+    expect(words.slice(-3, -1)).toEqual(['--exact', '--rename']);
     expect(await run(...words)).toMatchObject({ exitCode: 0, error: '' });
     expect(agent.config.name).toBe('shop');
     discard(placeIn(out));

@@ -39,7 +39,7 @@ describe('a text that was applied', () => {
     test(`${name}: comes back byte by byte, and a command touches its own line only`, async () => {
       const file = join(served.directory, 'form.yaml');
       writeFileSync(file, form);
-      expect((await served.run('apply', '-f', file)).error).toBe('');
+      expect((await served.run('apply', '--yes', '-f', file)).error).toBe('');
       expect((await served.run('config', 'show')).out).toBe(form);
       expect((await served.run('apply', '-f', file)).out).toMatch(/^unchanged/);
 
@@ -52,7 +52,7 @@ describe('a text that was applied', () => {
   test('in UTF-16, as PowerShell writes it: comes back in UTF-8', async () => {
     const file = join(served.directory, 'wide.yaml');
     writeFileSync(file, Buffer.from(`\ufeff${text}`, 'utf16le'));
-    expect((await served.run('apply', '-f', file)).error).toBe('');
+    expect((await served.run('apply', '--yes', '-f', file)).error).toBe('');
     expect((await served.run('config', 'show')).out).toBe(text);
   });
 
@@ -75,7 +75,7 @@ describe('two who change the same configuration simultaneously', () => {
   beforeEach(async () => {
     const file = join(served.directory, 'both.yaml');
     writeFileSync(file, `${text}nodes: {alpha: {attributes: {ann: "0", ben: "0", both: "0"}}}\n`);
-    expect((await served.run('apply', '-f', file)).error).toBe('');
+    expect((await served.run('apply', '--yes', '-f', file)).error).toBe('');
   });
 
   /** Counts one's own number and a common one, `ROUNDS` times. */

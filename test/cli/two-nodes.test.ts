@@ -23,7 +23,7 @@ afterEach(() => served.stop());
 const apply = (text: string, ...flags: readonly string[]) => {
   const file = join(served.directory, 'cluster.yaml');
   writeFileSync(file, text);
-  return served.run('apply', '-f', file, ...flags);
+  return served.run('apply', '--yes', '-f', file, ...flags);
 };
 const voters = (): readonly string[] => served.status.raft.voters;
 const until = (isSo: () => boolean): boolean =>

@@ -17,7 +17,7 @@ test('the role view gets no private parameter from any command, and simulates th
   symlinkSync(served.viewSocket(), view);
   const file = join(served.directory, 'cluster.yaml');
   writeFileSync(file, text);
-  expect((await served.run('apply', file, '--exact', '--wait')).error).toBe('');
+  expect((await served.run('apply', '--yes', file, '--exact', '--wait')).error).toBe('');
   const lines = ['config show', 'status --json', 'why app --json', 'events --json'];
   for (const line of [...lines, 'config history --json', 'simulate --fail alpha --json']) {
     const { out, error } = await runCommand(view, ...line.split(' '));

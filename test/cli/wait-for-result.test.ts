@@ -34,7 +34,7 @@ describe('--wait of a change', () => {
   function apply(text: string): Promise<CommandEnd> {
     const file = join(served.directory, 'cluster.yaml');
     writeFileSync(file, text);
-    return run(`apply -f ${file}`);
+    return run(`apply --yes -f ${file}`);
   }
 
   function breaks(resource: string, action: Operation['action'], hosts = [0, 1, 2]): void {
@@ -49,7 +49,7 @@ describe('--wait of a change', () => {
     const needs = `${site}rules:\n  - never: { resource: db, when: broker != ok }\n`;
     const file = join(served.directory, 'needs.yaml');
     writeFileSync(file, needs);
-    const { error } = await served.run('apply', '-f', file, '--wait=1s');
+    const { error } = await served.run('apply', '--yes', '-f', file, '--wait=1s');
     expect(error).toContain('forbids alpha, bravo and charlie (broker != ok)');
     expect(error).toContain('hint: holdfast attribute list alpha');
   });

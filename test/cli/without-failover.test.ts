@@ -44,14 +44,14 @@ test('a rule that stops the service of its check is named and applied', async ()
   expect(check.exitCode).toBe(0);
   expect(flat(check)).toMatch(/cluster.yaml:9:\d+.* rule r stops web where probe fails/);
   expect(flat(check)).not.toContain('may fail');
-  const applied = await withFile('apply', text);
+  const applied = await withFile('apply --yes', text);
   expect(applied.exitCode).toBe(0);
   expect(warnings).toContain('warning: rule r stops web where probe fails');
   expect(flat(await served.run('doctor'))).toMatch(/warning settings: rule r stops web/);
 });
 
 test('a command that adds such a rule warns too', async () => {
-  await withFile('apply', checked);
+  await withFile('apply --yes', checked);
   const add = (name: string) => served.run('rule', 'never', name, '--when', 'http = failed');
   await add('ip');
   expect(warnings).toBe('');
@@ -75,14 +75,14 @@ test('config check names the services that no other node may run, also without a
 });
 
 test('doctor simulates the failure of each node', async () => {
-  await withFile('apply --wait=60s', resources);
+  await withFile('apply --yes --wait=60s', resources);
   expect(flat(await served.run('doctor'))).toContain('any one node may fail');
   const rules = `rules:
   - never: { resource: db, node: charlie }
   - only: { resource: web, nodes: [alpha, bravo] }
   - apart: { dependent: web, with: db }
 `;
-  await withFile('apply --wait=60s', `${resources}${rules}`);
+  await withFile('apply --yes --wait=60s', `${resources}${rules}`);
   const said = flat(await served.run('doctor'));
   expect(said).toMatch(/there is no failover at present: if \w+ fails, no other node can run web/);
   expect(said).not.toContain('may fail');
@@ -90,7 +90,7 @@ test('doctor simulates the failure of each node', async () => {
 
 test('no command says that a node may fail while a service runs nowhere', async () => {
   const text = `${resources}rules: [never: { resource: db, when: undefined disk }]\n`;
-  await withFile('apply', text);
+  await withFile('apply --yes', text);
   served.cluster.run(3000);
   expect(flat(await served.run('doctor'))).not.toContain('may fail');
   expect((await served.run('status', '--json')).out).not.toContain('may fail');

@@ -134,7 +134,7 @@ describe('a script of the first release, on a cluster of today', () => {
       const text = readFileSync(join(import.meta.dirname, 'testdata', name), 'utf8');
       writeFileSync(join(served.directory, name), text);
     }
-    await served.run('apply', '-f', join(served.directory, 'site.yaml'), '--wait');
+    await served.run('apply', '--yes', '-f', join(served.directory, 'site.yaml'), '--wait');
     served.revision = served.status.configVersion;
   });
   afterAll(() => served.stop());
@@ -145,6 +145,8 @@ describe('a script of the first release, on a cluster of today', () => {
       if (word === 'REVISION') return String(served.revision);
       return word.endsWith('.yaml') ? join(served.directory, word) : word;
     });
+    // This rollback removes resources, which a script must confirm since feature level 30.
+    if (line.includes('rollback')) line.push('--yes');
     const { out, error, exitCode } = await served.run(...line, '--json');
     served.cluster.run(5000);
     expect([error, exitCode]).toEqual(['', was.exitCode]);

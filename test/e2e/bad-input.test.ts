@@ -134,7 +134,7 @@ describe('a configuration that changes under what runs', () => {
     const host = await cluster.activeHost('nap');
     await alpha.writeFile(file, await command(alpha, 'config', 'show'));
     await shell(alpha, `sed -i 's/sleep 4321/sleep 1234/' ${file}`);
-    await command(alpha, 'apply', '-f', file, '--wait');
+    await command(alpha, 'apply', '--yes', '-f', file, '--wait');
     await cluster.untilCalm();
     expect(await cluster.activeHost('nap')).toBe(host);
     expect(await shell(host, 'pgrep -c -f "[s]leep 1234"')).toContain('1');

@@ -69,7 +69,7 @@ describe('the coordination service of a cluster', { timeout: 120_000 }, () => {
   it('serves clients on each node, and all have the same data', async () => {
     const [first, second, third] = cluster.lab.hosts as [Host, Host, Host];
     // One after the other, as in the manual.
-    await holdfast(first, ['apply', '-f', '-', '--wait'], { input: config });
+    await holdfast(first, ['apply', '--yes', '-f', '-', '--wait'], { input: config });
     await holdfast(first, ['tree', 'create', '/shop/config', 'colour: red', '--parents']);
     await cluster.until('all servers serve', (status) => serving(status) === 3);
     expect(await holdfast(second, ['tree', 'get', '/shop/config'])).toBe('colour: red');

@@ -79,7 +79,7 @@ it('takes over from keepalived on running servers, as the manual says', async ()
   const imported = await alpha.execOrThrow([holdfast, 'import', 'keepalived', ...files]);
   const text = imported.replace('\nnodes:\n', '\nnodes:\n  charlie: { role: witness }\n');
   await alpha.execOrThrow([holdfast, 'maintenance', 'on']);
-  await alpha.execOrThrow([holdfast, 'apply', '-f', '-'], { input: text });
+  await alpha.execOrThrow([holdfast, 'apply', '--yes', '-f', '-'], { input: text });
   expect(await hasAddress(alpha)).toBe(true);
   await alpha.execOrThrow(['ip', 'address', 'del', `${floatingIp}/32`, 'dev', 'net0']);
   await alpha.execOrThrow([holdfast, 'maintenance', 'off']);

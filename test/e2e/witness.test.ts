@@ -113,12 +113,14 @@ describe('a witness of two clusters', { timeout: 240_000 }, () => {
     const input = config('shop');
     const before = await hosts.lastEvent(alpha);
     for (const flags of [[], ['--exact']]) {
-      const out = await holdfast(alpha, ['apply', '-f', '-', '--wait', ...flags], { input });
+      const out = await holdfast(alpha, ['apply', '--yes', '-f', '-', '--wait', ...flags], {
+        input,
+      });
       expect(out).toContain('unchanged: witness is a shared witness');
     }
     expect(await hosts.lastEvent(alpha)).toBe(before);
     const { revisions } = JSON.parse(await holdfast(alpha, ['config', 'history', '--json']));
-    await holdfast(alpha, ['config', 'rollback', String(revisions[0].version), '--wait']);
+    await holdfast(alpha, ['config', 'rollback', '--yes', String(revisions[0].version), '--wait']);
     const status = await hosts.status(alpha);
     expect(status?.nodes.witness?.role).toBe('witness');
     expect(status?.facts.instances.filter(({ node }) => node === 'witness')).toEqual([]);

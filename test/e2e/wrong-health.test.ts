@@ -38,7 +38,7 @@ async function apply(health: string, ...flags: readonly string[]): Promise<Comma
     '/run/site.yaml',
     plain.replace('    agent: process\n', `$&    health: ${health}\n`),
   );
-  return await run('apply', '/run/site.yaml', ...flags);
+  return await run('apply', '--yes', '/run/site.yaml', ...flags);
 }
 
 test('a dry run names it with its cause, and is silent about a right one', async () => {

@@ -93,7 +93,7 @@ describe('a cluster of three machines, set up from the package by the documented
     const before = await cluster.lastEvent();
     await holdfast(host, 'backup', 'create', '/srv/machines.backup');
     await host.writeFile('/srv/wrong.yaml', 'cluster: machines\n');
-    await holdfast(host, 'apply', '-f', '/srv/wrong.yaml', '--wait');
+    await holdfast(host, 'apply', '--yes', '-f', '/srv/wrong.yaml', '--wait');
     expect(await cluster.active()).toBeUndefined();
     const argv = ['backup', 'restore', '/srv/machines.backup'];
     expect(await holdfast(host, ...argv, '--dry-run')).toContain('would change');

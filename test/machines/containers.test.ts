@@ -108,7 +108,7 @@ describe('a container whose node is cut off from all others', () => {
       '/srv/service.yaml',
       configWith(`agent: container, with: { ${parameters} }`),
     );
-    await holdfast(running, 'apply', '-f', '/srv/service.yaml', '--wait');
+    await holdfast(running, 'apply', '--yes', '-f', '/srv/service.yaml', '--wait');
     expect(await Promise.all(lab.hosts.map(isInGate))).toContain(true);
     for (const host of lab.hosts) {
       expect(await host.execOrThrow(['systemctl', 'list-timers', '--all', '--full'])).not.toMatch(
@@ -120,7 +120,7 @@ describe('a container whose node is cut off from all others', () => {
   test('runs on two nodes without --cgroups=split, as apply and status warn', async () => {
     const { lab, running } = cluster;
     await running.writeFile('/srv/service.yaml', configWith(podman('')));
-    const apply = ['holdfast', 'apply', '-f', '/srv/service.yaml', '--wait'];
+    const apply = ['holdfast', 'apply', '--yes', '-f', '/srv/service.yaml', '--wait'];
     const { stdout, stderr } = await running.exec(apply);
     expect(`${stdout}${stderr}`).toContain('two nodes may run it (split brain)');
     await cluster.settled();

@@ -66,7 +66,7 @@ describe('holdfast with other programs of Debian', { timeout: 300_000 }, () => {
       }),
     );
     await alpha.writeFile('/srv/cluster.yaml', config);
-    await holdfast(alpha, 'apply', '-f', '/srv/cluster.yaml', '--wait');
+    await holdfast(alpha, 'apply', '--yes', '-f', '/srv/cluster.yaml', '--wait');
     await until('all is well', async () => /OK - 3 of 3/.test(await holdfast(alpha, 'check')));
     const elsewhere = [
       'HOLDFAST_ETC=/srv/etc',

@@ -139,7 +139,7 @@ export class MachineCluster {
   async #join(text: string, witness: string | undefined): Promise<void> {
     const first = await formCluster(this.lab, witness);
     await first.writeFile('/srv/cluster.yaml', text);
-    await holdfast(first, 'apply', '-f', '/srv/cluster.yaml', '--wait');
+    await holdfast(first, 'apply', '--yes', '-f', '/srv/cluster.yaml', '--wait');
     await this.settled();
   }
 

@@ -76,7 +76,7 @@ describe('cluster patch', { timeout: 400_000 }, () => {
     // dpkg asks about an edited file in each update.
     await onAll('echo edited >/etc/update.conf');
     await running.writeFile('/srv/patch.yaml', text);
-    await holdfast(running, 'apply', '-f', '/srv/patch.yaml', '--wait');
+    await holdfast(running, 'apply', '--yes', '-f', '/srv/patch.yaml', '--wait');
     await cluster.settled();
   });
   afterAll(async () => {

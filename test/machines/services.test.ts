@@ -155,7 +155,7 @@ describe('a service whose node is cut off from all others', () => {
     for (const host of lab.hosts) await host.writeFile('/etc/careless.conf', 'port 7000\n');
     const text = patientConfig.replace('systemd:nginx', 'systemd:careless');
     await running.writeFile('/srv/service.yaml', text);
-    await holdfast(running, 'apply', '-f', '/srv/service.yaml', '--wait');
+    await holdfast(running, 'apply', '--yes', '-f', '/srv/service.yaml', '--wait');
     const doctor = async () => (await running.exec(['holdfast', 'doctor'])).stdout;
     await expect.poll(doctor, soon).toContain('health=7000');
     const runsOn = async (host) => (await host.exec(['pidof', 'redis-server'])).exitCode === 0;

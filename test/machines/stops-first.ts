@@ -22,7 +22,7 @@ export async function expectStopsFirst(
 ): Promise<void> {
   const { lab, running } = cluster;
   await running.writeFile('/srv/service.yaml', config);
-  await holdfast(running, 'apply', '-f', '/srv/service.yaml', '--wait');
+  await holdfast(running, 'apply', '--yes', '-f', '/srv/service.yaml', '--wait');
   await cluster.settled();
   const watch = new ServiceWatch(lab, [signs]);
   try {

@@ -106,7 +106,7 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     for (const line of [
       'holdfast why db',
       'holdfast events',
-      'holdfast apply -f /srv/cluster.yaml --wait',
+      'holdfast apply --yes -f /srv/cluster.yaml --wait',
       'systemctl status redis-server',
     ])
       await expect.poll(() => says(alpha, line), soon).toContain('db was stopped by hand on alpha');

@@ -43,7 +43,7 @@ describe('a busy host with units of the cluster', () => {
     const names = Array.from({ length: sleepers }, (_, number) => `sleeper-${number}`).join(', ');
     const text = config.replace('groups:', `${units}tags: { all: [${names}] }\n${together}groups:`);
     await host.writeFile('/srv/cluster.yaml', text);
-    await holdfast(host, 'apply', '-f', '/srv/cluster.yaml', '--wait');
+    await holdfast(host, 'apply', '--yes', '-f', '/srv/cluster.yaml', '--wait');
     await cluster.settled();
   });
   afterAll(async () => {

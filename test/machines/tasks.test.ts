@@ -52,7 +52,14 @@ describe('a task that runs a systemd unit', () => {
   test('whose timer is enabled is a warning', async () => {
     const { running } = cluster;
     await running.writeFile('/srv/tasks.yaml', text);
-    const applied = await running.exec(['holdfast', 'apply', '-f', '/srv/tasks.yaml', '--wait']);
+    const applied = await running.exec([
+      'holdfast',
+      'apply',
+      '--yes',
+      '-f',
+      '/srv/tasks.yaml',
+      '--wait',
+    ]);
     expect(applied.exitCode, applied.stderr).toBe(0);
     expect(`${applied.stdout}${applied.stderr}`).toContain(
       'dump.timer starts dump.service as well, on each node where it is enabled',

@@ -11,7 +11,7 @@ beforeAll(async () => {
   served = await ServedCluster.start();
   const file = join(served.directory, 'site.yaml');
   writeFileSync(file, 'cluster: simulated\nresources: { db: { agent: "systemd:db" } }\n');
-  expect(await served.run('apply', '-f', file)).toMatchObject({ error: '', exitCode: 0 });
+  expect(await served.run('apply', '--yes', '-f', file)).toMatchObject({ error: '', exitCode: 0 });
 });
 afterAll(() => served.stop());
 

@@ -16,10 +16,10 @@ import { settingsOfCommands } from './setting-origins.ts';
 export async function withAddedFile(target: Target, input: InputText): Promise<ValidFile> {
   const { name, text: written } = input;
   if (!canBeAdded(written)) await validFile(input);
-  const own = await textOfFiles(target);
-  checkDefaults(name, plainFile(own).defaults, plainFile(written).defaults);
-  checkClaims(own, input, true);
-  const text = withAdded(own, written);
+  const { base, ofFiles } = await presentTexts(target);
+  checkDefaults(name, [base, ofFiles], plainFile(written).defaults);
+  checkClaims([base, ofFiles], input, true);
+  const text = withAdded(base, written);
   const read = readConfig(text);
   if (read.kind === 'valid') return { text, config: read.config };
   const placed = ownProblems(input, read.problems);
@@ -27,22 +27,33 @@ export async function withAddedFile(target: Target, input: InputText): Promise<V
   throw refusedText(read.problems, `${name} cannot be added`);
 }
 
-/**
- * The configuration of the cluster without the settings that commands have made. `apply` adds them again, and so they do not
- * become settings of a file.
- */
-export async function textOfFiles({ history, present, status }: Target): Promise<string> {
-  const text = present.source ?? (await generatedText(present.config));
-  return withoutSettings(text, await settingsOfCommands(history, plainFile(text), status.wallMs));
+/** The configuration of the cluster, for a file that is only a piece of it. */
+export interface PresentTexts {
+  /** Without the temporary settings of commands, which `apply` adds again where their resources stay. */
+  readonly base: string;
+  /** Without any settings of commands. It need not be valid. */
+  readonly ofFiles: string;
 }
 
-/** Refuses a file that has things of other parts. */
+export async function presentTexts({ history, present, status }: Target): Promise<PresentTexts> {
+  const text = present.source ?? (await generatedText(present.config));
+  const made = await settingsOfCommands(history, plainFile(text), status.wallMs);
+  const temporary = made.filter(({ isTemporary }) => isTemporary);
+  return { base: withoutSettings(text, temporary), ofFiles: withoutSettings(text, made) };
+}
+
+/** Refuses a file that has things of other parts. A thing may have its definition of any of `wholes`. */
 export function checkClaims(
-  whole: string,
+  wholes: readonly string[],
   { name, text, part }: InputText & { readonly part?: string },
   isAdding: boolean,
 ): void {
-  const claimed = claimProblems(whole, { text, part, isAdding });
+  const [first = [], ...others] = [...new Set(wholes)].map((whole) =>
+    claimProblems(whole, { text, part, isAdding }),
+  );
+  const claimed = first.filter(({ path }) =>
+    others.every((problems) => problems.some((it) => String(it.path) === String(path))),
+  );
   if (claimed.length > 0) throw invalidConfig(name, problemsAt(text, claimed, name));
 }
 
@@ -59,8 +70,10 @@ export function ownProblems(
 }
 
 /** Defaults hold for all resources, and their order matters, so those of two files cannot be merged. */
-function checkDefaults(name: string, present: unknown, added: unknown): void {
-  if (added === undefined || canonicalJson(present ?? null) === canonicalJson(added)) return;
+function checkDefaults(name: string, wholes: readonly string[], added: unknown): void {
+  const isSame = (whole: string): boolean =>
+    canonicalJson(plainFile(whole).defaults ?? null) === canonicalJson(added);
+  if (added === undefined || wholes.some(isSame)) return;
   const message = `${name} has other defaults than the cluster, and they would change its resources too`;
   throw new UserError('conflict', message, 'write these settings at the resources of the file');
 }

@@ -39,7 +39,13 @@ export async function appliedFile(
     const concerns = (setting: KeptSetting): boolean => ofPart?.isOfPart(setting) ?? true;
     const ends = (setting: KeptSetting): boolean => exact && concerns(setting);
     const takenOver = ofPart?.takenOver ?? [];
-    return { text, config, takenOver, concerns, kept: () => withKeptSettings(target, text, ends) };
+    return {
+      text,
+      config,
+      takenOver,
+      concerns,
+      kept: () => withKeptSettings(target, text, ends, input.text),
+    };
   };
   return { ...input, part: part?.part, wholeIn };
 }

@@ -19,7 +19,7 @@ import {
   type ChangeReport,
   changeOptions,
 } from '../changes/change-command.ts';
-import { confirm, isAtTerminal } from '../confirm.ts';
+import { isAtTerminal } from '../confirm.ts';
 import { hostWarnings } from '../feature-commands.ts';
 import type { InputText } from '../input/config-input.ts';
 import { keptNote } from '../kept-note.ts';
@@ -28,14 +28,7 @@ import { checkWitnessRoles } from '../shared-witness.ts';
 import { UserError } from '../user-error.ts';
 import { absentNodeWarnings } from './absent-nodes.ts';
 import type { AppliedFile } from './applied-file.ts';
-import {
-  type ApplyPreview,
-  changesText,
-  isLoss,
-  lossLines,
-  noPreview,
-  previewOf,
-} from './apply-preview.ts';
+import { type ApplyPreview, changesText, noPreview, previewOf } from './apply-preview.ts';
 import { dataWarnings } from './data-warnings.ts';
 import type { KeptText } from './keep-settings.ts';
 import { lacksWith, strandedBy } from './lacks-with.ts';
@@ -109,15 +102,17 @@ export abstract class ApplyCommand extends ChangeCommand {
     if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));
     const after = isSame ? undefined : kept.config;
-    const preview =
-      after === undefined ? noPreview : await this.#preview(present, after, status, flags);
+    const { preview, needsYes } =
+      after === undefined
+        ? { preview: noPreview, needsYes: false }
+        : await this.#preview(present, { ...kept, config: after }, status, flags);
     const { part } = input;
     const names = part === undefined ? undefined : Object.values(wanted.parts?.[part] ?? {}).flat();
     if (isSame && flags.wait === undefined) this.doubt(stoppedUpdates(status, names));
     const report = await this.#write(kept, present, { status, name, flags, preview, names });
     const own = kept.settings.filter(whole.concerns);
     for (const setting of own) this.log(safeText(`unchanged: ${keptText(setting)}`));
-    if (report.dryRun && report.changed) this.#next(flags, present.version, report);
+    if (report.dryRun && report.changed) this.#next(flags, present.version, report, needsYes);
     const settings = own.map(({ text }) => text);
     const survival = after && this.#survival(after, status);
     return {
@@ -141,24 +136,29 @@ export abstract class ApplyCommand extends ChangeCommand {
     return survival;
   }
 
-  /** Finds out what would stop, prints it, and asks for a confirmation at a terminal. */
+  /** Finds out what would stop or be lost, prints it, and asks for a confirmation. */
   async #preview(
-    { config }: ConfigAnswer,
-    after: ClusterConfig,
+    present: ConfigAnswer,
+    kept: KeptText & { readonly config: ClusterConfig },
     status: StatusReport,
     flags: ApplyFlags & ChangeFlags,
-  ): Promise<ApplyPreview> {
+  ): Promise<{ readonly preview: ApplyPreview; readonly needsYes: boolean }> {
+    const [{ config }, { config: after }] = [present, kept];
     await checkWitnessRoles(this.client, status, after);
     const lacks = await lacksWith(this.client, config, after);
     this.doubt(await parameterWarnings(this.client, config, after, lacks));
     const preview = await previewOf(this.client, config, after);
-    const risks = [...strandedBy(lacks, status), ...newRisks(after, status)];
-    const lines = lossLines(preview);
-    const isHarm = isLoss(preview) || risks.length > 0;
-    const mustAsk = isHarm && !flags['dry-run'] && !flags.yes && isAtTerminal();
-    if (mustAsk) await confirm(safeText([...lines, ...risks].join('; ')), config.name, false);
-    else for (const line of lines) this.log(safeText(line));
-    return preview;
+    const { confirmLosses, lostProtections, needsYes } = await import('./confirm-losses.ts');
+    const undone = [
+      ...(await lostProtections(present, kept)),
+      ...kept.replaced.map(
+        ({ text }) => `replaces the setting "${text}", which a command has made`,
+      ),
+      ...newRisks(after, status),
+    ];
+    const losses = { present: config, preview, undone, doubts: strandedBy(lacks, status) };
+    await confirmLosses(losses, flags, (line) => this.log(line));
+    return { preview, needsYes: needsYes(config, preview, undone) };
   }
 
   async #write(
@@ -199,6 +199,7 @@ export abstract class ApplyCommand extends ChangeCommand {
     { file, exact, rename, add }: ApplyFlags & { file: string },
     version: number,
     { plan }: ChangeReport,
+    needsYes: boolean,
   ): void {
     if (file === '-') return;
     const from = `-f ${quoted(safeText(file))}${exact ? ' --exact' : ''}`;
@@ -206,7 +207,7 @@ export abstract class ApplyCommand extends ChangeCommand {
       this.log(`for the reasons of these steps: holdfast simulate ${from}`);
     }
     const more = `${rename ? ' --rename' : ''}${add ? ' --add' : ''}`;
-    const command = `holdfast apply ${from}${more} --index=${version}`;
+    const command = `holdfast apply ${from}${more} --index=${version}${needsYes && !isAtTerminal() ? ' --yes' : ''}`;
     this.log(`to apply it, unless the configuration changes before that: ${command}`);
   }
 }

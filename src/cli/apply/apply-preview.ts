@@ -41,10 +41,10 @@ export function lossLines({ changes, stops }: ApplyPreview): readonly string[] {
   ];
 }
 
-/** Rules, tags and templates come and go with every edit; the rest is worth a question. */
-export function isLoss({ changes, stops }: ApplyPreview): boolean {
+/** Whether it removes more than rules, tags and templates, which come and go with every edit. */
+export function removesThings({ changes }: ApplyPreview): boolean {
   const minor: readonly ConfigPart['kind'][] = ['rule', 'tag', 'template'];
-  return stops.length > 0 || changes.removed.some(({ kind }) => !minor.includes(kind));
+  return changes.removed.some(({ kind }) => !minor.includes(kind));
 }
 
 /** `2 added (db, cache), 1 removed (web)`. */

@@ -3,6 +3,7 @@ import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import {
   type FilePart,
+  identityOf,
   type KeptSetting,
   leavesOpen,
   mentions,
@@ -17,7 +18,7 @@ import { listText } from '../../model/reason-text.ts';
 import { generatedText } from '../changes/change.ts';
 import { UserError } from '../user-error.ts';
 import { clusterOf } from './config-for.ts';
-import { type History, settingsOfCommands } from './setting-origins.ts';
+import { type History, settingsIn, settingsOfCommands } from './setting-origins.ts';
 
 /** The cluster to which a file is applied. */
 export interface Target {
@@ -30,21 +31,26 @@ export interface Target {
 export interface KeptText {
   readonly text: string;
   readonly settings: readonly KeptSetting[];
-  /** Settings that commands have made and that the file has too. */
+  /** Settings that commands have made and that the file has too, with the same value. */
   readonly mentioned: readonly KeptSetting[];
+  /** Lasting settings that commands have made, and for which the file has another value. */
+  readonly replaced: readonly KeptSetting[];
+  /** Settings of commands that the text had already, because they are outside of the part or the added file. */
+  readonly untouched: readonly KeptSetting[];
   /** The configuration as the agent will read it. Undefined: it refuses the file with all that is wrong. */
   readonly config: ClusterConfig | undefined;
 }
 
 /**
- * Temporary settings and those that decide what the cluster survives outlive a file that does not mention them, if
- * commands have made them. What an earlier file had set ends where the new one no longer has it. `ends` selects those that
+ * The settings that commands have made outlive a file that does not mention them. `written`: the whole configuration with
+ * the file; `ownText`: the file itself, if it is less. What an earlier file had set ends where the new one no longer has it. `ends` selects those that
  * end nevertheless, as with `--exact`; shared witnesses always keep their role. Throws if the file is valid only without these settings.
  */
 export async function withKeptSettings(
   target: Target,
   written: string,
   ends: (setting: KeptSetting) => boolean = () => false,
+  ownText: string = written,
 ): Promise<KeptText> {
   const { history, present, status } = target;
   const before = present.source ?? (await generatedText(present.config));
@@ -53,31 +59,36 @@ export async function withKeptSettings(
   const made = (await settingsOfCommands(history, old, status.wallMs)).filter(({ id }) =>
     roles.every((role) => role.id !== id),
   );
-  const mentioned = made.filter((setting) => mentions(file, setting));
+  const ownFile = ownText === written ? file : plainFile(ownText);
+  const inFile = new Set(settingsIn(ownFile, status.wallMs).map(identityOf));
+  const mentioned = made.filter((it) => inFile.has(identityOf(it)));
+  const replaced = made.filter(
+    (it) => mentions(ownFile, it) && !inFile.has(identityOf(it)) && !it.isTemporary && !ends(it),
+  );
+  const untouched = made.filter((it) => mentions(file, it) && !mentions(ownFile, it));
   const open = made.filter((it) => !ends(it)).flatMap((setting) => passedDown(setting, old, file));
   const own = openIn(file, open);
   const settings = [...roles.filter((role) => !mentions(file, role)), ...own];
+  const lists = { settings, mentioned, replaced, untouched };
   // A shared witness gets its role with its admission, which leaves the text as it is.
   if (present.source === written) {
-    return { text: written, settings, mentioned, config: present.config };
+    return { text: written, ...lists, config: present.config };
   }
   // The file equals the text without these settings, so nothing is written, whatever their order.
   const isSame = settings.length > 0 && withoutSettings(before, settings) === written;
   const read = readFor(target, isSame ? before : withSettings(written, settings));
-  if (read.kind === 'valid') return { text: read.source, settings, mentioned, config: read.config };
+  if (read.kind === 'valid') return { text: read.source, ...lists, config: read.config };
   const alone = readFor(target, written);
-  if (alone.kind === 'invalid') return { text: written, settings, mentioned, config: undefined };
-  if (own.length === 0) return { text: alone.source, settings, mentioned, config: alone.config };
+  if (alone.kind === 'invalid') return { text: written, ...lists, config: undefined };
+  if (own.length === 0) return { text: alone.source, ...lists, config: alone.config };
   throw conflict(target, written, own, read.problems[0]?.message ?? '');
 }
 
-/** The order of fence devices needs its devices, which may be kept themselves. */
+/** Some settings need others, which may be kept themselves: the order of fence devices, or the size of a volume. */
 function openIn(file: FilePart, settings: readonly KeptSetting[]): readonly KeptSetting[] {
-  const isDevice = ({ written }: KeptSetting): boolean =>
-    written.kind === 'keys' && written.isWhole === true;
-  const devices = settings.filter((setting) => isDevice(setting) && leavesOpen(file, setting));
-  const withDevices = plainFile(withSettings(JSON.stringify(file), devices));
-  return settings.filter((it) => devices.includes(it) || leavesOpen(withDevices, it));
+  const first = settings.filter((it) => it.written.kind === 'keys' && leavesOpen(file, it));
+  const withFirst = plainFile(withSettings(JSON.stringify(file), first));
+  return settings.filter((it) => first.includes(it) || leavesOpen(withFirst, it));
 }
 
 function readFor({ present, status }: Target, text: string): ReadSource {

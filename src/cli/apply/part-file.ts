@@ -18,13 +18,13 @@ import { PARTS_LEVEL } from '../../model/levels.ts';
 import { refusedText } from '../changes/checked-text.ts';
 import { type InputText, invalidConfig } from '../input/config-input.ts';
 import { UserError } from '../user-error.ts';
-import { checkClaims, ownProblems, textOfFiles } from './added-file.ts';
+import { checkClaims, ownProblems, presentTexts } from './added-file.ts';
 import { type Target, withKeptSettings } from './keep-settings.ts';
 
 /** The file of a part, and what it is called. */
 export interface PartInput extends InputText, PartFile {}
 
-/** The whole configuration after a part was applied, without the settings that commands have made. */
+/** The whole configuration after a part was applied, without the settings that commands have made in it. */
 export interface WholeWithPart {
   readonly text: string;
   readonly config: ClusterConfig;
@@ -53,9 +53,9 @@ export async function withPartFile(
   isAdding = false,
 ): Promise<WholeWithPart> {
   checkLevel(input, target.status.facts.level ?? 1);
-  const before = await textOfFiles(target);
-  checkClaims(before, input, isAdding);
-  const text = withPart(before, input, isAdding);
+  const { base, ofFiles } = await presentTexts(target);
+  checkClaims([base, ofFiles], input, isAdding);
+  const text = withPart(base, input, isAdding);
   const own = thingsOfPart(plainFile(text), input.part);
   const isOfPart = (setting: KeptSetting): boolean => {
     const place = placeOf(setting);
@@ -63,7 +63,7 @@ export async function withPartFile(
       typeof place === 'string' ? name === place : path.every((key, at) => key === place[at]),
     );
   };
-  const free = freeThings(plainFile(before));
+  const free = freeThings(plainFile(ofFiles));
   const takenOver = own.map(thingText).filter((thing) => free.has(thing));
   const read = readConfig(text);
   if (read.kind === 'valid') return { text, config: read.config, takenOver, isOfPart };
@@ -75,7 +75,7 @@ export async function withPartFile(
 
 /** The same for a configuration without a history, such as that of a saved state. */
 export function configWithPart(whole: string, input: PartInput): ClusterConfig {
-  checkClaims(whole, input, false);
+  checkClaims([whole], input, false);
   const text = withPart(whole, input);
   const read = readConfig(text);
   if (read.kind === 'valid') return read.config;

@@ -65,12 +65,15 @@ export async function settingsOfCommands(
   return all.filter((setting) => made.has(setting));
 }
 
-function settingsIn(file: FilePart, wallMs: number): readonly KeptSetting[] {
+export function settingsIn(file: FilePart, wallMs: number): readonly KeptSetting[] {
   return [...temporarySettings(file, wallMs), ...survivalSettings(file)];
 }
 
 /** What a resource or device was created with, as by `resource create --stopped`, is part of it. */
 function isOfNewPart(before: FilePart, setting: KeptSetting): boolean {
   const isOfDevice = setting.id.startsWith('fencing.devices.');
-  return (setting.isTemporary || isOfDevice) && !hasPartOf(before, setting);
+  return (
+    (setting.isTemporary || isOfDevice || setting.isOfDefinition === true) &&
+    !hasPartOf(before, setting)
+  );
 }

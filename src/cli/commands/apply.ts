@@ -9,7 +9,7 @@ import { UserError } from '../user-error.ts';
 export default class Apply extends ApplyCommand {
   static override summary = 'Apply a configuration file, and remove what is not in it.';
   static override description =
-    'A file with `part: NAME` changes and removes only the things of this part. Settings made by commands stay if the file does not mention them: maintenance, standby, stops, bans, roles, fence devices, overlap and options.';
+    'A file with `part: NAME` changes and removes only the things of this part. Settings made by commands stay if the file does not mention them. It asks before it replaces one, or removes a resource, an alert or a protection; a script needs --yes.';
   static override examples: string[] = [
     'apply -f cluster.yaml --dry-run',
     'apply cluster.yaml --wait',

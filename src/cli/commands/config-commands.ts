@@ -7,15 +7,19 @@ import { diffLines, unifiedLines } from '../../model/text/line-diff.ts';
 import { utcText } from '../../model/text/utc-time.ts';
 import { safeJson, safeText } from '../../screen/safe-text.ts';
 import type { WholeFile } from '../apply/applied-file.ts';
-import { isLoss, lossLines, previewOf } from '../apply/apply-preview.ts';
+import { previewOf } from '../apply/apply-preview.ts';
 import { configFor } from '../apply/config-for.ts';
 import { risksOf } from '../apply/planned-survival.ts';
 import { changeConfig, generatedText } from '../changes/change.ts';
-import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/change-command.ts';
+import {
+  ChangeCommand,
+  type ChangeFlags,
+  type ChangeReport,
+  changeOptions,
+} from '../changes/change-command.ts';
 import { checkedText, refusedText } from '../changes/checked-text.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { confirm, isAtTerminal } from '../confirm.ts';
 import { linesFlag, yesFlag } from '../flags.ts';
 import { readInput } from '../input/config-input.ts';
 import { checkPartName } from '../known-names.ts';
@@ -186,7 +190,7 @@ class ConfigSchema extends ClusterCommand {
 class ConfigRollback extends ChangeCommand {
   static override summary = 'Restore an earlier revision of the configuration.';
   static override description =
-    '`config history` lists the revisions; --dry-run shows what would start and stop. It names what it removes or stops, and at a terminal it asks first.';
+    '`config history` lists the revisions; --dry-run shows what would start and stop. It asks before it removes something, or ends a protection, a standby or a maintenance; a script needs --yes.';
   static override examples = [
     'config rollback 41 --dry-run',
     'config rollback 41 --wait',
@@ -211,8 +215,7 @@ class ConfigRollback extends ChangeCommand {
       return now === restored ? now : checkedText(restored, trouble);
     };
     const what = `${ROLLBACK}${revision}${part === undefined ? '' : ` --part ${part}`}`;
-    const check = (edited: string): Promise<void> =>
-      this.#check(edited, flags.yes || flags['dry-run']);
+    const check = (edited: string): Promise<void> => this.#check(edited, flags);
     const result = await changeConfig(this.client, what, edit, { ...changeOptions(flags), check });
     const subject = part === undefined ? 'the configuration' : `the part ${part}`;
     return this.report(
@@ -222,17 +225,17 @@ class ConfigRollback extends ChangeCommand {
     );
   }
 
-  async #check(text: string, isConfirmed: boolean): Promise<void> {
+  async #check(text: string, flags: ChangeFlags & { readonly yes: boolean }): Promise<void> {
     const { client } = this;
-    this.doubt(await risksOf(client, text));
-    const present = await client.config();
-    const after = await configFor(text, present, await client.status());
-    if (after === undefined) return;
-    const preview = await previewOf(client, present.config, after);
-    const lines = lossLines(preview).map((line) => safeText(line));
-    if (isLoss(preview) && !isConfirmed && isAtTerminal())
-      await confirm(lines.join('; '), present.config.name, false);
-    else for (const line of lines) this.log(line);
+    const risks = await risksOf(client, text);
+    const [present, status] = [await client.config(), await client.status()];
+    const config = await configFor(text, present, status);
+    if (config === undefined) return;
+    const { confirmLosses, undoneByEarlier } = await import('../apply/confirm-losses.ts');
+    const preview = await previewOf(client, present.config, config);
+    const undone = [...(await undoneByEarlier(present, { text, config }, status.wallMs)), ...risks];
+    const losses = { present: present.config, preview, undone, doubts: [] };
+    await confirmLosses(losses, flags, (line) => this.log(line));
   }
 }
 
@@ -258,7 +261,7 @@ async function restorerOf(
   }
   const input = { name, part, text: textOfPart(former, part) };
   return (present) => {
-    checkClaims(present, input, false);
+    checkClaims([present], input, false);
     return withPart(present, input);
   };
 }

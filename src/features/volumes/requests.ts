@@ -24,7 +24,7 @@ export const requests = {
   },
   'volume-check': {
     route: 'POST /v1/nodes/{node}/volume-check',
-    role: 'admin',
+    role: 'configure',
     args: {
       node: { type: 'node' },
       paths: {

@@ -1,6 +1,15 @@
+import { isPair, isScalar, visit } from 'yaml';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { addRule, deleteRule, resourceSections } from './edits/edit-config.ts';
-import { changeSettings, defaultsPlace, type Setting } from './edits/edit-parts.ts';
+import {
+  asTexts,
+  changePlacedSettings,
+  defaultsPlace,
+  type PlacedSetting,
+  shortKeys,
+  shortPath,
+  textMaps,
+} from './edits/edit-parts.ts';
 import { resourceLikeKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { parseChecked } from './parse-checked.ts';
@@ -13,8 +22,10 @@ export interface KeptSetting {
   readonly text: string;
   /** The command that ends it. */
   readonly end: string;
-  /** Maintenance, standby, a stop or a ban. False: it decides which failures the cluster survives. */
+  /** Maintenance, standby, a stop or a ban. */
   readonly isTemporary: boolean;
+  /** If its resource or device was created with it, it is a part of that, and a file replaces it. */
+  readonly isOfDefinition?: boolean;
   readonly written: Keys | Default | Ban;
 }
 
@@ -28,14 +39,19 @@ export interface Keys {
   readonly needs: readonly (readonly string[])[];
   /** The key's values are whole parts, which remain the same setting when their keys change. */
   readonly isWhole?: true;
+  /** Present if the place is in the `longForm` of a thing with a name. `agent`: the key means nothing to another one. */
+  readonly thing?: { readonly agent: unknown };
 }
 
-/** Keys of an entry of `defaults.resources`, which is known by its condition. */
+/** Keys of an entry of `defaults.resources` or `defaults.operations`, which is known by its condition. */
 interface Default {
   readonly kind: 'default';
+  readonly section: DefaultsSection;
   readonly when: string | undefined;
   readonly values: FilePart;
 }
+
+export type DefaultsSection = 'resources' | 'operations';
 
 export interface Ban {
   readonly kind: 'ban';
@@ -48,8 +64,46 @@ export interface Ban {
 export type FilePart = Readonly<Record<string, unknown>>;
 
 export function plainFile(text: string): FilePart {
-  const value: unknown = parseChecked(text).toJS();
+  const document = parseChecked(text);
+  visit(document, {
+    Scalar(_, node, parents) {
+      const { value, source } = node;
+      if (typeof value !== 'number' || source === undefined || source === String(value)) return;
+      if (parents.some(isTextMap)) node.value = source;
+    },
+  });
+  const value: unknown = document.toJS();
   return isRecord(value) ? value : {};
+}
+
+/** In these maps `1.10` is not `1.1`. */
+function isTextMap(node: unknown): boolean {
+  return isPair(node) && isScalar(node.key) && textMaps.has(String(node.key.value));
+}
+
+/** A resource or another thing in one spelling: `health: { check: 80 }` for `health: 80`, and `with` without inner maps. */
+export function longForm(body: FilePart): FilePart {
+  return Object.fromEntries(
+    Object.entries(body).map(([key, value]) => {
+      if (key === 'with' && isRecord(value)) return [key, withDottedKeys(value)];
+      const short = shortKeys.get(key);
+      return [key, short === undefined || isRecord(value) ? value : { [short]: value }];
+    }),
+  );
+}
+
+function withDottedKeys(parameters: FilePart): FilePart {
+  return Object.fromEntries(
+    Object.entries(parameters).flatMap(([key, value]) =>
+      isRecord(value)
+        ? Object.entries(value).map(([inner, item]) => [`${key}.${inner}`, item])
+        : [[key, value]],
+    ),
+  );
+}
+
+export function settingId(path: readonly string[]): string {
+  return path.join('.').replaceAll(/[\s,]+/g, '_');
 }
 
 /** The map at a place; empty if there is none. */
@@ -64,9 +118,9 @@ export function hasPlace(file: FilePart, place: readonly string[]): boolean {
   return Object.hasOwn(mapAt(file, ...place.slice(0, -1)), place.at(-1) ?? '');
 }
 
-/** The entries of `defaults.resources`, which is one map or a list of them. */
-export function resourceDefaults(file: FilePart): readonly FilePart[] {
-  return [mapAt(file, 'defaults').resources].flat().filter(isRecord);
+/** The entries of a section of `defaults`, which is one map or a list of them. */
+export function defaultsIn(file: FilePart, section: DefaultsSection): readonly FilePart[] {
+  return [mapAt(file, 'defaults')[section]].flat().filter(isRecord);
 }
 
 /** Whether a file has the part to which the setting belongs, but not the setting itself. */
@@ -77,7 +131,12 @@ export function leavesOpen(file: FilePart, setting: KeptSetting): boolean {
 /** Whether a file has the resource or device that the setting is about; nodes need not be written. */
 export function hasPartOf(file: FilePart, { written }: KeptSetting): boolean {
   if (written.kind === 'default') return true;
-  if (written.kind === 'keys') return written.needs.every((place) => hasPlace(file, place));
+  if (written.kind === 'keys') {
+    const former = written.thing?.agent;
+    const { agent = former } = mapAt(file, ...written.place.slice(0, 2));
+    const isOfAgent = former === undefined || agent === former;
+    return isOfAgent && written.needs.every((place) => hasPlace(file, place));
+  }
   const { resource } = written;
   const makers = resourceLikeKeys.flatMap((key) => Object.keys(mapAt(file, key)));
   return (
@@ -91,17 +150,24 @@ export function mentions(file: FilePart, { written }: KeptSetting): boolean {
   if (written.kind === 'ban') {
     return Array.isArray(file.rules) && file.rules.some((rule) => idOf(rule) === written.id);
   }
-  const holder =
-    written.kind === 'keys'
-      ? mapAt(file, ...written.place)
-      : (resourceDefaults(file).find(({ when }) => when === written.when) ?? {});
-  return Object.keys(written.values).some((key) => Object.hasOwn(holder, key));
+  const isIn = (holder: unknown): boolean =>
+    isRecord(holder) && Object.keys(written.values).some((key) => Object.hasOwn(holder, key));
+  if (written.kind === 'default')
+    return isIn(defaultsIn(file, written.section).find(({ when }) => when === written.when));
+  if (written.thing === undefined) return isIn(mapAt(file, ...written.place));
+  const [section = '', name = '', map] = written.place;
+  const body = longForm(mapAt(file, section, name));
+  if (map === undefined) return isIn(body);
+  // A word or a list in place of the map, such as `migrate: false`, says all about it.
+  return Object.hasOwn(body, map) && (!isRecord(body[map]) || isIn(body[map]));
 }
 
 /** Equal for the same setting with the same value. */
 export function identityOf({ id, written }: KeptSetting): string {
   if (written.kind === 'ban') return canonicalJson([id, written.rule]);
-  return canonicalJson(written.kind === 'keys' && written.isWhole ? [id] : [id, written.values]);
+  return canonicalJson(
+    written.kind === 'keys' && written.isWhole ? [id] : [id, asTexts(written.values)],
+  );
 }
 
 /** The text with these settings, written as the commands write them. */
@@ -117,7 +183,7 @@ export function withoutSettings(text: string, settings: readonly KeptSetting[]):
 /** All keys in one edit, because each edit reads the whole text several times. */
 function edited(text: string, settings: readonly KeptSetting[], isEnd: boolean): string {
   const keys = settings.flatMap(({ written }) =>
-    written.kind === 'keys' ? changesOf(written.place, written.values, isEnd) : [],
+    written.kind === 'keys' ? changesOf(written, isEnd) : [],
   );
   return settings.reduce(
     (before, { written }) => {
@@ -125,17 +191,27 @@ function edited(text: string, settings: readonly KeptSetting[], isEnd: boolean):
       if (written.kind === 'ban') {
         return isEnd ? deleteRule(before, written.id) : addRule(before, written.rule);
       }
-      const found = defaultsPlace(before, 'resources', written.when);
-      return changeSettings(found.text, [], changesOf(found.place, written.values, isEnd));
+      const found = defaultsPlace(before, written.section, written.when);
+      const changes = changesOf({ place: found.place, values: written.values }, isEnd);
+      return changePlacedSettings(found.text, changes);
     },
-    changeSettings(text, [], keys),
+    changePlacedSettings(text, keys),
   );
 }
 
-function changesOf(place: readonly string[], values: FilePart, isEnd: boolean): readonly Setting[] {
-  return Object.entries(values).flatMap(([key, value]) =>
-    value === undefined ? [] : [{ key, path: [...place, key], value: isEnd ? undefined : value }],
-  );
+function changesOf(
+  { place, values, thing }: Pick<Keys, 'place' | 'values' | 'thing'>,
+  isEnd: boolean,
+): readonly PlacedSetting[] {
+  return Object.entries(values).flatMap(([key, value]) => {
+    if (value === undefined) return [];
+    const path = [...place, key];
+    const at =
+      thing === undefined
+        ? { place: [], path }
+        : { place: path.slice(0, 2), path: shortPath(path.slice(2)) };
+    return [{ key, ...at, value: isEnd ? undefined : value }];
+  });
 }
 
 function idOf(rule: unknown): unknown {

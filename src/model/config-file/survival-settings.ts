@@ -1,42 +1,50 @@
-import { resourceSections } from './edits/edit-config.ts';
+import { serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
+import { settingsOfThing, thingSettings } from './kept/thing-settings.ts';
 import {
+  type DefaultsSection,
+  defaultsIn,
   type FilePart,
   hasPlace,
   type KeptSetting,
   type Keys,
   mapAt,
-  resourceDefaults,
+  settingId,
 } from './kept-settings.ts';
 import { optionPlace, optionsByPath } from './option-paths.ts';
+import { temporarySettings } from './temporary-settings.ts';
 
-/** Keys of a resource that decide whether, and when, another node takes it over. */
+/** Keys of a group or clone that decide whether, and when, another node takes its members over. */
 const takeoverKeys: readonly string[] = [
   'overlap',
-  'warm-standby',
   'on-lease-lost',
   'needs',
   'accept-split-brain',
   'data',
 ];
 
-/** Options that are temporary settings, or that belong to a service which the file may remove. */
-const otherOptions = /^(?:maintenance|stop-all$|coordination\.|discovery\.)/;
+/** Options that are temporary settings. */
+const otherOptions = /^(?:maintenance|stop-all$)/;
 
-/** The settings of a file that decide which failures the cluster survives. */
+/** The settings of a file that are not temporary. Any of them may decide which failures a service survives. */
 export function survivalSettings(file: FilePart): readonly KeptSetting[] {
+  const temporary = new Set(temporarySettings(file, 0).flatMap(idsOfKeys));
   return [
     ...Object.keys(mapAt(file, 'nodes')).flatMap((node) => ofNode(file, node)),
     ...Object.keys(mapAt(file, 'fencing', 'devices')).flatMap((name) => ofDevice(file, name)),
     ...Object.keys(mapAt(file, 'fencing', 'levels')).map((node) => ofLevels(file, node)),
     ...ofOptions(file),
-    ...[...resourceSections, 'templates'].flatMap((section) =>
-      Object.entries(mapAt(file, section)).flatMap(([name, body]) =>
-        isRecord(body) ? ofResource(section, name, body) : [],
-      ),
+    ...thingSettings(file).filter((it) => !idsOfKeys(it).some((id) => temporary.has(id))),
+    ...(['resources', 'operations'] as const).flatMap((section) =>
+      defaultsIn(file, section).flatMap((entry) => ofDefaults(section, entry)),
     ),
-    ...resourceDefaults(file).flatMap(ofDefaults),
   ];
+}
+
+/** The keys of a resource, node or other thing in which a setting is written. */
+function idsOfKeys({ written }: KeptSetting): readonly string[] {
+  if (written.kind !== 'keys') return [];
+  return Object.keys(written.values).map((key) => settingId([...written.place, key].slice(0, 3)));
 }
 
 /** The role of a member that can have no other one. */
@@ -57,7 +65,8 @@ export function passedDown(
   const { written } = kept;
   if (kept.isTemporary || written.kind !== 'keys' || hasPlace(file, written.place)) return [kept];
   const [section = '', name = ''] = written.place;
-  const isInherited = !Object.hasOwn(written.values, 'warm-standby');
+  const isInherited =
+    written.place.length === 2 && takeoverKeys.some((key) => Object.hasOwn(written.values, key));
   if ((section !== 'groups' && section !== 'clones') || !isInherited) return [kept];
   const { members, of } = mapAt(present, section, name);
   return [members ?? of ?? []].flat().flatMap((member) => {
@@ -65,13 +74,23 @@ export function passedDown(
     const inner = hasPlace(present, ['groups', part]) ? 'groups' : 'resources';
     const own = mapAt(present, inner, part);
     if (Object.keys(written.values).some((key) => Object.hasOwn(own, key))) return [];
-    return ofResource(inner, part, written.values).flatMap((it) => passedDown(it, present, file));
+    return settingsOfThing(inner, part, written.values).flatMap((it) =>
+      passedDown(it, present, file),
+    );
   });
 }
 
 function ofNode(file: FilePart, node: string): readonly KeptSetting[] {
   const { role } = mapAt(file, 'nodes', node);
-  const { site } = mapAt(file, 'nodes', node, 'attributes');
+  const { site, ...attributes } = mapAt(file, 'nodes', node, 'attributes');
+  const { probes } = mapAt(file, 'nodes', node);
+  const others = [
+    ...Object.entries(attributes).map(([key, value]) => [['attributes', key], value] as const),
+    ...Object.entries(mapAt(file, 'nodes', node, 'capacity')).map(
+      ([key, value]) => [['capacity', key], value] as const,
+    ),
+    ...(probes === undefined ? [] : [[['probes'], probes] as const]),
+  ];
   const roleKey = keyAt(['nodes', node, 'role'], role);
   const siteKey = keyAt(['nodes', node, 'attributes', 'site'], site);
   return [
@@ -81,6 +100,13 @@ function ofNode(file: FilePart, node: string): readonly KeptSetting[] {
     ...(site === undefined
       ? []
       : [setting(`${node} is on site ${site}`, `node attribute ${node} site --delete`, siteKey)]),
+    ...others.map(([path, value]) =>
+      setting(
+        `${node} has ${path.join('.')}: ${value}`,
+        `node set ${node} ${path.join('.')}=`,
+        keyAt(['nodes', node, ...path], value),
+      ),
+    ),
   ];
 }
 
@@ -118,38 +144,28 @@ function ofOptions(file: FilePart): readonly KeptSetting[] {
     const path = optionPlace(key);
     if (otherOptions.test(key) || !hasPlace(file, path)) return [];
     const value = mapAt(file, ...path.slice(0, -1))[path.at(-1) ?? ''];
-    const needs = path[0] === 'fencing' ? [['fencing', 'devices']] : [];
-    return [setting(`option ${key} is ${value}`, `set ${key}=`, keyAt(path, value, needs))];
+    const service = serviceKeys.find((it) => it.key === path[0]);
+    const needs = path[0] === 'fencing' ? [['fencing', 'devices']] : service ? [[service.key]] : [];
+    const text = `option ${key} is ${isRecord(value) ? 'set' : value}`;
+    return [setting(text, `set ${key}=`, keyAt(path, value, needs))];
   });
 }
 
-function ofResource(section: string, name: string, body: FilePart): readonly KeptSetting[] {
-  const noun = section === 'templates' ? 'template' : 'resource';
-  return takeoverKeys
-    .filter((key) => body[key] !== undefined)
-    .map((key) =>
-      setting(
-        `${name} has ${key}: ${body[key]}`,
-        `${noun} set ${name} ${key}=`,
-        keyAt([section, name, key], body[key], [[section, name]]),
-      ),
-    );
-}
-
-function ofDefaults(entry: FilePart): readonly KeptSetting[] {
+function ofDefaults(section: DefaultsSection, entry: FilePart): readonly KeptSetting[] {
   const when = typeof entry.when === 'string' ? entry.when : undefined;
   const [where, flag] =
     when === undefined
       ? ['', '']
       : [` where ${when}`, ` --when='${when.replaceAll("'", `'\\''`)}'`];
-  return takeoverKeys
-    .filter((key) => entry[key] !== undefined)
+  const head = section === 'operations' ? 'operations.' : '';
+  return Object.keys(entry)
+    .filter((key) => key !== 'when')
     .map((key) => ({
-      id: idOf(['defaults', ...(when === undefined ? [] : [when]), key]),
-      text: `resources have ${key}: ${entry[key]} by default${where}`,
-      end: `holdfast defaults ${key}=${flag}`,
+      id: settingId(['defaults', ...(when === undefined ? [] : [when]), `${head}${key}`]),
+      text: `${section} have ${key}${isRecord(entry[key]) ? '' : `: ${entry[key]}`} by default${where}`,
+      end: `holdfast defaults ${head}${key}=${flag}`,
       isTemporary: false,
-      written: { kind: 'default', when, values: { [key]: entry[key] } },
+      written: { kind: 'default', section, when, values: { [key]: entry[key] } },
     }));
 }
 
@@ -158,10 +174,6 @@ function keyAt(path: readonly string[], value: unknown, needs: Keys['needs'] = [
 }
 
 function setting(text: string, end: string, written: Keys): KeptSetting {
-  const id = idOf([...written.place, ...Object.keys(written.values)]);
+  const id = settingId([...written.place, ...Object.keys(written.values)]);
   return { id, text, end: `holdfast ${end}`, isTemporary: false, written };
-}
-
-function idOf(path: readonly string[]): string {
-  return path.join('.').replaceAll(/[\s,]+/g, '_');
 }

@@ -111,7 +111,7 @@ export class RemoteCluster implements ClusterSide {
     const apply = `printf %s ${quoted(text)} | ${named} holdfast apply -f - --index=${shown.configVersion} --json`;
     // Settings by commands are in this text already. Nodes of the first version know no --exact.
     const knowsExact = 'holdfast apply --help | grep -q -e --exact';
-    await this.#ask(`if ${knowsExact}; then ${apply} --exact; else ${apply}; fi`);
+    await this.#ask(`if ${knowsExact}; then ${apply} --exact --yes; else ${apply}; fi`);
   }
 
   /** Whether a configuration file would change anything. */
@@ -129,7 +129,10 @@ export class RemoteCluster implements ClusterSide {
     if (exitCode === 0) return undefined;
     const words = errorWords(stdout) ?? (stderr.trim() || 'holdfast apply has failed');
     if (exitCode === otherExitCodes.unsatisfied) return words;
-    throw new Error(words);
+    // The commands that set up a cluster have no --yes.
+    throw new Error(
+      words.replace('(add --yes)', `(to confirm it, run on ${this.host}: holdfast apply -f FILE)`),
+    );
   }
 
   /** Replaces the files of a resource on all other nodes. */

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { apiError } from '../../../src/api/api-error.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../src/api/requests.ts';
 import { ControlServer } from '../../../src/daemon/control-server.ts';
+import type { HostWish } from '../../../src/features/volumes/model/host-facts.ts';
 import type { PresentCluster } from '../../../src/model/config-file/read-for-cluster.ts';
+import type { NodeId } from '../../../src/model/ids.ts';
 import { sharedWitnessesIn } from '../../../src/model/quorum/shared-witness.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Cluster, type ClusterShape } from '../../sim/support/cluster.ts';
@@ -24,6 +26,11 @@ export class ServedCluster {
   readonly directory: string = mkdtempSync(join(tmpdir(), 'holdfast-served-'));
   /** The revision of the configuration with which a test began. */
   revision = 0;
+  /** The simulator has no disks, so each host says that it is fit for a volume, unless a test replaces this. */
+  volumeCheck = (node: NodeId, _wish: HostWish): ApiResponse => {
+    const facts = { missing: [], module: '8.4.11', room: 100_000, directories: [], accounts: {} };
+    return { kind: 'host', node, answer: { kind: 'volume-check', facts }, clock: undefined };
+  };
   readonly #servers: readonly ControlServer[];
 
   private constructor(shape: ClusterShape) {
@@ -84,6 +91,8 @@ export class ServedCluster {
   }
 
   #answer(host: number, request: ApiRequest): ApiResponse {
+    if (request.kind === 'ask-host' && request.question.kind === 'volume-check')
+      return this.volumeCheck(request.node, request.question);
     const isRepeated = ['status', 'read-section', 'local'].includes(request.kind);
     if (isRepeated) this.cluster.simulation.runFor(BETWEEN_MS);
     const answer = this.cluster.askAndWait(host, request, ANSWER_MAX_MS);

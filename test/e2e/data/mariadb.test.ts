@@ -128,7 +128,7 @@ beforeAll(async () => {
   await alpha.execOrThrow(['ln', '-sfT', agents, provider]);
   await holdfast(alpha, ['secret', 'set', 'replication'], { input: 'of-the-replicas\n' });
   const input = `${options}${exampleFile('mariadb', 'cluster.yaml')}`;
-  await holdfast(alpha, ['apply', '-f', '-', '--wait=3min'], { ...slow, input });
+  await holdfast(alpha, ['apply', '--yes', '-f', '-', '--wait=3min'], { ...slow, input });
   await createShop(await addressHost(cluster));
   trial = new DataTrial(cluster, {
     clients: shopClients(cluster.lab),

@@ -113,7 +113,7 @@ async function cutReplication(primary: Host): Promise<void> {
 }
 
 async function warningsOfApply(host: Host, text: string): Promise<string> {
-  const argv = [command, 'apply', '-f', '-'];
+  const argv = [command, 'apply', '--yes', '-f', '-'];
   const { exitCode, stderr } = await host.exec(argv, { input: text });
   expect(exitCode, stderr).toBe(0);
   return stderr;

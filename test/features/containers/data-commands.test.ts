@@ -30,7 +30,7 @@ async function start(shape: ClusterShape = {}, text = shop): Promise<string> {
   served = await ServedCluster.start({ resources: [], hasNtp: true, ...shape });
   file = join(served.directory, 'shop.yaml');
   writeFileSync(file, text);
-  return await said(`apply ${file} --wait`);
+  return await said(`apply --yes ${file} --wait`);
 }
 
 /** All that a command prints, in one line. */
@@ -61,7 +61,7 @@ describe('a container with data on one node', { timeout: 60_000 }, () => {
     expect(await said('simulate --fail bravo')).toContain(tie);
     expect((await served.run('doctor')).out.replace(/\s+/g, ' ')).toContain(warning);
     await said('resource set shop data=local');
-    expect(await said(`apply ${file}`)).not.toContain('no failover');
+    expect(await said(`apply --yes ${file}`)).not.toContain('no failover');
     expect(await said('status')).not.toContain('no failover');
   });
 
@@ -177,7 +177,7 @@ test('a container from before the upgrade moves with a warning, until the user h
   const warning = 'shop starts without its data after a failover or a move';
   expect(await start({ level: DATA_LEVEL - 1 })).toContain(warning);
   expect(await said('resource set shop data=local', 65)).toContain('needs feature level 15');
-  expect(await said(`apply ${file}`)).toContain(warning);
+  expect(await said(`apply --yes ${file}`)).toContain(warning);
   expect(await said('status')).toContain(warning);
   expect(await said('simulate --fail bravo')).toContain(warning);
   expect(await said('node standby bravo --wait')).toContain(warning);

@@ -15,7 +15,7 @@ groups:
 let served: ServedCluster;
 beforeAll(async () => {
   served = await ServedCluster.start();
-  expect((await served.run('apply', fileOf(site()), '--wait')).error).toBe('');
+  expect((await served.run('apply', '--yes', fileOf(site()), '--wait')).error).toBe('');
 });
 afterAll(() => served.stop());
 
@@ -54,7 +54,7 @@ test('adding, changing and removing it starts and stops nothing', async () => {
     expect((await served.run('apply', file, '--dry-run')).out).toContain(
       'nothing would be started or stopped',
     );
-    expect((await served.run('apply', file, '--wait')).exitCode).toBe(0);
+    expect((await served.run('apply', '--yes', file, '--wait')).exitCode).toBe(0);
   }
   expect(orders()).toEqual(before);
 });

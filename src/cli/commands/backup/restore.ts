@@ -1,13 +1,14 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import type { StatusReport } from '../../../api/requests.ts';
-import type { ControlClient } from '../../../client/control-client.ts';
+import type { ConfigAnswer, ControlClient } from '../../../client/control-client.ts';
 import { attributesOf, storeAttribute } from '../../../client/stored-attribute.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { configChanges } from '../../../model/config-file/config-changes.ts';
 import { featureModels } from '../../../model/feature-model.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { DataStatus } from '../../../model/local-data/data-status.ts';
+import { safeText } from '../../../screen/safe-text.ts';
 import { changesText } from '../../apply/apply-preview.ts';
 import { risksOf } from '../../apply/planned-survival.ts';
 import { dataToRestore, earlyStarts } from '../../backup/backup-data.ts';
@@ -57,7 +58,8 @@ export default class BackupRestore extends ChangeCommand {
     const data = featureData.find(({ word }) => flags[word] === true);
     if (data !== undefined)
       return await this.#restoreData(data, args.file, status, flags.yes, options);
-    const { version, source, config } = await this.client.config();
+    const present = await this.client.config();
+    const { version, source, config } = present;
     await checkComplete(args.file, backup, config);
     const differences = differencesOf(backup, status);
     const sections = await changedSections(this.client, backup);
@@ -69,7 +71,8 @@ export default class BackupRestore extends ChangeCommand {
       sections.length === 0 &&
       places === undefined;
     if (source !== backup.config) {
-      for (const line of await differenceLines(config, backup.config)) this.log(line);
+      for (const line of await differenceLines(present, backup.config, status.wallMs))
+        this.log(safeText(line));
       this.doubt(await risksOf(this.client, backup.config));
     }
     if (!options.dryRun && !isSame) {
@@ -172,11 +175,20 @@ async function checkComplete(
 }
 
 /** What the restore changes in the present configuration. The cluster reports the mistakes of an invalid text. */
-async function differenceLines(present: ClusterConfig, text: string): Promise<readonly string[]> {
+async function differenceLines(
+  present: ConfigAnswer,
+  text: string,
+  wallMs: number,
+): Promise<readonly string[]> {
   const { readConfig } = await import('../../../model/config-file/read-config.ts');
   const read = readConfig(text);
   if (read.kind !== 'valid') return [];
-  return [`changes to the configuration: ${changesText(configChanges(present, read.config))}`];
+  const { undoneByEarlier } = await import('../../apply/confirm-losses.ts');
+  const { config } = read;
+  return [
+    `changes to the configuration: ${changesText(configChanges(present.config, config))}`,
+    ...(await undoneByEarlier(present, { text, config }, wallMs)),
+  ];
 }
 
 async function missingForText(client: ControlClient, text: string): Promise<readonly string[]> {

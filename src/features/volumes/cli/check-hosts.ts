@@ -1,7 +1,7 @@
 import { canonicalJson } from '../../../base/canonical-json.ts';
-import { withoutAnswer } from '../../../cli/apply/lacks-with.ts';
 import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
+import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import type { NodeId } from '../../../model/ids.ts';
@@ -31,11 +31,14 @@ async function checkVolume(client: ControlClient, wanted: Wanted, around: Around
   const hosts = hostsOf(around);
   const nodes = wanted.nodes ?? (volume?.nodes.length === 2 ? volume.nodes : hosts);
   const ask = async (node: NodeId): Promise<readonly Checked[]> => {
-    const { answer } =
-      (await client
-        .ask('volume-check', { node, paths, ...(storage && { storage }) })
-        .catch(withoutAnswer)) ?? {};
-    return answer?.kind === 'volume-check' ? [{ node, facts: answer.facts }] : [];
+    const { answer } = await client
+      .ask('volume-check', { node, paths, ...(storage && { storage }) })
+      .catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error;
+        const message = `${owner.id} cannot be replicated, because ${node} could not be checked: ${error.message}`;
+        throw new ClusterError(error.code, message, error.hint ?? 'try again', { cause: error });
+      });
+    return answer.kind === 'volume-check' ? [{ node, facts: answer.facts }] : [];
   };
   const checked = await Promise.all(nodes.filter((node) => isJoined(node, around)).map(ask));
   const refusal = refusalOf(wanted, volume, checked.flat());

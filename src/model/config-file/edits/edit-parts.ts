@@ -26,7 +26,13 @@ const freeMaps: ReadonlySet<string> = new Set([
   'uses',
 ]);
 /** Of these, those whose values are handed on as they are written: `0080` stays `0080`. */
-const textMaps: ReadonlySet<string> = new Set(['with', 'attributes', 'meta', 'secrets', 'nodes']);
+export const textMaps: ReadonlySet<string> = new Set([
+  'with',
+  'attributes',
+  'meta',
+  'secrets',
+  'nodes',
+]);
 
 /** What becomes of a key of some part of the file. */
 export interface Setting {
@@ -72,8 +78,21 @@ export function changeSettings(
   place: readonly string[],
   settings: readonly Setting[],
 ): string {
+  return changePlacedSettings(
+    text,
+    settings.map((setting) => ({ ...setting, place })),
+  );
+}
+
+/** A setting, and the place of the part of the file that has it. */
+export interface PlacedSetting extends Setting {
+  readonly place: readonly string[];
+}
+
+/** The same for keys of several parts. */
+export function changePlacedSettings(text: string, settings: readonly PlacedSetting[]): string {
   return editText(text, (document) => {
-    for (const { path: typed, value } of settings) {
+    for (const { place, path: typed, value } of settings) {
       const path = nestedPath(document, place, typed);
       const hasShort = place.length === 2 && value !== undefined;
       change(
@@ -97,11 +116,17 @@ function nestedPath(
 }
 
 /** The maps of a resource that have a short form, each with the key that it stands for. */
-const shortKeys: ReadonlyMap<string, string> = new Map([
+export const shortKeys: ReadonlyMap<string, string> = new Map([
   ['health', 'check'],
   ['replicate', 'paths'],
   ['update', 'at-once'],
 ]);
+
+/** `replicate` for `replicate.paths`; any other path stays as it is. */
+export function shortPath(path: readonly string[]): readonly string[] {
+  const [head = '', inner] = path;
+  return inner !== undefined && shortKeys.get(head) === inner ? [head] : path;
+}
 
 /** `health: 80` is short for `health: { check: 80 }`: a new line keeps the other settings, and a new setting keeps the line. */
 function longPath(
@@ -157,7 +182,7 @@ export function partAt(text: string, place: readonly string[]): string | undefin
   return isNode(part) ? canonicalJson(asTexts(part.toJSON())) : undefined;
 }
 
-function asTexts(value: unknown): unknown {
+export function asTexts(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(asTexts);
   if (!isRecord(value)) return String(value);
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, asTexts(item)]));

@@ -4,7 +4,7 @@ DOCUMENTATION = """
 module: config
 short_description: Apply the configuration of a holdfast cluster
 description:
-  - Does what C(holdfast apply) does. Resources that are not in the text are stopped and removed.
+  - Does what C(holdfast apply) does. The task fails if the text would remove something, unless I(confirm) is set.
   - Run it on one node, as root or with the role C(configure).
   - In check mode the cluster reports what it would start and stop.
 author: The holdfast authors
@@ -15,6 +15,10 @@ options:
     required: true
   exact:
     description: Also reset settings that commands made and the text does not mention, such as standby.
+    type: bool
+    default: false
+  confirm:
+    description: Allow it to remove resources, alerts and protections, and to replace settings that commands made, as C(--yes) does.
     type: bool
     default: false
   wait:
@@ -53,6 +57,7 @@ def main():
             # Parameters of agents may be passwords, and Ansible writes arguments to the journal.
             "content": {"type": "str", "required": True, "no_log": True},
             "exact": {"type": "bool", "default": False},
+            "confirm": {"type": "bool", "default": False},
             "wait": {"type": "str", "default": "2min"},
         },
         supports_check_mode=True,
@@ -61,6 +66,7 @@ def main():
     if not content.strip():
         module.fail_json(msg="content is empty")
     words = ["apply", "-f", "-"] + (["--exact"] if module.params["exact"] else [])
+    words += ["--yes"] if module.params["confirm"] else []
     finish(module, [change(module, words, stdin=content + "\n")])
 
 

@@ -136,6 +136,7 @@
 - name: Apply the configuration
   holdfast.cluster.config:
     content: "{{ lookup('ansible.builtin.file', holdfast_config) }}"
+    confirm: "{{ holdfast_confirm }}"
     wait: "{{ holdfast_wait }}"
   run_once: true
   when: not ansible_check_mode or holdfast_status.rc == 0
