@@ -16,6 +16,7 @@ import type { Fault } from './fault.ts';
 import type { HostFacts } from './host-facts.ts';
 import { HostWork, type Progress, until } from './host-work.ts';
 import {
+  accountsText,
   type InstallationPlan,
   installationSteps,
   planInstallation,
@@ -28,6 +29,7 @@ import { neededBy } from './probe-script.ts';
 import { firewallFix } from './reach-probe.ts';
 import { RemoteCommandError } from './remote-host.ts';
 import { type OpenHost, openHosts, surveyHost, type WantedHost } from './survey.ts';
+import { type VolumeAccounts, volumeAccounts } from './volume-accounts.ts';
 
 /** Longest wait until a new node votes, if the cluster needs that to survive a failure. */
 const VOTE_MS = 30_000;
@@ -68,13 +70,14 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
   const none = { changed: false, node: '', links: [], steps: [], failure: undefined } as const;
   if (host === undefined) return { ...none, outcome: 'unfit', faults: unreached };
   try {
-    const { surveyed, plan, faults } = await look(host, status, options);
+    const { surveyed, plan, faults, owners } = await look(host, status, options);
     const { node, links, facts } = surveyed;
     if (faults.some(({ severity }) => severity === 'fault')) {
       return { ...none, outcome: 'unfit', node, links, faults };
     }
     const mustJoin = facts.member === undefined;
     const steps = [
+      ...(owners?.accounts.length ? [`add ${accountsText(owners)}`] : []),
       ...installationSteps(plan),
       ...(mustJoin ? ['join'] : facts.isActive ? [] : ['start']),
     ];
@@ -84,7 +87,7 @@ export async function addNode(options: AddOptions): Promise<AddReport> {
     const gone = mustJoin ? goneNode(status, options) : undefined;
     if (gone !== undefined) await options.confirmGone(status, gone);
     const work = new HostWork({ remote: host.remote, node, links, facts, say: options.say });
-    const warnings = await build(work, plan, status, options);
+    const warnings = await build(work, { plan, owners }, status, options);
     const { failure } = work;
     const outcome = failure === undefined ? 'done' : 'incomplete';
     return {
@@ -109,13 +112,14 @@ function goneNode(status: StatusReport, { replaces }: AddOptions): string | unde
 /** Returns warnings. */
 async function build(
   work: HostWork,
-  plan: InstallationPlan,
+  { plan, owners }: Pick<Look, 'plan' | 'owners'>,
   status: StatusReport,
   options: AddOptions,
 ): Promise<readonly Fault[]> {
   const { cluster } = options;
   const warnings: Fault[] = [];
   try {
+    if (owners !== undefined) await work.addAccounts(owners);
     await work.installHoldfast(plan);
     await work.installServices(plan).catch((error: unknown) => {
       // A node without a service still votes, and `status` names what it lacks.
@@ -150,15 +154,14 @@ async function build(
   return warnings;
 }
 
-async function look(
-  open: OpenHost,
-  status: StatusReport,
-  options: AddOptions,
-): Promise<{
+interface Look {
   readonly surveyed: SurveyedHost;
   readonly plan: InstallationPlan;
   readonly faults: readonly Fault[];
-}> {
+  readonly owners?: VolumeAccounts | undefined;
+}
+
+async function look(open: OpenHost, status: StatusReport, options: AddOptions): Promise<Look> {
   const { replaces } = options;
   const host = { ...open, node: options.host.node ?? replaces ?? open.node };
   const members = status.facts.members.filter(
@@ -186,7 +189,9 @@ async function look(
   });
   const more = memberFaults(surveyed, status, replaces);
   const reached = facts.member === undefined ? await unreachable(host, members) : [];
-  return { surveyed, plan, faults: [...misnamed, ...known, ...faults, ...more, ...reached] };
+  const owners = await volumeAccounts(host.remote, options.cluster, status, replaces ?? host.node);
+  const all = [...misnamed, ...known, ...faults, ...more, ...reached, ...(owners?.faults ?? [])];
+  return { surveyed, plan, owners, faults: all };
 }
 
 /** Without flags, a new node gets the repository and the version of the node that is asked, or else its package. */

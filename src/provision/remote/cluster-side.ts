@@ -21,6 +21,8 @@ export interface ClusterSide {
   config(): Promise<ClusterConfig | undefined>;
   /** The repository of holdfast that the asked node has. */
   repository(): Promise<Repository | undefined>;
+  /** The output of a script that changes nothing, on the asked node. */
+  read(script: string): Promise<string>;
   /** Makes a new CA if the asked node is the only member and has no CA key. Throws if clients rely on the former CA. */
   ensureAuthority(): Promise<void>;
   /** A token with which one node may join once. */
@@ -64,8 +66,11 @@ export class RemoteCluster implements ClusterSide {
   }
 
   async repository(): Promise<Repository | undefined> {
-    const { stdout } = await this.#remote.read(onAnyHost((manager) => manager.showRepository));
-    return parseRepository(stdout);
+    return parseRepository(await this.read(onAnyHost((manager) => manager.showRepository)));
+  }
+
+  async read(script: string): Promise<string> {
+    return (await this.#remote.read(script)).stdout;
   }
 
   async ensureAuthority(): Promise<void> {

@@ -14,6 +14,7 @@ import {
   sourceName,
 } from './installation-plan.ts';
 import { accountCreations } from './origin/accounts.ts';
+import type { Likeness } from './origin/origin.ts';
 import { followerMark, quotedWords } from './origin/server-facts.ts';
 import type { PackageSource } from './package-source.ts';
 import { RemoteCommandError, type RemoteHost } from './remote-host.ts';
@@ -71,7 +72,7 @@ export class HostWork {
   /** Gives it the accounts and packages of the server that runs the services. This comes first, because holdfast has accounts too. */
   async follow({ manager, likeness }: InstallationPlan): Promise<void> {
     if (likeness === undefined) return;
-    const { replaced, accounts, packages, units } = likeness;
+    const { replaced, packages, units } = likeness;
     if (replaced.length > 0) await this.#save(replaced);
     // A failure undoes none of this: the purge of a package would delete data that this server had before.
     await this.remote.shOrThrow('it cannot be marked', `: >${followerMark} && sync`);
@@ -82,13 +83,7 @@ export class HostWork {
         interruptedDpkg.repair,
         applicationMs,
       );
-    if (accounts.length > 0)
-      await this.#step('adding accounts', `added ${accountsText(likeness)}`, async () => {
-        await this.remote.shOrThrow(
-          'the accounts could not be added',
-          accountCreations(accounts).join(' &&\n'),
-        );
-      });
+    await this.addAccounts(likeness);
     if (packages.length > 0)
       await this.#step(
         `installing the packages of ${likeness.origin}`,
@@ -102,9 +97,19 @@ export class HostWork {
     if (units.length > 0 && this.facts.member === undefined)
       await this.remote.shOrThrow(
         'its units could not be disabled and stopped',
-        `systemctl disable --now ${quotedWords(units.map(({ unit }) => unit))}`,
+        `systemctl disable --now -- ${quotedWords(units.map(({ unit }) => unit))}`,
         installMs,
       );
+  }
+
+  async addAccounts(wanted: Pick<Likeness, 'accounts' | 'origin'>): Promise<void> {
+    if (wanted.accounts.length === 0) return;
+    await this.#step('adding accounts', `added ${accountsText(wanted)}`, async () => {
+      await this.remote.shOrThrow(
+        'the accounts could not be added',
+        accountCreations(wanted.accounts).join(' &&\n'),
+      );
+    });
   }
 
   async #save(paths: readonly string[]): Promise<void> {
@@ -145,7 +150,7 @@ export class HostWork {
     };
     // What the agents recommend includes a service that fails on most hosts.
     await install(agents, manager.install(agents, true));
-    const disable = unitsToDisable.map((unit) => `systemctl disable --now ${quoted(unit)}`);
+    const disable = unitsToDisable.map((unit) => `systemctl disable --now -- ${quoted(unit)}`);
     await install(services, manager.install(services, false), ...disable);
   }
 

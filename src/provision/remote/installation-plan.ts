@@ -80,7 +80,7 @@ export function installationSteps(plan: InstallationPlan): readonly string[] {
   ];
 }
 
-export function accountsText({ accounts, origin }: Likeness): string {
+export function accountsText({ accounts, origin }: Pick<Likeness, 'accounts' | 'origin'>): string {
   return `${listText([...new Set(accounts.map(({ name }) => name))])} with the ids of ${origin}`;
 }
 

@@ -42,8 +42,11 @@ export class LocalCluster implements ClusterSide {
   }
 
   async repository(): Promise<Repository | undefined> {
-    const script = onAnyHost((manager) => manager.showRepository);
-    return parseRepository((await runProgram(['/bin/sh', '-c', script])).stdout);
+    return parseRepository(await this.read(onAnyHost((manager) => manager.showRepository)));
+  }
+
+  async read(script: string): Promise<string> {
+    return (await runProgram(['/bin/sh', '-c', script])).stdout;
   }
 
   async ensureAuthority(): Promise<void> {

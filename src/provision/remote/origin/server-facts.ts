@@ -18,6 +18,8 @@ export interface Account {
   readonly members?: readonly string[];
 }
 
+export const accountsScript = "sed 's/^/user /' /etc/passwd; sed 's/^/group /' /etc/group";
+
 export interface ServerFacts {
   readonly runsUnits: boolean;
   readonly hasData: boolean;
@@ -45,12 +47,12 @@ export async function serverFacts(
 ): Promise<ServerFacts> {
   const text = await remote.readOrThrow(
     'the questions about its services',
-    `for unit in ${quotedWords(units.map(({ unit }) => unit))}; do if systemctl -q is-active "$unit"; then echo has units; fi; done
+    `for unit in ${quotedWords(units.map(({ unit }) => unit))}; do if systemctl -q is-active -- "$unit"; then echo has units; fi; done
 for path in ${quotedWords(replicated)}; do [ -z "$(ls -A "$path" 2>/dev/null | head -n 1)" ] || echo has data; done
 for path in ${quotedWords(files)}; do [ ! -e "$path" ] || echo "file $path"; done
 [ ! -e ${followerMark} ] || echo has mark
 if [ -e /sys/module/drbd ] || modinfo drbd >/dev/null 2>&1; then echo has module; fi
-sed 's/^/user /' /etc/passwd; sed 's/^/group /' /etc/group
+${accountsScript}
 ${installedScript} | sed 's/^/package /'`,
   );
   const has = (what: string): boolean => valuesOf(text, 'has').includes(what);
@@ -58,18 +60,23 @@ ${installedScript} | sed 's/^/package /'`,
     ...{ runsUnits: has('units'), hasData: has('data') },
     ...{ isMarked: has('mark'), hasModule: has('module') },
     files: valuesOf(text, 'file'),
-    accounts: (['group', 'user'] as const).flatMap((kind) =>
-      valuesOf(text, kind).map((line): Account => {
-        const [name = '', , id, group = '', , home = '', shell = ''] = line.split(':');
-        const login = { group: Number(group), home, shell };
-        return {
-          kind,
-          name,
-          id: Number(id),
-          ...(kind === 'user' ? { login } : { members: group.split(',') }),
-        };
-      }),
-    ),
+    accounts: accountsIn(text),
     packages: parseInstalled(valuesOf(text, 'package')),
   };
+}
+
+/** The accounts in the output of `accountsScript`, groups first. */
+export function accountsIn(text: string): readonly Account[] {
+  return (['group', 'user'] as const).flatMap((kind) =>
+    valuesOf(text, kind).map((line): Account => {
+      const [name = '', , id, group = '', , home = '', shell = ''] = line.split(':');
+      const login = { group: Number(group), home, shell };
+      return {
+        kind,
+        name,
+        id: Number(id),
+        ...(kind === 'user' ? { login } : { members: group.split(',') }),
+      };
+    }),
+  );
 }
