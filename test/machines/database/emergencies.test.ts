@@ -51,7 +51,7 @@ for (const name of ['fsync', 'full_page_writes']) {
     const warning = new RegExp(`^warning: .*\\b${name}\\b`, 'm');
     expect(await db.type(`resource set db settings.${name}=off --wait 2>&1`)).toMatch(warning);
     await untilWarning(db, name);
-    await db.apply();
+    await db.type(`resource set db settings.${name}=`);
     await untilNoWord(db, name);
     expect(await db.apply({ settings: { [name]: 'off' } })).toMatch(warning);
     await untilWarning(db, name);
