@@ -27,6 +27,7 @@ import { unboundServers } from '../model/resources/warm-standby.ts';
 import { isOutside, unreportedRuns } from '../model/runs/run-record.ts';
 import { type MemberStatus, openStarts, runningCodes } from '../model/status.ts';
 import { shownFailure } from '../model/stored-texts.ts';
+import { shellWord } from '../model/text/shell-words.ts';
 import { banProblems } from './ban-problems.ts';
 import { copyProblems } from './copy-problems.ts';
 import { awaitedDataRemedies, dataProblems } from './data-problems.ts';
@@ -134,7 +135,9 @@ function instanceProblem(item: InstanceView, status: StatusReport): StatusProble
   const text = `${what} on ${node}: ${shownFailure(failed.reason)}`;
   // In maintenance only a person repairs a unit, and a start does nothing while it is active.
   const unit = item.outside?.run === undefined ? undefined : unitBehind(item, status);
-  const usual = unit ? `on ${node}: systemctl restart ${unit}` : `holdfast why ${resource}`;
+  const usual = unit
+    ? `on ${node}: systemctl restart ${shellWord(unit)}`
+    : `holdfast why ${resource}`;
   const next = repairCommand(failed.reason, resource, node) ?? usual;
   return [problem('critical', 'resource-failed', instance, text, next)];
 }
@@ -149,7 +152,8 @@ function releasedAndDown(item: InstanceView, status: StatusReport): StatusProble
   const id = primitiveOf(instance);
   const text = `${instance} is stopped on ${node}, and in maintenance the cluster does not start it`;
   const unit = unitBehind(item, status);
-  const next = unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${unit}`;
+  const next =
+    unit === undefined ? `holdfast why ${id}` : `on ${node}: systemctl start ${shellWord(unit)}`;
   const copies = viewOf(status).of(id);
   const primary = copies.find((it) => it.isPromoted && wasThere(it) && it.state !== 'stopped');
   if (primary !== undefined) {
@@ -213,7 +217,7 @@ function startedOutside({ instance, node }: InstanceView, status: StatusReport):
   const unit = agent && unitOf(agent);
   const next =
     unit !== undefined
-      ? `on ${node}: systemctl stop ${unit} && holdfast resource refresh ${id}`
+      ? `on ${node}: systemctl stop ${shellWord(unit)} && holdfast resource refresh ${id}`
       : `holdfast why ${id}`;
   return problem('critical', 'resource-started-outside', instance, text, next);
 }

@@ -4,6 +4,7 @@ import type { RaftWrite } from '../core/raft/contract.ts';
 import { linkId, type NodeId } from '../model/ids.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { MemberAddress } from '../model/status.ts';
+import { shellWord } from '../model/text/shell-words.ts';
 import type { LogKind } from '../runtime/disk/log-contract.ts';
 import { LogStore } from '../runtime/disk/log-store.ts';
 import { syncDirectory } from '../runtime/disk/sync-directory.ts';
@@ -30,7 +31,7 @@ export function refuseLeftovers(options: {
   throw new LocalError(
     'exists',
     `${directory} holds the log of a former node`,
-    `move it away if it is not needed: mv ${directory} ${directory}.old`,
+    `move it away if it is not needed: mv ${shellWord(directory)} ${shellWord(`${directory}.old`)}`,
   );
 }
 

@@ -5,6 +5,7 @@ import { synchronizeClock } from '../../model/nodes/time-sync.ts';
 import { weaknessesIn } from '../../model/nodes/weaknesses.ts';
 import { managerNamed } from '../../model/package-manager/managers.ts';
 import { settingCommand } from '../../model/readiness/kernel-settings.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { ExaminedHost, Finding } from './finding.ts';
 
 /** Each change of the cluster waits for the disks of a majority of the voters. */
@@ -163,11 +164,11 @@ function unitFindings(
   const areHeldBack = (status?.facts.level ?? 1) >= BY_HAND_LEVEL;
   for (const unit of areHeldBack ? [] : enabledUnits) {
     const text = `${unit} is enabled and starts at boot, although the cluster manages it`;
-    found.push(say('warning', 'units', text, `systemctl disable ${unit}`));
+    found.push(say('warning', 'units', text, `systemctl disable ${shellWord(unit)}`));
   }
   for (const name of otherManagers) {
     const text = `${name} is also running: two cluster managers work against each other`;
-    found.push(say('fault', 'units', text, `systemctl disable --now ${name}`));
+    found.push(say('fault', 'units', text, `systemctl disable --now ${shellWord(name)}`));
   }
   return found;
 }

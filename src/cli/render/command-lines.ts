@@ -10,6 +10,7 @@ import { isRecord } from '../../model/config-file/fields.ts';
 import type { Plain } from '../../model/config-file/plain.ts';
 import { ruleText } from '../../model/config-file/rules/write-rules.ts';
 import { configSections } from '../../model/config-file/write-config.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import { commandTable } from '../command-table.ts';
 
 /**
@@ -190,5 +191,5 @@ function listOf(value: unknown): readonly string[] {
 
 /** A word as a shell takes it. */
 export function quoted(word: string): string {
-  return /^[A-Za-z0-9_@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+  return shellWord(word);
 }

@@ -1,6 +1,8 @@
 import type { AskHost } from '../../api/declared/hosts.ts';
 import type { Values } from '../../model/arguments/argument.ts';
+import { oneOf, readMap, readText } from '../../model/arguments/readers.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { type MemoryServer, memoryServers } from './model/durability.ts';
 import type { HostFacts, HostWish } from './model/host-facts.ts';
 
 declare module '../../api/host-questions.ts' {
@@ -10,6 +12,16 @@ declare module '../../api/host-questions.ts' {
   interface HostAnswers {
     readonly volumes: { readonly kind: 'volume-check'; readonly facts: HostFacts };
   }
+}
+
+function readServer(value: unknown, key: string): MemoryServer {
+  const { resource, name, unit, command } = readMap(value, key);
+  return {
+    resource: readText(resource, `${key}.resource`),
+    name: oneOf(memoryServers)(name, `${key}.name`),
+    unit: unit === undefined ? undefined : readText(unit, `${key}.unit`),
+    command: command === undefined ? undefined : readText(command, `${key}.command`),
+  };
 }
 
 export const requests = {
@@ -32,6 +44,12 @@ export const requests = {
         means: 'the directories of `replicate`',
       },
       storage: { type: 'text', optional: true, means: 'its `storage`' },
+      servers: {
+        listOf: (value: unknown, key: string): MemoryServer => readServer(value, key),
+        optional: true,
+        means:
+          'servers whose settings for saving data are wanted, each with `resource`, `name`, and `unit` or `command`; from feature level 30 on',
+      },
     },
     request: ({ node, ...wish }: HostWish & { readonly node: NodeId }): AskHost => ({
       kind: 'ask-host',

@@ -190,7 +190,7 @@ async function unitState({
   const isEnabled = async (unit: string): Promise<boolean> =>
     (await runProgram(['systemctl', 'is-enabled', '--', unit])).stdout.trim() === 'enabled';
   const isActive = async (unit: string): Promise<boolean> =>
-    (await runProgram(['systemctl', 'is-active', '--quiet', unit])).exitCode === 0;
+    (await runProgram(['systemctl', 'is-active', '--quiet', '--', unit])).exitCode === 0;
   return {
     startsAtBoot: await isEnabled('holdfast.service'),
     enabledUnits: await those([...new Set(units)], isEnabled),

@@ -5,6 +5,7 @@ import { kindOf } from '../kinds/kinds.ts';
 import { type KindParameter, meantParameter, prefixOf, type Texts } from '../kinds/parameters.ts';
 import { allPrimitives, primitivesOf } from '../resources/resources.ts';
 import { checkParameterDemands, parameterChecks } from './checks/parameter-checks.ts';
+import { unsafeValues } from './checks/unsafe-values.ts';
 import type { Place } from './findings.ts';
 import type { LateProblem } from './problem-at.ts';
 import { shown } from './shown.ts';
@@ -54,17 +55,16 @@ export function checkNativeParameters(agent: AgentSpec, parameters: Texts, place
 }
 
 /**
- * Required parameters that are empty, and checks that cannot be read. Not a part of `readConfig`: a stored configuration that an earlier version has
+ * Required parameters that are empty, checks that cannot be read, and unsafe values. Not a part of `readConfig`: a stored configuration that an earlier version has
  * accepted must still load. What the configuration of `before` has already is no obstacle to other changes.
  */
 export function unusableParameters(
   config: ClusterConfig,
   before: ClusterConfig | undefined,
 ): readonly LateProblem[] {
-  const known = new Set(
-    before === undefined ? [] : unusableOnes(before).map(({ path }) => path.join('\n')),
-  );
-  return unusableOnes(config).filter(({ path }) => !known.has(path.join('\n')));
+  const keyOf = ({ path, message }: LateProblem): string => [...path, message].join('\n');
+  const known = new Set(before === undefined ? [] : unusableOnes(before).map(keyOf));
+  return unusableOnes(config).filter((problem) => !known.has(keyOf(problem)));
 }
 
 function unusableOnes(config: ClusterConfig): readonly LateProblem[] {
@@ -82,7 +82,7 @@ function unusableOnes(config: ClusterConfig): readonly LateProblem[] {
         hint: `such as ${name}: ${requiredLike}`,
       })),
   );
-  return [...empty, ...checks];
+  return [...empty, ...checks, ...unsafeValues(config)];
 }
 
 /** Parameters of a native agent in their normal form: `shell: true` becomes `yes`. */

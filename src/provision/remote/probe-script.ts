@@ -73,7 +73,7 @@ function agentCheck(agent: AgentSpec): readonly string[] {
   const tests = [
     ...files.map((file) => `[ -x ${quoted(file)} ]`),
     ...(program === undefined ? [] : [`command -v ${quoted(program)} >/dev/null`]),
-    ...(unit === undefined ? [] : [`systemctl cat ${quoted(unit)} >/dev/null 2>&1`]),
+    ...(unit === undefined ? [] : [`systemctl cat -- ${quoted(unit)} >/dev/null 2>&1`]),
   ];
   return [`${tests.join(' || ')} || say missing ${quoted(what)}`];
 }

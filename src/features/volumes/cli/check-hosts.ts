@@ -3,10 +3,12 @@ import { checkKnown, nodeNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
+import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { VOLUME_LEVEL } from '../../../model/levels.ts';
+import { SAFE_DEFAULTS_LEVEL, VOLUME_LEVEL } from '../../../model/levels.ts';
 import { hostsOf, isJoined } from '../../postgresql/model/replicas/candidates.ts';
+import { memoryServersOf } from '../model/durability.ts';
 import { type Checked, refusalOf } from '../model/host-facts.ts';
 import { type Around, nodesRunning } from '../model/placement.ts';
 import { membersOf, volumeFor, type Wanted, wantedVolumes } from '../model/wanted.ts';
@@ -17,22 +19,40 @@ export async function checkHosts(client: ControlClient, text: string): Promise<v
   if (read.kind === 'invalid') return;
   const report = await client.status();
   if ((report.facts.level ?? 1) < VOLUME_LEVEL) return;
-  const settingOf = ({ owner, ...setting }: Wanted): string => canonicalJson(setting);
-  const known = wantedVolumes(report).map(settingOf);
-  for (const wanted of wantedVolumes(read.config).filter((it) => !known.includes(settingOf(it)))) {
+  const { config: present } = await client.config();
+  const known = wantedVolumes(present).map((it) => settingOf(it, present));
+  for (const wanted of wantedVolumes(read.config)) {
+    if (known.includes(settingOf(wanted, read.config))) continue;
     for (const node of wanted.nodes ?? []) checkKnown('node', node, nodeNames(report));
     await checkVolume(client, wanted, { config: read.config, status: report.facts });
   }
 }
 
-async function checkVolume(client: ControlClient, wanted: Wanted, around: Around): Promise<void> {
+/** Equal if the hosts need no new check. */
+function settingOf(wanted: Wanted, config: ClusterConfig): string {
+  const { owner, ...setting } = wanted;
+  return canonicalJson([setting, memoryServersOf(wanted, config)]);
+}
+
+async function checkVolume(
+  client: ControlClient,
+  wanted: Wanted,
+  around: Around & { readonly config: ClusterConfig },
+): Promise<void> {
   const { owner, paths, storage } = wanted;
   const volume = volumeFor(wanted, around.config, around.status.volumes);
   const hosts = hostsOf(around);
   const nodes = wanted.nodes ?? (volume?.nodes.length === 2 ? volume.nodes : hosts);
+  const knowsServers = (around.status.level ?? 1) >= SAFE_DEFAULTS_LEVEL;
+  const servers = knowsServers ? memoryServersOf(wanted, around.config) : [];
   const ask = async (node: NodeId): Promise<readonly Checked[]> => {
     const { answer } = await client
-      .ask('volume-check', { node, paths, ...(storage && { storage }) })
+      .ask('volume-check', {
+        node,
+        paths,
+        ...(storage && { storage }),
+        ...(servers.length > 0 && { servers }),
+      })
       .catch((error: unknown) => {
         if (!(error instanceof ClusterError)) throw error;
         const message = `${owner.id} cannot be replicated, because ${node} could not be checked: ${error.message}`;
@@ -41,7 +61,7 @@ async function checkVolume(client: ControlClient, wanted: Wanted, around: Around
     return answer.kind === 'volume-check' ? [{ node, facts: answer.facts }] : [];
   };
   const checked = await Promise.all(nodes.filter((node) => isJoined(node, around)).map(ask));
-  const refusal = refusalOf(wanted, volume, checked.flat());
+  const refusal = refusalOf(wanted, volume, checked.flat(), servers);
   if (refusal !== undefined) {
     const [running = nodes[0]] = nodesRunning(membersOf(owner.id, around.config), around.status);
     const other =

@@ -5,6 +5,7 @@ import type { Directory, HostFacts, HostWish } from '../model/host-facts.ts';
 import type { Survey } from '../model/protocol.ts';
 import { storageOf } from '../model/storage.ts';
 import { commonScript } from './files-script.ts';
+import { serverSettings } from './server-settings.ts';
 import { shellOutput } from './volume-script.ts';
 
 /** `apply` waits for its answer, so it sees only a part of a large tree. */
@@ -31,21 +32,24 @@ else
 fi`;
 
 const roomScripts = {
-  file: 'place=$1; until [ -d "$place" ]; do place=$(dirname "$place"); done; df -Pk "$place" | awk \'END { print int($4 / 1024) }\'',
+  file: `place=$1; until [ -d "$place" ]; do place=$(dirname "$place"); done
+case $(stat -f -c %T "$place") in tmpfs | ramfs) fail "$place is in memory, so a reboot would lose the data" ;; esac
+df -Pk "$place" | awk 'END { print int($4 / 1024) }'`,
   group:
     'vgs --noheadings --units m --nosuffix -o vg_free "$2" 2>/dev/null || fail "there is no volume group $2"',
   device: 'check_empty "$1"; megabytes "$1"',
 } as const;
 
-export async function hostFacts({ paths, storage }: HostWish): Promise<HostFacts> {
+export async function hostFacts({ paths, storage, servers = [] }: HostWish): Promise<HostFacts> {
   const script = 'for program; do command -v "$program" >/dev/null || echo "$program"; done';
-  const [missing, module, accounts, room, ...directories] = await Promise.all([
+  const [missing, module, accounts, room, settings, ...directories] = await Promise.all([
     sh(script, Object.keys(packages)),
     sh('cat /sys/module/drbd/version 2>/dev/null || modinfo -F version drbd').catch(() => []),
     sh(
       `awk -F: '{ print (FILENAME ~ /passwd/ ? "user " : "group ") $1 ":" $3 }' /etc/passwd /etc/group`,
     ),
     roomIn(storage).catch((error: Error) => error.message),
+    Promise.all(servers.map(serverSettings)),
     ...paths.map((path) => directoryAt(path, WALK_S)),
   ]);
   return {
@@ -55,6 +59,7 @@ export async function hostFacts({ paths, storage }: HostWish): Promise<HostFacts
       accounts.map((it) => it.split(':')).map(([name, id]) => [name, Number(id)]),
     ),
     ...{ room, directories },
+    servers: settings.filter((it) => it !== undefined),
   };
 }
 

@@ -2,6 +2,8 @@
 
 import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { shellWord } from '../../../model/text/shell-words.ts';
+import { durabilityRefusal, type MemoryServer, type ServerSettings } from './durability.ts';
 import { accountRepair } from './owners.ts';
 import { storageOf } from './storage.ts';
 import type { Volume } from './volume.ts';
@@ -10,6 +12,8 @@ import { usualSizeMb, type Wanted } from './wanted.ts';
 export interface HostWish {
   readonly paths: readonly string[];
   readonly storage?: string | undefined;
+  /** From feature level 30 on. */
+  readonly servers?: readonly MemoryServer[] | undefined;
 }
 
 export interface HostFacts {
@@ -22,6 +26,8 @@ export interface HostFacts {
   readonly directories: readonly Directory[];
   /** The ids of `user NAME` and `group NAME`. */
   readonly accounts: Readonly<Record<string, number>>;
+  /** Those of the wish that the host has. */
+  readonly servers?: readonly ServerSettings[] | undefined;
 }
 
 export interface Directory {
@@ -53,6 +59,7 @@ export function refusalOf(
   wanted: Wanted,
   volume: Volume | undefined,
   hosts: readonly Checked[],
+  servers: readonly MemoryServer[] = [],
 ): Refusal | undefined {
   const fresh = wanted.paths.filter((path) => !volume?.paths.includes(path));
   const on = hosts.map(({ node, facts }) => ({
@@ -73,11 +80,21 @@ export function refusalOf(
     on.length > 0 &&
       absent !== undefined && {
         text: `${absent} exists on no node`,
-        hint: `correct the path, or: mkdir -p ${absent}`,
+        hint: `correct the path, or: mkdir -p ${shellWord(absent)}`,
       },
     ...on.flatMap((host) => on.map((other) => at(other, accountRefusal(host, other)))),
     ...on.map((host) => at(host, roomRefusal(host, wanted, volume, usedMb))),
+    ...on.flatMap((host) => servers.map((server) => at(host, serverRefusal(host, server, wanted)))),
   ].find((it) => it !== undefined && it !== false);
+}
+
+function serverRefusal(
+  { node, facts }: Checked,
+  server: MemoryServer,
+  { paths }: Wanted,
+): Refusal | undefined {
+  const settings = facts.servers?.find(({ resource }) => resource === server.resource);
+  return settings && durabilityRefusal(server, settings, node, paths);
 }
 
 function softwareRefusal({ node, facts: { missing, module } }: Checked): Refusal | undefined {

@@ -1,6 +1,7 @@
 /* Files keep the numbers of their owners, so both nodes of a volume must have the same names for those numbers. */
 
 import type { NodeId } from '../../../model/ids.ts';
+import { shellWord } from '../../../model/text/shell-words.ts';
 
 type AccountKind = 'user' | 'group';
 
@@ -74,7 +75,8 @@ export function accountRepair(
   id: number | undefined,
   former: number | undefined,
 ): string {
-  const [kind, name] = account.split(' ');
+  const [kind, ...words] = account.split(' ');
+  const name = shellWord(words.join(' '));
   const [flag, test, change] = kind === 'user' ? ['-u', '-uid', 'chown'] : ['-g', '-gid', 'chgrp'];
   const head = `on ${node}, while none of its processes runs: ${kind}`;
   if (former === undefined) return `${head}add ${flag} ${id} ${name}`;

@@ -1,6 +1,6 @@
 /** A volume keeps the numbers of its files' owners, so the second server gets these accounts before a package chooses other numbers. */
 
-import { quoted } from '../../../model/text/shell-words.ts';
+import { quoted, shellWord } from '../../../model/text/shell-words.ts';
 import type { Fault } from '../fault.ts';
 import type { Inventory } from './inventory.ts';
 import { isPersonal } from './people.ts';
@@ -58,7 +58,7 @@ const ownFiles: string = `find /etc /run /usr /var /var/lib /var/log -xdev -rege
 function renumbering({ kind, name, id }: Account, to: number): string {
   const [renumber, owner] = kind === 'user' ? ['usermod -u', to] : ['groupmod -g', `:${to}`];
   const change = `for f; do m=$(stat -c %a "$f"); chown -h ${owner} "$f"; [ -L "$f" ] || chmod $m "$f"; done`;
-  return `${renumber} ${to} ${name}; ${ownFiles} -${kind} ${id} -exec sh -c '${change}' sh {} +`;
+  return `${renumber} ${to} ${shellWord(name)}; ${ownFiles} -${kind} ${id} -exec sh -c '${change}' sh {} +`;
 }
 
 /** The commands that add these accounts, whose groups come first. A user joins only groups among them, so no user gains `sudo`. */

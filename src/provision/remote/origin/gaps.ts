@@ -3,6 +3,7 @@
 import { isWithinAny } from '../../../model/local-data/directories.ts';
 import { namesText } from '../../../model/readiness/lacks.ts';
 import { pathsIn } from '../../../model/text/named-paths.ts';
+import { shellWord } from '../../../model/text/shell-words.ts';
 import type { Fault } from '../fault.ts';
 import type { Application } from './application.ts';
 import type { Inventory } from './inventory.ts';
@@ -85,7 +86,7 @@ export function fileWarnings(
     ...siblings.map((unit) => ({
       ...about,
       text: `also runs ${unit}, which belongs to the same package as a resource, and would not follow it`,
-      fix: `add it to the group, or on both servers: systemctl disable --now ${unit}`,
+      fix: `add it to the group, or on both servers: systemctl disable --now ${shellWord(unit)}`,
     })),
   ];
 }
@@ -105,7 +106,7 @@ export function jobWarnings(
       text: `has a cron job in ${file} that uses the application, and would not follow it: ${line}`,
       fix: isTask
         ? 'remove that line, because a task does the same'
-        : `make it a task with \`service\`, and remove the line: holdfast import crontab ${file}`,
+        : `make it a task with \`service\`, and remove the line: holdfast import crontab ${shellWord(file)}`,
     };
   });
 }

@@ -40,10 +40,10 @@ const generated = /\/debian\.cnf$|\.(?:dpkg|ucf)-\w+$|~$/;
 const ownPlaces = /^\/(?:etc|opt|srv|home|data|usr\/(?:local|share|lib)|var\/(?:www|lib))\/./;
 
 const usesScript = (units: readonly string[]): string => `for unit in ${quotedWords(units)}; do
-  systemctl show -p FragmentPath --value "$unit" | awk -v unit="$unit" 'NF { print "unit " unit " " $0 }'
-  systemctl show -p DropInPaths --value "$unit" | tr ' ' '\\n' | sed -n 's,^/etc/,setting &,p'
-  systemctl show -p ExecStartPre -p ExecStart -p ExecStartPost -p EnvironmentFiles "$unit" | sed 's/^/line /'
-  for file in $(grep -lsF "/$(systemctl show -p Id --value "$unit")" /proc/[0-9]*/cgroup); do
+  systemctl show -p FragmentPath --value -- "$unit" | awk -v unit="$unit" 'NF { print "unit " unit " " $0 }'
+  systemctl show -p DropInPaths --value -- "$unit" | tr ' ' '\\n' | sed -n 's,^/etc/,setting &,p'
+  systemctl show -p ExecStartPre -p ExecStart -p ExecStartPost -p EnvironmentFiles -- "$unit" | sed 's/^/line /'
+  for file in $(grep -lsF "/$(systemctl show -p Id --value -- "$unit")" /proc/[0-9]*/cgroup); do
     awk '$2 ~ /x/ && $6 ~ /^\\// { print "program " $6 }' "\${file%cgroup}maps" 2>/dev/null
   done
 done | sort -u`;
@@ -117,11 +117,11 @@ async function contentsOf(
   servers: readonly string[],
   { units }: Application,
 ): Promise<Pick<Inventory, 'siblings' | 'hasLogins'>> {
-  const script = `brought=$(systemctl show -p Id -p Requires -p Wants -p BindsTo -p BoundBy -p ConsistsOf --value ${quotedWords(units.map(({ unit }) => unit))} | tr ' ' '\\n')
+  const script = `brought=$(systemctl show -p Id -p Requires -p Wants -p BindsTo -p BoundBy -p ConsistsOf --value -- ${quotedWords(units.map(({ unit }) => unit))} | tr ' ' '\\n')
 ${listScript(servers)} | while read -r path; do case $path in
   /etc/pam.d/* | /usr/sbin/sendmail) echo has logins ;;
-  */systemd/system/*[!@].service) unit=$(systemctl show -p Id --value "\${path##*/}")
-    [ "$(systemctl show -p SubState --value "$unit")" != running ] || echo "$brought" | grep -qxF "$unit" || echo "sibling $unit" ;;
+  */systemd/system/*[!@].service) unit=$(systemctl show -p Id --value -- "\${path##*/}")
+    [ "$(systemctl show -p SubState --value -- "$unit")" != running ] || echo "$brought" | grep -qxF "$unit" || echo "sibling $unit" ;;
 esac; done`;
   const text = servers.length === 0 ? '' : await read(remote, script);
   return { siblings: valuesOf(text, 'sibling'), hasLogins: valuesOf(text, 'has').length > 0 };
