@@ -18,6 +18,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/build/soak-choice.test.ts',
   'test/cli/apply-add.test.ts',
   'test/cli/apply-again.test.ts',
+  'test/cli/apply-decisions.test.ts',
   'test/cli/apply-part.test.ts',
   'test/cli/apply.test.ts',
   'test/cli/automation.test.ts',

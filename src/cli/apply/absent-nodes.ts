@@ -22,6 +22,6 @@ export function absentNodeWarnings(
     if (unit === undefined || known.has(unit) || cloneShapeOf(config, id) !== undefined) return [];
     if (mayOverlap(settingsOf(config, id), facts.level)) return [];
     const nodes = listText(away);
-    return `${id} runs twice after a boot of ${nodes} if ${unit} is enabled there, until the cluster finds the second copy; add it when all nodes are online`;
+    return `${id} runs twice after a boot of ${nodes} if ${unit} is enabled there, until the cluster finds the second copy; add it when all nodes are online, unless you know that it is disabled there`;
   });
 }

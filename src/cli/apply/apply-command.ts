@@ -6,6 +6,7 @@ import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { ConfigChanges } from '../../model/config-file/config-changes.ts';
 import { APPLIED } from '../../model/config-revision.ts';
+import { resourceId } from '../../model/ids.ts';
 import { sharedWitnessesIn } from '../../model/quorum/shared-witness.ts';
 import type { Survival } from '../../model/quorum/survival.ts';
 import { survivalByRules } from '../../model/quorum/without-failover.ts';
@@ -67,12 +68,32 @@ export abstract class ApplyCommand extends ChangeCommand {
     const mayRepeat = input.part !== undefined && flags.index === undefined;
     for (let attempt = 1; ; attempt += 1) {
       try {
-        return await this.#attempt(input, flags);
+        const report = await this.#attempt(input, flags);
+        if (isAtTerminal() && !flags.yes && !flags['dry-run'] && !this.jsonEnabled())
+          await this.#askAboutData(flags);
+        return report;
       } catch (error) {
         const isOvertaken = error instanceof ClusterError && error.code === 'conflict';
         if (!isOvertaken || !mayRepeat || attempt >= TRIES) throw error;
       }
     }
+  }
+
+  async #askAboutData(flags: ChangeFlags): Promise<void> {
+    const status = await this.client.status();
+    if (status.facts.members.length < 2) return;
+    const { askAboutData } = await import('./ask-about-data.ts');
+    const { parseSettings, setSettings } = await import('../changes/change-settings.ts');
+    const { placeOf } = await import('../../model/config-file/edits/edit-config.ts');
+    await askAboutData(status, status.facts, async ({ resource, word }) =>
+      setSettings(
+        this.client,
+        `resource set ${resource}`,
+        await parseSettings([word], word),
+        (text) => ({ text, place: placeOf(text, resourceId(resource)) }),
+        changeOptions(flags),
+      ),
+    );
   }
 
   async #attempt(input: AppliedFile, flags: AllFlags): Promise<ApplyReport> {
@@ -97,7 +118,6 @@ export abstract class ApplyCommand extends ChangeCommand {
     this.doubt(ignoredRoles(wanted, status));
     this.doubt(stuckRulesIn(kept.config ?? wanted, status).map(stuckWarning));
     this.doubt(dataWarnings(kept.config ?? wanted, status));
-    this.doubt(absentNodeWarnings(wanted, status));
     this.doubt(heldStops(wanted, status.facts).map(({ text }) => text));
     if (isSame) this.doubt(await hostWarnings(this.client, wanted));
     for (const line of whole.takenOver) this.log(safeText(`${input.part} takes over ${line}`));
@@ -155,6 +175,7 @@ export abstract class ApplyCommand extends ChangeCommand {
         ({ text }) => `replaces the setting "${text}", which a command has made`,
       ),
       ...newRisks(after, status),
+      ...absentNodeWarnings(after, status),
     ];
     const losses = { present: config, preview, undone, doubts: strandedBy(lacks, status) };
     await confirmLosses(losses, flags, (line) => this.log(line));

@@ -88,7 +88,9 @@ export default class ResourceCreate extends ChangeCommand {
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
       const status = await this.client.status();
       this.doubt(dataWarnings(read.config, status, args.name));
-      this.doubt(absentNodeWarnings(read.config, status));
+      const risks = absentNodeWarnings(read.config, status);
+      if (flags.yes || flags['dry-run']) this.doubt(risks);
+      else if (risks.length > 0) await confirm(safeText(risks.join('; ')), args.name, false);
     };
     const result = await createResource(
       this.client,

@@ -25,10 +25,10 @@ place=$1; until [ -e "$place" ] || [ -L "$place" ]; do place=$(dirname "$place")
 if [ "$(readlink -f "$place")" != "$place" ]; then echo link; readlink -m "$1"
 elif [ ! -e "$1" ]; then echo missing
 elif [ ! -d "$1" ]; then echo file
-elif findmnt -ln -o TARGET | awk -v path="$1/" 'index($0 "/", path) == 1 { found = 1 } END { exit !found }'; then echo mount
+elif has_mounts "$1"; then echo mount
 else
   echo directory
-  timeout "$2" find "$1" -xdev -printf '%k %u %g\\n' | awk '{ kb += $1; seen["user " $2]; seen["group " $3] } END { print int(kb / 1024); for (it in seen) print it }'
+  timeout "$2" find "$1" -printf '%k %u %g\\n' | awk '{ kb += $1; seen["user " $2]; seen["group " $3] } END { print int(kb / 1024); for (it in seen) print it }'
 fi`;
 
 const roomScripts = {
@@ -83,7 +83,11 @@ async function directoryAt(
   seconds: number,
   signal?: AbortSignal,
 ): Promise<Directory> {
-  const [kind, ...rest] = await sh(directoryScript, [path, String(seconds)], signal);
+  const [kind, ...rest] = await sh(
+    `${commonScript}${directoryScript}`,
+    [path, String(seconds)],
+    signal,
+  );
   if (kind === 'link') return { path, kind, realPath: rest[0], usedMb: 0, owners: [] };
   const [usedMb = 0, ...owners] = rest;
   return { path, kind: kind as Directory['kind'], usedMb: Number(usedMb), owners };
