@@ -9,6 +9,8 @@ zookeeper:
 restapi:
   listen: 192.0.2.1:8008
   connect_address: 192.0.2.1:8008
+  # Without this, every machine that reaches the port can restart or switch the database.
+  authentication: { username: patroni, password: change-me-3 }
 
 bootstrap:
   dcs:
