@@ -104,6 +104,7 @@ export const leftToSoak: readonly string[] = [
   'test/e2e/data/rabbitmq.test.ts',
   'test/e2e/debian-agents.test.ts',
   'test/e2e/decisions.test.ts',
+  'test/e2e/discovery/access.test.ts',
   'test/e2e/discovery/dns-clients.test.ts',
   'test/e2e/discovery/etcd-answers.test.ts',
   'test/e2e/discovery/patroni.test.ts',

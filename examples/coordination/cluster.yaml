@@ -2,3 +2,5 @@
 cluster: shop
 coordination:
   listen: [192.0.2.0/24]
+  # These programs have no credentials, so every machine in that network may change their data.
+  remote-writes: true

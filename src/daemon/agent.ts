@@ -13,6 +13,7 @@ import type { ClusterSecrets } from '../model/command.ts';
 import type { NodeId } from '../model/ids.ts';
 import { gateNameOf } from '../model/lease/gate-number.ts';
 import { linkAddressText } from '../model/network/member-links.ts';
+import { knownLevelOf } from '../model/nodes/known-level.ts';
 import { readDisks } from '../model/nodes/load.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
 import type { Operation, OperationResult } from '../model/operation.ts';
@@ -306,7 +307,8 @@ export class Agent {
         const { state } = this.#machine;
         const { configVersion: version, config, configSource: source, level } = state;
         const sharedWitnesses = sharedWitnessesIn(state.members());
-        return { version, config, source, level, size: state.members().length, sharedWitnesses };
+        const [size, knownLevel] = [state.members().length, knownLevelOf(state.members())];
+        return { version, config, source, level, knownLevel, size, sharedWitnesses };
       },
       audit: (attempt) => this.#peerRequests.audit.attempt(attempt),
       complete: (config) =>

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { peerUserId } from '../runtime/kernel/process-calls.ts';
 import { runProgram } from '../runtime/run-program.ts';
+import { unixPeerOf } from '../runtime/service/unix-peer.ts';
 
 /** The process at the other end of a local connection, as the kernel noted it when that was made. */
 export interface Caller {
@@ -16,8 +16,7 @@ const TIMEOUT_MS = 3000;
  * of the call, and may be closed right after that.
  */
 export async function callerOf(connection: Socket): Promise<Caller | undefined> {
-  const descriptor = descriptorOf(connection);
-  const uid = descriptor === undefined ? undefined : peerUserId(descriptor);
+  const uid = unixPeerOf(connection);
   return uid === undefined ? undefined : { uid, user: uid === 0 ? 'root' : await userName(uid) };
 }
 
@@ -26,14 +25,4 @@ async function userName(uid: number): Promise<string> {
   const limits = { timeoutMs: TIMEOUT_MS, isPatient: true };
   const { stdout } = await runProgram(['getent', 'passwd', String(uid)], limits);
   return stdout.split(':', 1)[0] || String(uid);
-}
-
-/** The descriptor of an open connection. Node keeps it in its handle, where its own `child_process` takes it from as well. */
-function descriptorOf(connection: Socket): number | undefined {
-  if (connection.destroyed) return undefined;
-  const { _handle: handle } = connection as unknown as {
-    readonly _handle?: { readonly fd?: number } | null;
-  };
-  const fd = handle?.fd;
-  return typeof fd === 'number' && fd > 2 ? fd : undefined;
 }

@@ -148,7 +148,7 @@ export function lesserSockets(socket: string): readonly RoleSocketOptions[] {
     }));
 }
 
-function groupId(name: string): number | undefined {
+export function groupId(name: string): number | undefined {
   try {
     const line = readFileSync('/etc/group', 'utf8')
       .split('\n')

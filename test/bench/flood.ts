@@ -18,7 +18,7 @@ const [flooder, visitor] = ['10.77.0.200', '10.77.0.201'] as const;
 const config = `cluster: lab
 services: { ldap: { at: [10.77.0.66:389], check: { tcp: false } } }
 discovery: { listen: [net0] }
-coordination: { listen: [net0], tls: {}, admin-port: 8080 }
+coordination: { listen: [net0], remote-writes: true, tls: {}, admin-port: 8080 }
 `;
 const floods: readonly Flood[] = ['silent', 'unfinished', 'passwords'];
 

@@ -19,7 +19,7 @@ const subjects: Readonly<Record<string, readonly number[]>> = {
   'Maintenance and upgrades': [21, 30, 87, 88, 100, 103, 125, 148, 159],
   'Screens, history and alerts': [14, 26, 29, 34, 67, 68, 89, 107],
   Security: [9, 10, 20, 27, 65, 69, 70, 99, 102, 145],
-  'Coordination, services and tasks': [57, 58, 59, 62, 64, 80, 81, 124],
+  'Coordination, services and tasks': [57, 58, 59, 62, 64, 80, 81, 124, 175],
   'Several clusters': [82, 85, 86, 98],
   'Pacemaker and keepalived': [36, 91, 126, 127],
   'Structure of the code, and tests': [50, 72, 114, 117, 133, 162, 163, 164],

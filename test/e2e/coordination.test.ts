@@ -11,7 +11,7 @@ import { agentUnit, holdfast, TestCluster } from './cluster.ts';
 import { settingsFile, startCoordination } from './coordination-unit.ts';
 
 const plain = 'cluster: shop\n';
-const config = `${plain}coordination: { listen: [net0] }\n`;
+const config = `${plain}coordination: { listen: [net0], remote-writes: true }\n`;
 
 let cluster: TestCluster;
 beforeAll(async () => {

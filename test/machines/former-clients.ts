@@ -44,19 +44,25 @@ export class FormerClients {
     return clients;
   }
 
-  /** Checks that the names were treated as before at every moment, and closes them as `status` proposes. */
+  /** Upgrades the cluster. Host names that only the former release accepts are written down before the level rises. */
+  async upgrade(file: string): Promise<void> {
+    const upgrade = ['cluster', 'upgrade', '--yes'];
+    const flags = this.#isLegacy ? ['--keep-level'] : [];
+    await holdfast(this.#host, ...upgrade, '--package', file, ...flags);
+    if (!this.#isLegacy) return;
+    await holdfast(this.#host, 'set', `http-names=${ports.map(({ name }) => name).join(',')}`);
+    const finish = ['holdfast', ...upgrade, '--finish'];
+    await until('the level is raised', async () => (await this.#host.exec(finish)).exitCode === 0);
+  }
+
+  /** Checks that the names were treated as before at every moment, and ends the rest as `status` proposes. */
   async checkAfterUpgrade(): Promise<void> {
     const host = this.#host;
     const usual = this.#isLegacy ? '200' : '403';
     await host.execOrThrow(['systemctl', 'restart', exporter]);
     await this.#expect(undefined, usual);
     await this.#expect('alpha.node.consul', '200');
-    if (this.#isLegacy) {
-      await until('status lists the names of all ports', async () => {
-        const { text = '' } = (await this.#note()) ?? {};
-        return ports.every(({ name }) => text.includes(name));
-      });
-    }
+    await this.#expect('foreign.example', '403');
     const note = await this.#note();
     if (note !== undefined) await host.execOrThrow(['sh', '-c', note.next ?? 'false']);
     await this.checkClosed();

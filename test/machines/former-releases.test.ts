@@ -99,7 +99,8 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const file = `/srv/${basename(current)}`;
       await host.copyIn(current, file);
       const { report } = await old.observed(async () => {
-        await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes');
+        if (clients !== undefined) await clients.upgrade(file);
+        else await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes');
       });
       await old.settled();
       expect(report.failures).toEqual({});

@@ -512,6 +512,7 @@ export const ofStatus: readonly RemedyCase[] = [
     shape: { level: 10 },
     cause: async (scene) => {
       await scene.type('cluster upgrade --finish');
+      await scene.type('set legacy-http=true');
       const client = new ControlClient({
         socket: scene.served.socket(),
         by: 'ann',

@@ -51,6 +51,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/alerts/host/alert-sender.ts': 1,
   'src/features/bgp/host/bird-keeper.ts': 3,
   'src/features/bgp/host/install-file.ts': 4,
+  'src/features/coordination/port/access-keys.ts': 3,
   'src/features/coordination/port/agent-access.ts': 1,
   'src/features/coordination/port/coordination-directory.ts': 4,
   'src/features/emergency/host/run-marks.ts': 7,

@@ -2,6 +2,7 @@ import type { StatusReport } from '../../api/requests.ts';
 import type { ConfigAnswer } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { PresentCluster } from '../../model/config-file/read-for-cluster.ts';
+import { knownLevelOf } from '../../model/nodes/known-level.ts';
 import { sharedWitnessesIn } from '../../model/quorum/shared-witness.ts';
 
 /** What the agent knows of its cluster when it reads a text. */
@@ -11,7 +12,8 @@ export function clusterOf(
 ): PresentCluster {
   const { level, members } = facts;
   const sharedWitnesses = sharedWitnessesIn(members);
-  return { config, source, level, size: members.length, sharedWitnesses };
+  const knownLevel = knownLevelOf(members);
+  return { config, source, level, knownLevel, size: members.length, sharedWitnesses };
 }
 
 /** The configuration as the agent will read it. Undefined: it refuses the text with all that is wrong. */

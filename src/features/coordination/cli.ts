@@ -15,7 +15,7 @@ export const featureCommands: FeatureCommands = {
   subject: 'services',
   topics: {
     coordination: [
-      'A tree of data for applications: locks, leader election, shared configuration. Clients of ZooKeeper use it without changes. To turn it on, add to the configuration: coordination: {} for programs on the nodes, which connect to 127.0.0.1:2181, or coordination: { listen: [192.0.2.0/24] } for other machines, too.',
+      'A tree of data for applications: locks, leader election, shared configuration. Clients of ZooKeeper use it without changes. To turn it on, add to the configuration: coordination: {} for programs on the nodes, which connect to 127.0.0.1:2181, or coordination: { listen: [192.0.2.0/24] } for other machines, too. Those can only read, unless they have credentials or the section has remote-writes: true. On a node, root and the group holdfast-register may write.',
       '',
       'It runs on the voters of the cluster, or on the nodes in coordination.nodes, as the unit holdfast-coordination. A majority of them must run: with three nodes one may fail, with one or two none. To let it survive a failure, add a third node to the cluster, or name three nodes there.',
       '',

@@ -34,6 +34,9 @@ export const featureConfig: FeatureConfig = {
   },
   write: ({ coordination }) => serviceBody('coordination', coordinationSettings, coordination),
   remark: noteStrangeServers,
+  earlySettings: ['remote-writes', 'local-writes', 'clear-text-passwords'].map(
+    (key) => `coordination.${key}`,
+  ),
   nodePlaces: [['coordination', 'nodes']],
 };
 

@@ -4,6 +4,7 @@ import type { Complete } from '../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../model/settings-file.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { coordinationSettings } from './config/settings.ts';
+import type { AccessRules } from './model/access.ts';
 import { clientPortAttribute } from './model/client-ports.ts';
 import type { TreePart } from './model/tree-part.ts';
 
@@ -60,6 +61,8 @@ export interface CoordinationFile {
   readonly readOnlyParts?: readonly TreePart[] | undefined;
   /** Without a majority, clients that accept a server for reads alone are served. */
   readonly readOnly?: boolean | undefined;
+  /** Undefined: only ACLs limit what clients do, because the cluster is below `SAFE_DEFAULTS_LEVEL`. */
+  readonly access?: AccessRules | undefined;
   /** Where this server keeps its log and snapshots. It exists, and belongs to the user of the process. */
   readonly dataDirectory: string;
   /**

@@ -2,6 +2,7 @@ import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import type { LegacyUse } from '../../model/security/legacy-http.ts';
 import { hasSystemd } from '../../runtime/has-systemd.ts';
@@ -11,6 +12,7 @@ import { UserFiles } from '../../runtime/user-paths/user-files.ts';
 import { UserPaths } from '../../runtime/user-paths/user-paths.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { readOnlyParts } from '../mirrors/model.ts';
+import type { AccessRules } from './model/access.ts';
 import {
   COORDINATION_USER,
   type CoordinationPlace,
@@ -19,12 +21,14 @@ import {
 } from './model/coordination-place.ts';
 import { type CoordinationMembers, isListed, serves } from './model/coordination-status.ts';
 import {
+  type CoordinationConfig,
   type CoordinationFile,
   type CoordinationMember,
   coordinationFileText,
   hostsOf,
 } from './model.ts';
 import { type CoordinationPlan, changesList, coordinationPlan } from './node.ts';
+import { AccessKeys } from './port/access-keys.ts';
 import { agentUserIn } from './port/agent-access.ts';
 import { ClientPortWatch } from './port/client-port-watch.ts';
 import { DataDirectory } from './port/coordination-directory.ts';
@@ -46,6 +50,8 @@ export interface CoordinationKeeperOptions {
     body: Readonly<Record<string, unknown>>,
     what: string,
   ) => void;
+  /** The value of `ACCESS_SECRET`, if this node has it. */
+  readonly accessSecret?: (() => string | undefined) | undefined;
   /** Reports a host name that only `legacy-http` allows on the `admin-port`. */
   readonly reportUse?: ((use: LegacyUse) => void) | undefined;
 }
@@ -60,21 +66,24 @@ const REMOVED_LOOKS = 60;
 export const featurePort: FeaturePort = { open: coordinationPort };
 
 function coordinationPort(around: PortAround): Port {
-  const [keeper, watch] = [keeperOf(around), new ClientPortWatch(around)];
+  const keys = new AccessKeys(around);
+  const [keeper, watch] = [keeperOf(around, keys), new ClientPortWatch(around)];
   return {
     get trouble() {
-      return keeper.trouble;
+      return [...keeper.trouble, ...keys.trouble];
     },
     look(): void {
+      keys.look();
       keeper.look();
       watch.look();
     },
   };
 }
 
-function keeperOf(around: PortAround): CoordinationKeeper {
+function keeperOf(around: PortAround, keys: AccessKeys): CoordinationKeeper {
   return new CoordinationKeeper({
     ...around,
+    accessSecret: () => keys.secret,
     report: (request, body, what) => {
       const change = { kind: 'change-section', section: 'coordination', request } as const;
       void around.ask({ ...change, body, what, by: around.self });
@@ -201,10 +210,18 @@ export class CoordinationKeeper implements Port {
       agentUser: state().config?.mirrors && agentUserIn(this.#place.file),
       readOnlyParts: readOnlyParts(state().config),
       readOnly: config.readOnly,
+      access: this.#access(config),
       dataDirectory,
       credentialsDirectory: directories.etc,
       adminSocket: this.#place.adminSocket,
     };
+  }
+
+  #access(config: CoordinationConfig): AccessRules | undefined {
+    const { state, accessSecret } = this.#options;
+    if (state().level < SAFE_DEFAULTS_LEVEL) return undefined;
+    const { remoteWrites = false, localWrites = false, clearTextPasswords = false } = config;
+    return { remoteWrites, localWrites, clearTextPasswords, secret: accessSecret?.() };
   }
 
   #members({ list, servers }: CoordinationPlan): readonly CoordinationMember[] {

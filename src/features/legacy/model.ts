@@ -1,4 +1,7 @@
-import type { LegacyUse } from '../../model/security/legacy-http.ts';
+import type { ClusterConfig } from '../../model/config.ts';
+import type { AccessChange } from '../../model/security/access-change.ts';
+import { configuredNames } from '../../model/security/http-guard.ts';
+import type { LegacyKind, LegacyUse } from '../../model/security/legacy-http.ts';
 
 /** The upgrade that has brought the cluster to `LEGACY_LEVEL` or above. */
 export interface Upgrade {
@@ -9,4 +12,22 @@ export interface Upgrade {
 
 export interface SeenUse extends LegacyUse {
   readonly lastMs: number;
+}
+
+/** The clients that lose `legacy-http` at `SAFE_DEFAULTS_LEVEL`. `accepted`: `legacyHttp` of the status, below that level. */
+export function legacyAccessChanges(
+  { options }: Pick<ClusterConfig, 'options'>,
+  accepted:
+    | { readonly kinds: readonly LegacyKind[]; readonly uses: readonly LegacyUse[] }
+    | undefined,
+): readonly AccessChange[] {
+  if (options.legacyHttp !== undefined || accepted?.kinds.includes('host') !== true) return [];
+  const hosts = accepted.uses.filter(({ kind }) => kind === 'host').map(({ name }) => name);
+  const used = hosts.length === 0 ? '' : `; clients have used ${hosts.join(', ')}`;
+  const names = [...configuredNames(options.httpNames), ...hosts].join(',');
+  const fix =
+    hosts.length === 0
+      ? 'add the names that clients use to the option http-names'
+      : `keep only the names that are yours: holdfast set http-names='${names}'`;
+  return [{ subject: 'legacy-http', text: `the HTTP ports refuse unknown host names${used}`, fix }];
 }

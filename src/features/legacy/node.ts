@@ -10,7 +10,7 @@ export const featureNode: FeatureNode = {
     if (config === undefined || kinds.length === 0) return upgrade;
     const hasAdminPort = kinds.includes('host') && config.coordination?.adminPort !== undefined;
     const hasPorts = config.discovery !== undefined || hasAdminPort;
-    const uses = [...held.uses.values()];
+    const uses = [...held.uses.values()].filter(({ kind }) => kinds.includes(kind));
     return { ...upgrade, legacyHttp: { kinds, hasPorts, names: config.options.httpNames, uses } };
   },
 };

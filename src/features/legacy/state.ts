@@ -89,7 +89,7 @@ export function legacyHttpOf(
   { upgrade }: LegacyState,
   { config, level }: Around,
 ): readonly LegacyKind[] {
-  return acceptedKinds(upgrade?.from ?? level, config?.options.legacyHttp);
+  return acceptedKinds(upgrade?.from ?? level, config?.options.legacyHttp, level);
 }
 
 function isNeeded(state: LegacyState, { kind, name }: LegacyUse, around: Around): boolean {

@@ -41,6 +41,12 @@ const TAG_MAX = 255;
 
 export const featureConfig: FeatureConfig = {
   rank: 3,
+  earlySettings: [
+    'discovery.local-writes',
+    'discovery.clear-text-passwords',
+    'options.http-names',
+    'options.legacy-http',
+  ],
   keys: [
     { kind: 'named', key: 'services', level: 7, each: 'service', shape },
     {

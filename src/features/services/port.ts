@@ -3,10 +3,13 @@ import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import { accessRoles } from '../../model/security/access.ts';
 import type { LegacyKind } from '../../model/security/legacy-http.ts';
+import { storedSecret } from '../../runtime/stored-secrets.ts';
 import { UserFiles } from '../../runtime/user-paths/user-files.ts';
+import { ACCESS_SECRET, accessKey } from '../coordination/model/access.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
 import { copiedKeysIn } from '../mirrors/model.ts';
 import {
@@ -15,17 +18,21 @@ import {
   type DiscoveryPlace,
   discoveryFileText,
   discoveryPlace,
+  formerRules,
   type TokenRole,
 } from './model/discovery.ts';
 import type { EtcdFile } from './model/etcd.ts';
 import { sitesWithNames } from './model/site-catalog.ts';
 import { readEtcdFile } from './port/etcd-file.ts';
+import { readHttpsFile } from './port/tls-files.ts';
 
 export interface DiscoveryKeeperOptions {
   readonly directories: NodeDirectories;
   readonly self: NodeId;
   readonly clusterId: string;
   readonly config: () => ClusterConfig | undefined;
+  /** The cluster's feature level; without it, the newest. */
+  readonly level?: (() => number) | undefined;
   readonly legacyHttp?: (() => readonly LegacyKind[]) | undefined;
 }
 
@@ -42,6 +49,7 @@ function discoveryPort({ directories, self, clusterId, state }: PortAround): Por
     self,
     clusterId,
     config: () => state().config,
+    level: () => state().level,
     legacyHttp: () => legacyHttpOf(state().sections.of(legacy), state()),
   });
 }
@@ -58,7 +66,9 @@ export class DiscoveryKeeper implements Port {
   #tokenTrouble: string | undefined;
   /** A text says why its files cannot be used. */
   #etcd: EtcdFile | string | undefined;
-  #etcdOf: object | undefined;
+  #tls: DiscoveryFile['tls'] | string;
+  /** The settings whose files were read. */
+  #readFor: object | undefined;
   #looks = 0;
 
   constructor(options: DiscoveryKeeperOptions) {
@@ -74,8 +84,8 @@ export class DiscoveryKeeper implements Port {
   /** Problems of this node, for its status. */
   get trouble(): readonly string[] {
     const tokens = this.#file.exists ? this.#tokenTrouble : undefined;
-    const etcd = this.#file.exists && typeof this.#etcd === 'string' ? this.#etcd : undefined;
-    return [this.#file.failure, tokens, etcd].filter((text) => text !== undefined);
+    const ports = this.#file.exists ? [this.#etcd, this.#tls] : [];
+    return [this.#file.failure, tokens, ...ports].filter((text) => typeof text === 'string');
   }
 
   /** Call it every second. */
@@ -91,11 +101,21 @@ export class DiscoveryKeeper implements Port {
     const { directories, self, clusterId, config } = this.#options;
     const settings = config()?.discovery;
     if (settings === undefined) return undefined;
-    const { tokens, etcd, ...others } = settings;
+    const {
+      tokens,
+      etcd,
+      tls,
+      localWrites = false,
+      clearTextPasswords = false,
+      ...others
+    } = settings;
+    const isFormer = (this.#options.level?.() ?? SAFE_DEFAULTS_LEVEL) < SAFE_DEFAULTS_LEVEL;
+    const secret = config()?.coordination && storedSecret(ACCESS_SECRET);
     const isDue = this.#userFiles.takeNews() || this.#looks % TOKENS_EVERY === 0;
     if (tokens !== this.#tokensOf || isDue) this.#readTokens(tokens);
-    if (etcd !== this.#etcdOf || isDue) {
-      this.#etcdOf = etcd;
+    if (settings !== this.#readFor || isDue) {
+      this.#readFor = settings;
+      this.#tls = tls && readHttpsFile(tls, this.#userFiles);
       this.#etcd = etcd && readEtcdFile(etcd, clusterId, this.#userFiles);
     }
     this.#looks += 1;
@@ -105,9 +125,12 @@ export class DiscoveryKeeper implements Port {
       ...others,
       tokens: this.#tokens,
       etcd: typeof this.#etcd === 'string' ? undefined : this.#etcd,
+      tls: typeof this.#tls === 'string' ? undefined : this.#tls,
+      rules: isFormer ? formerRules : { localWrites, clearTextPasswords, listenOpensKeys: false },
       httpNames: config()?.options.httpNames,
       legacyHttp: this.#options.legacyHttp?.() ?? [],
       coordinationPort: config()?.coordination?.port,
+      coordinationKey: secret && accessKey(secret, 'keys'),
       sites: sitesWithNames(config()),
       copiedKeys: copiedKeysIn(config()),
       runDirectory: directories.run,

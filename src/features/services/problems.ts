@@ -52,9 +52,9 @@ export const featureStatus: FeatureStatus<ServiceProblemCode> = {
   problems: (status) => [...serviceProblems(status), ...opennessProblems(status)],
   meanings: {
     'service-down': 'clients find no working instance of a service.',
-    'service-open':
-      'programs have joined a service of the configuration, so every user of a node still can.',
-    'discovery-open': '`listen` of `discovery:` opens all parts of the service to other machines.',
+    'service-open': 'programs have joined a service of the configuration, so they still can.',
+    'discovery-open':
+      '`listen` of `discovery:` opens several parts of the service to other machines.',
   },
   consequences: ['service-down'],
   names: {
@@ -108,7 +108,7 @@ function opennessProblems({
   const joined = services
     .filter(({ isKeptOpen }) => isKeptOpen)
     .map(({ service }) => {
-      const text = `programs have joined the service ${service}, so every local user of a node is still allowed to join it`;
+      const text = `programs have joined the service ${service}, so they are still allowed to join it`;
       return note('service-open', service, text, 'give it "open: true" or "open: false"');
     });
   if (discoveryListen === undefined) return joined;

@@ -34,6 +34,11 @@ export interface FeatureConfig extends Ranked {
   checkSentences?(config: ClusterConfig): readonly string[];
   /** The values in a file that came with a later feature level than their keys. */
   newerValues?(file: unknown): readonly NewerValue[];
+  /**
+   * Its settings that keep a behaviour which their feature level ends, as paths with dots. A cluster accepts them as soon as
+   * all its nodes can read them, so that they can be there before the level rises.
+   */
+  readonly earlySettings?: readonly string[];
   /** The time zones that it names; each node must know them. */
   timeZones?(config: ClusterConfig): readonly NamedTimeZone[];
   /** The places that hold names of nodes; `*` stands for every key of a map. */

@@ -25,6 +25,14 @@ interface Schema {
   readonly const?: unknown;
 }
 
+interface Levels {
+  /** The cluster's feature level; undefined: 1. */
+  readonly level?: number | undefined;
+  /** The highest one that the programs of all its nodes know; undefined: the same. */
+  readonly knownLevel?: number | undefined;
+  readonly source?: string | undefined;
+}
+
 /**
  * The settings of a valid text that a node of the cluster's feature level may not know. Every change by a command edits
  * the stored text and reads it again, so such a node could change nothing any more, not even remove the setting.
@@ -32,13 +40,10 @@ interface Schema {
  */
 export function newerSettings(
   text: string,
-  {
-    level = 1,
-    source,
-  }: { readonly level?: number | undefined; readonly source?: string | undefined },
+  { level = 1, knownLevel = level, source }: Levels,
 ): readonly LateProblem[] {
   if (level >= FEATURE_LEVEL) return [];
-  const needs = needsAbove(level, text);
+  const needs = needsAbove(level, text).filter((it) => it.level > knownLevel || !isEarly(it.path));
   if (needs.length === 0) return [];
   const present = source === undefined ? [] : needsAbove(level, source);
   const accepted = new Set(present.map(({ path }) => path.join('\n')));
@@ -47,8 +52,14 @@ export function newerSettings(
     .map(({ path, level: needed }) => ({
       path,
       message: `needs feature level ${needed}, and the cluster has level ${level}`,
-      hint: 'upgrade all nodes, then: holdfast cluster upgrade --finish',
+      hint: isEarly(path)
+        ? 'first upgrade all nodes, by holdfast cluster upgrade with --keep-level'
+        : 'upgrade all nodes, then: holdfast cluster upgrade --finish',
     }));
+}
+
+function isEarly(path: Path): boolean {
+  return featureConfigs.some(({ earlySettings }) => earlySettings?.includes(path.join('.')));
 }
 
 /** The keys below a key that is too new are not listed. */

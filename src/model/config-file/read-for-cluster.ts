@@ -15,6 +15,8 @@ export interface PresentCluster {
   readonly source?: string | undefined;
   /** The cluster's feature level; undefined: 1. */
   readonly level?: number | undefined;
+  /** The highest feature level that the programs of all its nodes know; undefined: `level`. */
+  readonly knownLevel?: number | undefined;
   /** Number of its nodes; undefined: 1. */
   readonly size?: number;
   /** The cluster's members that are shared witnesses. */

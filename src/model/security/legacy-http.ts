@@ -1,4 +1,5 @@
 import type { ClusterOptions } from '../config.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../levels.ts';
 
 /** Number of different uses that a process, and the cluster, remembers. Any client can invent names. */
 export const LEGACY_USES_MAX = 40;
@@ -32,10 +33,13 @@ export function legacyKey({ kind, name }: LegacyUse): string {
   return `${kind} ${name}`;
 }
 
-/** What the HTTP ports accept. `formerLevel`: the lowest feature level that the cluster is known to have had, which may be its present one. */
+/** What the HTTP ports accept. `formerLevel`: the lowest feature level that the cluster is known to have had, which may be its present one, `level`. */
 export function acceptedKinds(
   formerLevel: number,
   option?: ClusterOptions['legacyHttp'],
+  level: number = formerLevel,
 ): readonly LegacyKind[] {
-  return legacyKinds.filter((kind) => option ?? formerLevel < refusedSince[kind]);
+  // Under a name of its own a web page can read the keys, so only the option allows every name.
+  const isKept = (kind: LegacyKind): boolean => kind !== 'host' || level < SAFE_DEFAULTS_LEVEL;
+  return legacyKinds.filter((kind) => option ?? (formerLevel < refusedSince[kind] && isKept(kind)));
 }

@@ -133,7 +133,8 @@ export const clusterSettings = {
   legacyHttp: {
     key: 'legacy-http',
     type: 'flag',
-    otherwise: 'what the release before the upgrade accepted; `false` in a new cluster',
+    otherwise:
+      'what the release before the upgrade accepted, except unknown host names; `false` in a new cluster',
     since: 13,
     means:
       '`true`: the HTTP ports answer reads under every host name, and other requests [as 0.1.0 did](../applications/services.md#clients-of-010)',

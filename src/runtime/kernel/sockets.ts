@@ -73,6 +73,25 @@ export function listSockets(question: SocketQuestion): Promise<readonly Socket[]
   return withNetlink('sockets', (netlink) => find(netlink, question, (socket) => socket));
 }
 
+/** The user who has one end of a TCP connection open. Rejects with a `KernelError` if there is no such socket. */
+export function ownerOfSocket(
+  netlink: NetlinkSocket,
+  { address, port, peer, peerPort }: Pick<Socket, 'address' | 'port' | 'peer' | 'peerPort'>,
+): Promise<number | undefined> {
+  const body = Buffer.alloc(56);
+  body.set([familyOf(address), protocols.tcp]);
+  body.writeUInt16BE(port, 8);
+  body.writeUInt16BE(peerPort, 10);
+  body.set(ipBytes(address), 12);
+  body.set(ipBytes(peer), 28);
+  body.fill(0xff, 48); // Any cookie.
+  return netlink.get({ type: SOCK_DIAG_BY_FAMILY, flags: 0, body }, (answer) => {
+    // A socket that its program has closed shows the user 0, and the kernel falls back on a listener with that port.
+    const { state, inode } = decodeSocket('tcp', answer);
+    return inode === 0 || state === 'listen' ? undefined : answer.readUInt32LE(64);
+  });
+}
+
 /** Resets TCP connections. A kernel without INET_DIAG_DESTROY leaves them open. */
 export function resetSockets(
   question: SocketQuestion,

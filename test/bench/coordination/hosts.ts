@@ -31,7 +31,7 @@ export async function onHosts(options: BenchOptions): Promise<void> {
     ([name]) => only.length === 0 || only.includes(name),
   );
   if (wanted.length === 0) return;
-  const config = `${webConfig('default')}coordination: { listen: [net0] }\n`;
+  const config = `${webConfig('default')}coordination: { listen: [net0], remote-writes: true }\n`;
   const cluster = await TestCluster.up({ name: `tree${process.pid % 1_000_000}`, config });
   try {
     const agent = await agentUnit();

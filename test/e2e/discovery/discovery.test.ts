@@ -10,7 +10,7 @@ const token = 'f3a9c1d27be04856';
 const tokens = '/etc/holdfast/tokens';
 const config = `${webConfig('default')}services:
   web: { of: web, port: 80 }
-discovery: { listen: [net0], tokens: ${tokens} }
+discovery: { listen: [net0], tokens: ${tokens}, clear-text-passwords: true }
 `;
 
 type Rows = readonly { readonly Node: { readonly Node: string } }[];

@@ -4,7 +4,14 @@ import type { Host } from '../../lab/host.ts';
 import { agentUnit, TestCluster } from '../cluster.ts';
 import { serviceUnit, startService } from '../service-unit.ts';
 import { exampleFile, exampleHosts } from '../services/example.ts';
-import { patronictl, replicated, sql, startPatroni, untilStandby } from '../services/patroni.ts';
+import {
+  admitPatroni,
+  patronictl,
+  replicated,
+  sql,
+  startPatroni,
+  untilStandby,
+} from '../services/patroni.ts';
 
 const former = '10.77.0.1:2479';
 const configuration = exampleFile('coordination', 'patroni.yml').replace(
@@ -17,6 +24,7 @@ beforeAll(async () => {
   cluster = await TestCluster.up({
     name: 'from-etcd',
     hosts: exampleHosts,
+    prepare: admitPatroni,
     config: 'cluster: shop\ncoordination: {}\ndiscovery: { etcd: { listen: [10.77.0.0/24] } }\n',
   });
   const [agent, coordination] = [await agentUnit(), await serviceUnit('coordination')];

@@ -16,7 +16,7 @@ const rounds = 40;
 let cluster: TestCluster;
 beforeAll(async () => {
   mkdirSync(programs, { recursive: true });
-  const config = 'cluster: shop\ncoordination: { listen: [net0] }\n';
+  const config = 'cluster: shop\ncoordination: { listen: [net0], remote-writes: true }\n';
   cluster = await TestCluster.up({ name: 'clients', config });
   const agent = await agentUnit();
   await Promise.all(cluster.lab.hosts.map((host) => startCoordination(host, [agent])));

@@ -16,7 +16,10 @@ const networks: readonly (readonly [string, string])[] = [
 
 /** A file of an example, with the addresses of the lab. */
 export function exampleFile(example: string, file: string): string {
-  const text = readFileSync(join(projectRoot, 'examples', example, file), 'utf8');
+  return withLabAddresses(readFileSync(join(projectRoot, 'examples', example, file), 'utf8'));
+}
+
+export function withLabAddresses(text: string): string {
   return networks.reduce((found, [from, to]) => found.replaceAll(from, to), text);
 }
 

@@ -109,3 +109,9 @@ export async function replicated(cluster: TestCluster): Promise<Host> {
   await untilStandby(cluster, first);
   return first;
 }
+
+/** Lets Patroni write to the ports of its own node, as the manual says. The hosts lack the groups of the package. */
+export async function admitPatroni(host: Host): Promise<void> {
+  await host.execOrThrow(['groupadd', '--force', '--system', 'holdfast-register']);
+  await host.execOrThrow(['usermod', '-aG', 'holdfast-register', 'postgres']);
+}

@@ -33,6 +33,11 @@ test.each([
     ['datacenter', 'health-text'],
   ],
   [[10, 12, 13], []],
+  [[10, 29], legacyKinds],
+  [
+    [10, 29, 30],
+    ['datacenter', 'get-change', 'health-text'],
+  ],
 ])('after the levels %j the HTTP ports still accept %j', (levels, expected) => {
   const state = raisedThrough(...levels);
   expect(legacyHttpOf(state.sections.of(legacy), state)).toEqual(expected);
@@ -67,6 +72,8 @@ async function upgradedFrom(level: number): Promise<{
 test('status lists what clients of 0.1.0 rely on, until the user ends it', async () => {
   const { run, seen, note } = await upgradedFrom(10);
   expect(note(), 'it has no HTTP port so far').toBeUndefined();
+  expect(await seen('host', 'a.example.org'), 'only the option allows that').toBe(false);
+  await run('set legacy-http=true');
   expect([await seen('host', 'a.example.org'), await seen('host', 'a.example.org')]).toEqual([
     true,
     false,

@@ -11,6 +11,7 @@ import type { TreeServer } from '../client/tree-connection.ts';
 import type { TreeReason } from '../client/tree-error.ts';
 import { coordinationSettings } from '../config/settings.ts';
 import { servingNodes } from '../problems.ts';
+import { ownKey } from './own-key.ts';
 
 export interface TreeFlags {
   readonly server: string | undefined;
@@ -56,6 +57,12 @@ export abstract class TreeCommand extends ClusterCommand {
 
   /** The server to use, then others that serve. */
   protected async servers(flags: TreeFlags): Promise<readonly [TreeServer, ...TreeServer[]]> {
+    const [first, ...others] = await this.#addresses(flags);
+    const key = ownKey();
+    return [{ ...first, key }, ...others.map((server) => ({ ...server, key }))];
+  }
+
+  async #addresses(flags: TreeFlags): Promise<readonly [TreeServer, ...TreeServer[]]> {
     if (flags.server !== undefined) return [parseServer(flags.server)];
     let status: StatusReport;
     try {
@@ -127,7 +134,8 @@ const codes: Readonly<Record<TreeReason, UserError['code']>> = {
 
 const hints: Readonly<Partial<Record<TreeReason, string>>> = {
   'has-children': 'with all nodes below it: --recursive',
-  denied: 'as another user: --auth-file FILE',
+  denied:
+    'to write or lock, a user of a node needs: usermod -aG holdfast-register USER; for an ACL: --auth-file FILE',
 };
 
 /** `HOST:PORT` or `[2001:db8::1]:PORT`; without a port that of ZooKeeper. */

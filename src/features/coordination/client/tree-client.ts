@@ -1,3 +1,4 @@
+import { hasAccessName } from '../model/access.ts';
 import { op } from '../tree/operations.ts';
 import { byteStringOf, textOf, type WireReader, type WireWriter } from '../tree/wire.ts';
 import type { TreeConnection } from './tree-connection.ts';
@@ -41,14 +42,10 @@ export class TreeClient {
     this.connection = connection;
   }
 
-  /** Proves an identity of the scheme `digest`: `NAME:PASSWORD`. */
+  /** Proves an identity of the scheme `digest`: `NAME:PASSWORD`. An `accessKey` has that form too, and is never sent. */
   async authenticate(user: string): Promise<void> {
-    const write = (out: WireWriter): void => {
-      out.int(0);
-      out.data('digest');
-      out.data(byteStringOf(user));
-    };
-    await this.connection.ask(op.auth, '', write, () => {});
+    if (hasAccessName(user)) this.connection.prove(user);
+    else await this.connection.authenticate(user);
   }
 
   /** The schemes of the identities that the session has. */

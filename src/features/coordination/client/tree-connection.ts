@@ -1,12 +1,15 @@
 import { connect, type Socket } from 'node:net';
 import { refuseInDryRun } from '../../../client/dry-run.ts';
+import { accessProof } from '../model/access.ts';
 import { op } from '../tree/operations.ts';
-import { textOf, WireReader, WireWriter } from '../tree/wire.ts';
+import { byteStringOf, textOf, WireReader, WireWriter } from '../tree/wire.ts';
 import { ConnectionError, TreeError } from './tree-error.ts';
 
 export interface TreeServer {
   readonly host: string;
   readonly port: number;
+  /** The `accessKey` of this program, for a server of this cluster. */
+  readonly key?: string | undefined;
 }
 
 const writes: ReadonlySet<number> = new Set([
@@ -58,6 +61,8 @@ export class TreeConnection {
   #nextXid = 1;
   #ended: Error | undefined;
   #pings: NodeJS.Timeout | undefined;
+  #password = '';
+  #provedKey: string | undefined;
 
   private constructor(socket: Socket, server: TreeServer) {
     this.#socket = socket;
@@ -87,6 +92,9 @@ export class TreeConnection {
         const timeoutMs = record.int();
         if (timeoutMs <= 0) return connection.#end('it refused the session');
         connection.#pings = setInterval(() => connection.#ping(), timeoutMs / 3);
+        record.long();
+        connection.#password = record.data() ?? '';
+        connection.prove(server.key);
         resolve(connection);
       };
       connection.#pending.push({ path: '', answered, failed });
@@ -131,6 +139,24 @@ export class TreeConnection {
       this.#pending.push({ path, answered, failed: reject });
       this.#request(xid, operation, write);
     });
+  }
+
+  /** Proves an identity of the scheme `digest`: `NAME:PASSWORD`. */
+  authenticate(user: string): Promise<void> {
+    const write = (out: WireWriter): void => {
+      out.int(0);
+      out.data('digest');
+      out.data(byteStringOf(user));
+    };
+    return this.ask(op.auth, '', write, () => {});
+  }
+
+  /** Shows the server that this program has a key, without sending the key. It counts for all later requests. */
+  prove(key: string | undefined): void {
+    if (key === undefined || key === this.#provedKey) return;
+    this.#provedKey = key;
+    // A server accepts every such password. If the connection fails, so does the next request.
+    this.authenticate(accessProof(key, this.#password)).catch(() => {});
   }
 
   /** Ends the session, with its ephemeral nodes. */

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ownRoots } from '../model/access.ts';
 import { readTogether, transact } from './transaction.ts';
 import { TreeClient, type TreeStat } from './tree-client.ts';
 import { TreeConnection, type TreeServer } from './tree-connection.ts';
@@ -7,7 +8,7 @@ import { missing, unless } from './tree-copy.ts';
 import { ConnectionError } from './tree-error.ts';
 
 /** Each lock is a node below this one, with a child for its holder and for each client that waits. */
-export const locksPath = '/holdfast-locks';
+export const locksPath: string = ownRoots.locks;
 
 export interface LockOptions {
   readonly name: string;

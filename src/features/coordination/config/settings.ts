@@ -1,4 +1,4 @@
-import { CLIENT_PORT_LEVEL } from '../../../model/levels.ts';
+import { CLIENT_PORT_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 
 /** Settings of the coordination service: `coordination:` in the file. Without that section there is no service. */
 export const coordinationSettings = {
@@ -26,6 +26,32 @@ export const coordinationSettings = {
       },
     },
     means: 'a second port for clients, with TLS',
+  },
+  remoteWrites: {
+    key: 'remote-writes',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means:
+      '`true`: other machines may change the tree without a certificate or a user of `sasl-users`, as far as ACLs allow it',
+  },
+  localWrites: {
+    key: 'local-writes',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means:
+      '`true`: every user of a node may change the tree and use `holdfast lock`, not only root and those with the role `register`',
+  },
+  clearTextPasswords: {
+    key: 'clear-text-passwords',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means: '`true`: other machines may send passwords of the scheme `digest` without TLS',
   },
   watchPorts: {
     key: 'watch-ports',

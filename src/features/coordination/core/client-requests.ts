@@ -33,6 +33,7 @@ export interface RequestParts {
   readonly touched: (client: Client) => void;
   readonly setIntake: (client: Client, isOpen: boolean) => void;
   readonly changesCopy: (client: Client, frame: Buffer) => boolean;
+  readonly allows: (client: Client, frame: Buffer) => boolean;
   /** What a request proves; undefined: the client must go. */
   readonly authenticate: (client: Client, request: ClientRequest) => Proof | undefined;
 }
@@ -177,7 +178,17 @@ export class ClientRequests {
   #beginEarly(client: Client, request: ClientRequest, isFree: boolean): void {
     if (request.stage !== 'waiting' || request.refusal !== undefined) return;
     if (request.operation === op.sync) this.#ask(client, request);
-    else if (isFree && wayOf(request.operation) === 'write') this.#log(client, request);
+    else if (isFree && wayOf(request.operation) === 'write') {
+      if (this.#refusalOf(client, request) === undefined) this.#log(client, request);
+    }
+  }
+
+  /** Asked when a request begins, not when it comes: a password before it must count. A refusal is final. */
+  #refusalOf(client: Client, request: ClientRequest): number | undefined {
+    if (request.refusal === undefined && !this.#parts.allows(client, request.frame)) {
+      request.refusal = code.notAllowed;
+    }
+    return request.refusal;
   }
 
   #log(client: Client, request: ClientRequest): void {
@@ -194,7 +205,8 @@ export class ClientRequests {
   /** Handles the oldest request; false if its answer comes later. */
   #perform(client: Client, request: ClientRequest): boolean {
     if (request.stage === 'logged' || request.stage === 'asked') return false;
-    const { operation, xid, refusal } = request;
+    const { operation, xid } = request;
+    const refusal = this.#refusalOf(client, request);
     if (refusal !== undefined) {
       this.#answer(client, xid, this.#tree.zxid, refusal);
       return true;

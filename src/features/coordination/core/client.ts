@@ -2,6 +2,8 @@ import { type Instant, msBetween } from '../../../base/instant.ts';
 import type { Identity, TreeClient } from '../tree/contract.ts';
 import { op } from '../tree/operations.ts';
 import type { WireWriter } from '../tree/wire.ts';
+import { ClientAccess } from './client-access.ts';
+import type { CoordinationInput } from './contract.ts';
 import { Latency } from './latency.ts';
 
 /** The request of a client that was not answered yet. Answers have the order of the requests. */
@@ -16,8 +18,8 @@ export interface ClientRequest {
   stage: 'waiting' | 'logged' | 'asked' | 'fresh';
   /** The whole frame; empty once it is logged. */
   frame: Buffer;
-  /** The request is not done, and this error is its answer: it was too large, or needs a leader. */
-  readonly refusal: number | undefined;
+  /** The request is not done, and this error is its answer: it was too large, needs a leader, or is not allowed. */
+  refusal: number | undefined;
 }
 
 export type ClientStage =
@@ -29,6 +31,8 @@ export type ClientStage =
   /** No request counts any more: it is closed once the last answer is written. */
   | 'ending'
   | 'gone';
+
+export type NewClient = Omit<Extract<CoordinationInput, { kind: 'client-connected' }>, 'kind'>;
 
 /** Larger outputs are not copied. */
 const copiedMax = 4096;
@@ -42,6 +46,7 @@ export class Client {
   readonly since: Instant;
   /** What it has proved so far. Once it has a session, the session has them as well. */
   identities: readonly Identity[];
+  readonly access: ClientAccess;
   stage: ClientStage = 'new';
   /** The client came while there was no leader: it can only read, and is closed once there is one. */
   isReader = false;
@@ -68,15 +73,13 @@ export class Client {
   lastZxid = 0;
   #output: WireWriter | undefined;
 
-  constructor(
-    about: Pick<Client, 'connection' | 'address' | 'password' | 'nonce' | 'identities'>,
-    now: Instant,
-  ) {
+  constructor(about: NewClient, now: Instant) {
     this.connection = about.connection;
     this.address = about.address;
     this.password = about.password;
     this.nonce = about.nonce;
     this.identities = about.identities;
+    this.access = new ClientAccess(about.origin ?? 'network', about.password);
     this.since = now;
     this.heardAt = now;
   }

@@ -1,8 +1,15 @@
 import type { Instant } from '../../../base/instant.ts';
+import type { Clearance } from '../model/access.ts';
 import type { ReplicatedTree, Session } from '../tree/contract.ts';
 import { op } from '../tree/operations.ts';
 import { WireReader, type WireWriter } from '../tree/wire.ts';
-import { Client, type ClientRequest, type ConnectRequest, writeConnected } from './client.ts';
+import {
+  Client,
+  type ClientRequest,
+  type ConnectRequest,
+  type NewClient,
+  writeConnected,
+} from './client.ts';
 import { ClientRequests } from './client-requests.ts';
 import type { ClientNote, CoordinationEffect, ServiceSettings } from './contract.ts';
 import type { FreshRead, FreshReads } from './fresh-reads.ts';
@@ -81,6 +88,7 @@ export class Clients {
       touched: (client) => this.#touched.push(client),
       setIntake: ({ connection }, isOpen) => parts.emit({ kind: 'intake', connection, isOpen }),
       changesCopy: ({ identities }, frame) => changesCopy(frame, identities, this.#settings),
+      allows: (client, frame) => this.#allows(client, frame),
       authenticate: (client, request) => this.#authenticate(client, request),
     });
   }
@@ -101,11 +109,13 @@ export class Clients {
     return this.#byAttachment.get(attachment);
   }
 
-  connected(
-    about: Pick<Client, 'connection' | 'address' | 'password' | 'nonce' | 'identities'>,
-    now: Instant,
-  ): void {
+  connected(about: NewClient, now: Instant): void {
     this.#byConnection.set(about.connection, new Client(about, now));
+  }
+
+  userFound(connection: number, clearance: Clearance): void {
+    const client = this.#byConnection.get(connection);
+    if (client !== undefined) client.access.ofUser = clearance;
   }
 
   closed(connection: number): void {
@@ -277,6 +287,8 @@ export class Clients {
     client.session = session.id;
     client.attachment = session.attachment;
     client.tree = this.#tree.connect(session, (event) => {
+      const { access } = this.#settings;
+      if (access !== undefined && !client.access.maySee(event, client.identities, access)) return;
       this.#requests.output(client).append(event);
       client.sent += 1;
     });
@@ -289,7 +301,19 @@ export class Clients {
     this.#requests.opened(client, now);
   }
 
+  #allows(client: Client, frame: Buffer): boolean {
+    const { access } = this.#settings;
+    const refusal = access && client.access.refusalOf(frame, client.identities, access);
+    if (refusal !== undefined) this.#note(client, refusal);
+    return refusal === undefined;
+  }
+
   #authenticate(client: Client, request: ClientRequest): Proof | undefined {
+    const { access } = this.#settings;
+    if (access !== undefined && client.access.exposesPassword(request, access)) {
+      this.#note(client, 'clear-text');
+      return undefined;
+    }
     const proof = proofOf(request, client.nonce, this.#settings);
     if (proof === undefined && request.operation === op.sasl) {
       this.#note(client, this.#settings.saslUsers === undefined ? 'sasl-off' : 'sasl-failed');

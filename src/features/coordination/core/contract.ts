@@ -4,6 +4,7 @@ import type { SnapshotFile } from '../../../core/raft/entry.ts';
 import type { RaftMessage } from '../../../core/raft/messages.ts';
 import type { RaftNote } from '../../../core/raft/notes.ts';
 import type { NodeId } from '../../../model/ids.ts';
+import type { AccessRules, Clearance } from '../model/access.ts';
 import type { TreePart } from '../model/tree-part.ts';
 import type { Identity, TreeSettings } from '../tree/contract.ts';
 
@@ -37,7 +38,12 @@ export interface ServiceSettings {
   readonly saslUsers?: ReadonlyMap<string, string> | undefined;
   /** Without a leader, clients that accept a server for reads alone are served. */
   readonly readOnly?: boolean | undefined;
+  /** Undefined: only ACLs limit what clients do. */
+  readonly access?: AccessRules | undefined;
 }
+
+/** How a client has reached the server. `network`: from another machine, without TLS. */
+export type ClientOrigin = 'this-host' | 'tls' | 'network';
 
 export interface CoordinationStart {
   readonly raft: Omit<RaftStart<SnapshotFile>, 'prng'>;
@@ -81,7 +87,11 @@ export type CoordinationInput =
       readonly password: string;
       /** Random hexadecimal digits that no other connection has, for SASL. */
       readonly nonce: string;
+      /** Undefined: `network`. */
+      readonly origin?: ClientOrigin | undefined;
     }
+  /** What the groups of its user give to a client on this host. They can change while it is connected. */
+  | { readonly kind: 'client-user'; readonly connection: number; readonly clearance: Clearance }
   /** One frame, without its length. The buffer must not change later. */
   | { readonly kind: 'client-frame'; readonly connection: number; readonly frame: Buffer }
   /** A request that was larger than allowed; `head` is its beginning. */
@@ -118,6 +128,8 @@ export type ClientNote =
   /** The client asks for SASL, which is not configured. */
   | 'sasl-off'
   | 'sasl-failed'
+  /** The `AccessRules` refuse a request of the client, or its password. */
+  | ('own-keys' | 'own-locks' | 'local-write' | 'remote-write' | 'clear-text')
   /** The client has seen changes that a majority of the servers does not know. */
   | 'ahead';
 

@@ -158,6 +158,9 @@ export class CoordinationMachine implements Machine<CoordinationInput, Coordinat
       case 'client-connected':
         this.#clients.connected(input, now);
         return;
+      case 'client-user':
+        this.#clients.userFound(input.connection, input.clearance);
+        return;
       case 'client-frame':
         // A server that ends takes no more requests: they are not done, and the clients go elsewhere.
         if (this.#endBy !== undefined) return;

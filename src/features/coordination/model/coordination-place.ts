@@ -1,4 +1,5 @@
 import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
+import type { AccessRole } from '../../../model/security/access.ts';
 
 /** The user of the coordination service; packages create it. */
 export const COORDINATION_USER = 'holdfast-coordination';
@@ -24,4 +25,9 @@ export function coordinationPlace({ run, state }: NodeDirectories): Coordination
 /** A backup of the tree that is to be restored, in the data directory of the node that begins with it. */
 export function restoredSnapshot(dataDirectory: string): string {
   return `${dataDirectory}/restore.snapshot`;
+}
+
+/** The file with the `accessKey` for the users of a role, which only their group can read. */
+export function accessKeyFile({ run }: Pick<NodeDirectories, 'run'>, role: AccessRole): string {
+  return `${run}/coordination/${role}.key`;
 }

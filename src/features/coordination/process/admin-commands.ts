@@ -9,6 +9,8 @@ import {
   rounded,
   type ServerView,
   settingsOf,
+  shownEphemerals,
+  shownWatches,
 } from './server-view.ts';
 
 type Answer = Readonly<Record<string, unknown>>;
@@ -79,8 +81,8 @@ function connection(client: ClientReport): Answer {
   };
 }
 
-function dump({ tree }: ServerView): Answer {
-  const paths = [...tree.ephemerals()].map(([session, its]) => [hex(session), its.map(textOf)]);
+function dump(view: ServerView): Answer {
+  const paths = shownEphemerals(view).map(([session, its]) => [hex(session), its.map(textOf)]);
   return { session_id_to_ephemeral_paths: Object.fromEntries(paths) };
 }
 
@@ -122,12 +124,12 @@ function watchSummary({ report }: ServerView): Answer {
   return { num_connections: watchingClients, num_paths: watchedPaths, num_total_watches: total };
 }
 
-function watches({ tree }: ServerView): Answer {
-  const bySession = [...pathsBySession(tree.watched())].map(([id, paths]) => [hex(id), paths]);
+function watches(view: ServerView): Answer {
+  const bySession = [...pathsBySession(shownWatches(view))].map(([id, paths]) => [hex(id), paths]);
   return { session_id_to_watched_paths: Object.fromEntries(bySession) };
 }
 
-function watchesByPath({ tree }: ServerView): Answer {
-  const byPath = [...tree.watched()].map(([path, sessions]) => [textOf(path), sessions.map(hex)]);
+function watchesByPath(view: ServerView): Answer {
+  const byPath = shownWatches(view).map(([path, sessions]) => [textOf(path), sessions.map(hex)]);
   return { path_to_session_ids: Object.fromEntries(byPath) };
 }

@@ -11,12 +11,14 @@ import { HandshakePace } from '../../../runtime/service/handshake-pace.ts';
 import type { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import type { CoordinationInput } from '../core/contract.ts';
 import { requestPath } from '../core/request-path.ts';
+import type { Clearance } from '../model/access.ts';
 import type { CoordinationLimits } from '../model.ts';
 import type { Identity } from '../tree/contract.ts';
 import { addressIdentity, certificateIdentity } from '../tree/identities.ts';
 import { textOf } from '../tree/wire.ts';
 import { ClientSocket } from './client-socket.ts';
 import type { TlsMaterial } from './credentials.ts';
+import { LocalClients } from './local-clients.ts';
 import { subjectNames } from './subject-names.ts';
 
 export interface ConnectionsParts {
@@ -46,6 +48,7 @@ export class Connections {
   readonly #tlsServers = new Set<TlsServer>();
   readonly #admission: Admission;
   readonly #handshakes = new HandshakePace();
+  readonly #locals = new LocalClients();
   #last = 0;
 
   constructor(parts: ConnectionsParts) {
@@ -67,7 +70,7 @@ export class Connections {
   server(): Server {
     return createServer((socket) => {
       const guest = this.#admit(socket);
-      if (guest !== undefined) this.#accept(socket, guest, []);
+      if (guest !== undefined) this.#accept(socket, guest, undefined);
     });
   }
 
@@ -116,6 +119,11 @@ export class Connections {
     }
   }
 
+  /** Call it every second. */
+  look(): void {
+    this.#locals.look();
+  }
+
   destroyAll(): void {
     for (const socket of this.#sockets.values()) socket.destroy();
   }
@@ -127,7 +135,8 @@ export class Connections {
     return undefined;
   }
 
-  #accept(socket: Socket, guest: Guest, identities: readonly Identity[]): void {
+  /** `ofTls`: the identities of its certificate; undefined: it uses no TLS. */
+  #accept(socket: Socket, guest: Guest, ofTls: readonly Identity[] | undefined): void {
     const { limits, feed } = this.#parts;
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined) {
@@ -139,6 +148,8 @@ export class Connections {
     const host = remoteAddress.replace(/^::ffff:/, '');
     const address = `${host}:${remotePort}`;
     let hasBegun = false;
+    let clearance: Clearance = 'reads';
+    const feedUser = (): void => feed({ kind: 'client-user', connection, clearance });
     const client = new ClientSocket(socket, () => limits().requestBytes, {
       onBegin: () => {
         hasBegun = true;
@@ -146,10 +157,12 @@ export class Connections {
           kind: 'client-connected',
           connection,
           address,
-          identities: [addressIdentity(host), ...identities],
+          identities: [addressIdentity(host), ...(ofTls ?? [])],
+          origin: guest.isLocal ? 'this-host' : ofTls === undefined ? 'network' : 'tls',
           password: randomBytes(16).toString('latin1'),
           nonce: randomBytes(16).toString('hex'),
         });
+        if (guest.isLocal) feedUser();
       },
       onFrame: (frame) => feed({ kind: 'client-frame', connection, frame }),
       onUnfinished: (bytes) => guest.hold(bytes),
@@ -174,6 +187,14 @@ export class Connections {
       },
     });
     this.#sockets.set(connection, client);
+    if (!guest.isLocal) return;
+    // Its first request must not be judged before its user is known.
+    client.setIntake(false);
+    const onFound = (found: Clearance): void => {
+      clearance = found;
+      if (hasBegun) feedUser();
+    };
+    void this.#locals.add(socket, onFound).then(() => client.setIntake(true));
   }
 }
 

@@ -8,6 +8,8 @@ import {
   rounded,
   type ServerView,
   settingsOf,
+  shownEphemerals,
+  shownWatches,
 } from './server-view.ts';
 
 /** Length of a word. */
@@ -155,16 +157,16 @@ function watchSummary({ report }: ServerView): string {
   return `${watchingClients} connections watching ${watchedPaths} paths\nTotal watches:${watches}\n`;
 }
 
-function watchesByPath({ tree }: ServerView): string {
-  return [...tree.watched()]
+function watchesByPath(view: ServerView): string {
+  return shownWatches(view)
     .map(
       ([path, sessions]) => `${textOf(path)}\n${sessions.map((id) => `\t${hex(id)}\n`).join('')}`,
     )
     .join('');
 }
 
-function watchesByClient({ tree }: ServerView): string {
-  return [...pathsBySession(tree.watched())]
+function watchesByClient(view: ServerView): string {
+  return [...pathsBySession(shownWatches(view))]
     .map(([session, paths]) => `${hex(session)}\n${paths.map((path) => `\t${path}\n`).join('')}`)
     .join('');
 }
@@ -184,9 +186,9 @@ export function pathsBySession(
   return bySession;
 }
 
-function sessionDump({ tree }: ServerView): string {
-  const sessions = [...tree.sessions()];
-  const ephemerals = [...tree.ephemerals()];
+function sessionDump(view: ServerView): string {
+  const sessions = [...view.tree.sessions()];
+  const ephemerals = shownEphemerals(view);
   return [
     'SessionTracker dump:',
     `Global Sessions(${sessions.length}):`,

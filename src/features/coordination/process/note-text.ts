@@ -9,6 +9,8 @@ export interface JournalLine {
   readonly text: string;
 }
 
+const inSection = 'in the section "coordination" of the configuration';
+
 const clientTexts: Readonly<Record<ClientNote, string>> = {
   'other-protocol': 'does not speak the protocol of ZooKeeper',
   'sessions-full':
@@ -17,6 +19,12 @@ const clientTexts: Readonly<Record<ClientNote, string>> = {
     'was refused, because it authenticates by SASL; set "sasl-users" in the section "coordination" of the configuration',
   'sasl-failed':
     'failed to authenticate by SASL: only the mechanism DIGEST-MD5 works, with a user and password of the file "sasl-users"',
+  'own-keys':
+    'may not use the keys of Consul and etcd on this port: that needs root on a node, or the user of the file "super-user"',
+  'own-locks': `may not use the locks of "holdfast lock": that needs a user on a node with the group holdfast-register, or "local-writes: true" ${inSection}`,
+  'local-write': `may only read: add its user to the group holdfast-register, or set "local-writes: true" ${inSection}`,
+  'remote-write': `may only read: it needs a user of "sasl-users", a certificate, or "remote-writes: true" ${inSection}`,
+  'clear-text': `was refused, because it sent a password without TLS; use the port of "tls", or set "clear-text-passwords: true" ${inSection}`,
   ahead: 'was refused, because it has seen changes that no majority of the servers has',
 };
 

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { ServerReport } from '../core/report.ts';
+import { clearanceFor } from '../model/access.ts';
 import type { CoordinationFile } from '../model.ts';
 import type { ReplicatedTree } from '../tree/contract.ts';
 
@@ -95,4 +96,23 @@ function openFiles(): number | undefined {
   } catch {
     return undefined; // Only Linux has it.
   }
+}
+
+/** Watched paths with their sessions. The words and commands know no user, so they leave out holdfast's own data. */
+export function shownWatches(view: ServerView): readonly (readonly [string, readonly number[]])[] {
+  return [...view.tree.watched()].filter(([path]) => isShown(path, view));
+}
+
+/** The same for the ephemeral nodes of each session. */
+export function shownEphemerals(
+  view: ServerView,
+): readonly (readonly [number, readonly string[]])[] {
+  return [...view.tree.ephemerals()].map(([session, paths]) => [
+    session,
+    paths.filter((path) => isShown(path, view)),
+  ]);
+}
+
+function isShown(path: string, { file }: ServerView): boolean {
+  return file.access === undefined || clearanceFor(path) === 'reads';
 }

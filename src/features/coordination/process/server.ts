@@ -64,6 +64,7 @@ function serviceSettings(file: CoordinationFile): ServiceSettings {
     readOnlyParts: file.readOnlyParts,
     saslUsers: saslUsers && new Map(Object.entries(saslUsers)),
     readOnly,
+    access: file.access,
   };
 }
 
@@ -250,6 +251,7 @@ export class CoordinationServer {
       this.#peers.follow(file);
     }
     this.#checkRun();
+    this.#connections.look();
     this.#listen();
   }
 

@@ -1,10 +1,12 @@
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
+
 /** Settings of service discovery: `discovery:` in the file. Without that section no node answers questions about services. */
 export const discoverySettings = {
   listen: {
     type: 'list',
     default: [],
     means:
-      'where clients on other machines ask: IP addresses, networks such as `192.0.2.0/24`, or devices such as `eth1`. Each node uses those that it has. It opens everything that `listen-for` can open. Programs on the node itself always ask `127.0.0.1`',
+      'where clients on other machines ask: IP addresses, networks such as `192.0.2.0/24`, or devices such as `eth1`. Each node uses those that it has. It opens everything that `listen-for` can open, except the keys. Programs on the node itself always ask `127.0.0.1`',
   },
   listenFor: {
     key: 'listen-for',
@@ -43,6 +45,35 @@ export const discoverySettings = {
     otherwise: 'other machines can only read',
     means:
       'path of a file on each node with a line `TOKEN ROLE` for each token. A client that sends the token as `X-Consul-Token` has that [role](../guides/roles.md)',
+  },
+  tls: {
+    since: SAFE_DEFAULTS_LEVEL as number,
+    map: {
+      port: { integer: [1, 65_535], default: 8501, means: 'TCP port for HTTPS' },
+      certificate: {
+        type: 'text',
+        means: 'path of the certificate (PEM) that clients see, on each node',
+      },
+      key: { type: 'text', means: 'path of its private key' },
+    },
+    means: 'a second port for the same HTTP API, with TLS. Other machines send their tokens there',
+  },
+  localWrites: {
+    key: 'local-writes',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means:
+      '`true`: every user of a node may register services and change keys without a token or password, not only root and those with the role `register`',
+  },
+  clearTextPasswords: {
+    key: 'clear-text-passwords',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means: '`true`: other machines may send tokens, and the passwords of `etcd.users`, without TLS',
   },
   page: {
     type: 'flag',

@@ -8,7 +8,7 @@ import { readFields } from '../../../model/config-file/fields.ts';
 import type { Place } from '../../../model/config-file/findings.ts';
 import { shown } from '../../../model/config-file/shown.ts';
 import { complete } from '../../../model/settings/setting.ts';
-import type { DiscoveryConfig } from '../model/discovery.ts';
+import type { DiscoveryConfig, TlsPaths } from '../model/discovery.ts';
 import { discoverySettings } from './discovery-settings.ts';
 
 const shape = shapeOf(discoverySettings);
@@ -36,11 +36,13 @@ export function readDiscovery(value: unknown, root: Place): DiscoveryConfig | un
     [
       [['http-port'], httpPort],
       [['dns-port'], dnsPort],
+      [['tls', 'port'], config.tls?.port],
       [['etcd', 'port'], config.etcd?.port],
     ],
     place,
   );
   checkPath(tokens, 'file', place.in('tokens'));
+  checkTls(config.tls, place);
   if (config.etcd !== undefined) checkEtcd(config.etcd, place.in('etcd'));
   if (!domainPattern.test(domain)) {
     place.in('domain').add(`'${shown(domain)}' is no domain`, 'such as consul or services.example');
@@ -48,15 +50,21 @@ export function readDiscovery(value: unknown, root: Place): DiscoveryConfig | un
   return config;
 }
 
+function checkTls(tls: TlsPaths | undefined, place: Place): void {
+  if (tls === undefined) return;
+  for (const key of ['certificate', 'key', 'authority'] as const) {
+    checkPath(tls[key], 'file', place.in('tls', key));
+  }
+  if (tls.certificate === undefined || tls.key === undefined) {
+    place.in('tls').add('needs `certificate` and `key`');
+  }
+}
+
 function checkEtcd(etcd: NonNullable<DiscoveryConfig['etcd']>, place: Place): void {
   const { listen, users, tls, advertise } = etcd;
   checkListen(listen, place);
   checkPath(users, 'file', place.in('users'));
-  for (const [key, path] of Object.entries(tls ?? {}))
-    checkPath(path, 'file', place.in('tls', key));
-  if (tls !== undefined && (tls.certificate === undefined || tls.key === undefined)) {
-    place.in('tls').add('needs `certificate` and `key`');
-  }
+  checkTls(tls, place);
   const scheme = tls === undefined ? 'http' : 'https';
   for (const [i, url] of advertise.entries()) {
     if (new RegExp(`^${scheme}://[\\w.:[\\]-]+:\\d{1,5}$`).test(url) && URL.canParse(url)) continue;

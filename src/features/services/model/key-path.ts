@@ -1,7 +1,8 @@
 import { textHash } from '../../../base/text-hash.ts';
+import { ownRoots } from '../../coordination/model/access.ts';
 
 /** Everything of Consul's API is below this node of the coordination service. */
-export const root = '/consul';
+export const root: string = ownRoots.consul;
 
 type Place = 'kv' | 'sessions' | 'alive' | 'delays' | 'deletions';
 

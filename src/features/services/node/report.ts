@@ -1,6 +1,7 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { sortedTexts } from '../../../base/order.ts';
 import type { NodeContext } from '../../../core/node/context.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import type { DiscoveryPart } from '../model/discovery.ts';
 import { type ServiceReport, troubleOf } from '../problems.ts';
 import { catalogOf } from '../state/catalog.ts';
@@ -37,12 +38,12 @@ export function servicesReport({ state }: NodeContext): Pick<StatusReport, 'serv
 }
 
 export function listenReport({
-  state: { config },
+  state: { config, level },
 }: NodeContext): Pick<StatusReport, 'discoveryListen'> {
   const { listen = [], page = false } = config?.discovery ?? {};
   if (listen.length === 0) return {};
   const parts: DiscoveryPart[] = ['dns', 'services'];
-  if (config?.coordination !== undefined) parts.push('keys');
+  if (config?.coordination !== undefined && level < SAFE_DEFAULTS_LEVEL) parts.push('keys');
   if (page) parts.push('page');
   return { discoveryListen: { listen, parts } };
 }

@@ -1,8 +1,7 @@
-import { X509Certificate } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
 import type { UserFiles } from '../../../runtime/user-paths/user-files.ts';
 import type { DiscoveryConfig } from '../model/discovery.ts';
-import { type EtcdFile, type EtcdTls, tokenHash, userToken } from '../model/etcd.ts';
+import { type EtcdFile, tokenHash, userToken } from '../model/etcd.ts';
+import { tlsOf } from './tls-files.ts';
 
 type EtcdConfig = NonNullable<DiscoveryConfig['etcd']>;
 
@@ -40,19 +39,4 @@ function usersIn(path: string, clusterId: string, files: UserFiles): readonly st
   });
   if (users.length === 0) throw new Error(`${path} has no line NAME:PASSWORD`);
   return users;
-}
-
-function tlsOf(paths: NonNullable<EtcdConfig['tls']>, files: UserFiles): EtcdTls {
-  const read = (path = ''): string => files.text(path);
-  const [certificate, key] = [read(paths.certificate), read(paths.key)];
-  const authority = paths.authority === undefined ? undefined : read(paths.authority);
-  try {
-    createSecureContext({ cert: certificate, key });
-    for (const text of [certificate, authority ?? certificate]) new X509Certificate(text);
-    if (key === '') throw new Error('the key is empty');
-  } catch (error) {
-    const names = Object.values(paths).join(', ');
-    throw new Error(`${names} must be PEM files, and the key that of the certificate (${error})`);
-  }
-  return { certificate, key, authority };
 }

@@ -1,8 +1,9 @@
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import type { Server } from 'node:http';
+import { createSecureContext, type SecureContext } from 'node:tls';
 import type { HostAddress } from '../../../model/network/listen-addresses.ts';
 import { journal } from '../../../runtime/journal.ts';
-import { hostAddresses, Listeners } from '../../../runtime/service/listeners.ts';
+import { hostAddresses, Listeners, type Service } from '../../../runtime/service/listeners.ts';
 import { RareJournal } from '../../../runtime/service/rare-journal.ts';
 import { AlarmClock } from '../../../runtime/time/alarm-clock.ts';
 import { type DiscoveryFile, listenOf, localSocket } from '../model/discovery.ts';
@@ -52,6 +53,7 @@ export class DiscoveryServer {
   #etcd: EtcdService | undefined;
   readonly #listeners = new Listeners();
   #addresses: readonly HostAddress[] = [];
+  #https: { readonly text: string; readonly context: SecureContext } | undefined;
   #saving: NodeJS.Timeout | undefined;
 
   constructor(file: DiscoveryFile) {
@@ -85,6 +87,7 @@ export class DiscoveryServer {
       begin: (path, query, resume) => this.#readsFor(path, query).begin(path, query, resume),
       parts: this.#parts(),
       tokens: () => this.#file.tokens,
+      rules: () => this.#file.rules,
       names: () => ({
         nodes: [node, ...(this.#copy.catalog?.nodes ?? []).map((it) => it.node)],
         configured: this.#file.httpNames,
@@ -114,7 +117,7 @@ export class DiscoveryServer {
       this.#local.once('error', reject);
       this.#local.listen(socket, () => resolve());
     });
-    // As the port on the loopback device, which every user of the host reaches.
+    // As the port on the loopback device, which every user of the host reaches. A write asks who that is.
     chmodSync(socket, 0o666);
     void this.#link.follow(this.#copy);
     this.follow(this.#file);
@@ -127,7 +130,8 @@ export class DiscoveryServer {
     const make = (): Server => this.#http.server();
     this.#addresses = hostAddresses();
     const forHttp = httpParts.flatMap((part) => listenOf(file, part));
-    this.#listeners.follow(forHttp, [{ name: 'HTTP', port: file.httpPort, make }]);
+    const http = { name: 'HTTP', port: file.httpPort, make };
+    this.#listeners.follow(forHttp, [http, ...this.#followHttps(file)]);
     const { dnsPort: port, domain, node: self } = file;
     const settings = { listen: listenOf(file, 'dns'), port, domain, self };
     if (this.#dns === undefined)
@@ -149,6 +153,18 @@ export class DiscoveryServer {
     this.#save();
   }
 
+  /** A new certificate is for the connections to come. */
+  #followHttps({ tls }: DiscoveryFile): readonly Service[] {
+    if (tls === undefined) return [];
+    const { port, certificate: cert, key } = tls;
+    const text = `${cert}${key}`;
+    if (this.#https?.text !== text) {
+      this.#https = { text, context: createSecureContext({ cert, key }) };
+    }
+    const make = (): Server => this.#http.server(false, () => this.#https?.context);
+    return [{ name: 'HTTPS', port, make }];
+  }
+
   #followEtcd({ etcd, clusterId, node: self }: DiscoveryFile): void {
     if (etcd === undefined) {
       void this.#etcd?.close();
@@ -156,7 +172,8 @@ export class DiscoveryServer {
     } else if (this.#etcd === undefined) {
       const nodes = () => this.#copy.catalog?.nodes ?? [];
       const servers = () => coordinationServers(this.#file, this.#copy.catalog);
-      const parts = { clusterId, self, nodes, servers, journal: new RareJournal() };
+      const rules = () => this.#file.rules;
+      const parts = { clusterId, self, nodes, servers, rules, journal: new RareJournal() };
       this.#etcd = new EtcdService(parts, etcd);
     } else this.#etcd.follow(etcd);
   }

@@ -5,6 +5,7 @@ import type { CatalogCopy } from '../agent/catalog-copy.ts';
 import type { OwnServices } from '../checks/own-services.ts';
 import type { HttpCall } from '../http/call.ts';
 import { Refusal } from '../http/refusal.ts';
+import { localWriterAdvice } from '../local-writers.ts';
 import type { BlockingReads } from './blocking-reads.ts';
 import type { Registrar } from './registrar.ts';
 import type { Rows } from './rows.ts';
@@ -45,6 +46,6 @@ export function needRole(call: HttpCall, needed: AccessRole): void {
       `${method} changes nothing here: send PUT, or use the Unix socket or a token`,
     );
   }
-  const message = `Permission denied: this needs the role ${needed}, and this client has ${role}. Programs on the node itself ask 127.0.0.1; others send a token of the file \`tokens\` as X-Consul-Token`;
+  const message = `Permission denied: this needs the role ${needed}, and this client has ${role}. ${localWriterAdvice}, and the program asks 127.0.0.1. Other clients send a token of the file \`tokens\` as X-Consul-Token`;
   throw new Refusal(403, message);
 }

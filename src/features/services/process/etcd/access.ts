@@ -1,5 +1,6 @@
 import { timingSafeEqual } from 'node:crypto';
 import { type EtcdFile, tokenHash, userToken } from '../../model/etcd.ts';
+import { localWriterAdvice } from '../local-writers.ts';
 import { EtcdError } from './etcd-error.ts';
 
 /** Whether clients on other machines can change keys, if necessary with a password or a certificate. */
@@ -7,12 +8,25 @@ export function allowsRemoteWrites({ users, tls, remoteWrites }: EtcdFile): bool
   return remoteWrites || users !== undefined || tls?.authority !== undefined;
 }
 
+/** `local-reader`: a program on this host whose user may not write. */
+export type EtcdClient = 'local-writer' | 'local-reader' | 'remote';
+
 /** Throws an `EtcdError` if the client may only read. */
-export function checkWrite(settings: EtcdFile, isLocal: boolean): void {
-  if (isLocal || allowsRemoteWrites(settings)) return;
+export function checkWrite(settings: EtcdFile, client: EtcdClient): void {
+  if (client === 'local-writer' || allowsRemoteWrites(settings)) return;
   const text =
-    'other machines may only read: set `users`, `tls.authority` or `remote-writes: true` in `discovery.etcd` of the cluster';
+    client === 'local-reader'
+      ? `this user may only read. ${localWriterAdvice}`
+      : 'other machines may only read: set `users`, `tls.authority` or `remote-writes: true` in `discovery.etcd` of the cluster';
   // Not `denied`: Patroni would hide the text, and try a password.
+  throw new EtcdError('invalid', text);
+}
+
+/** Throws an `EtcdError` if other machines would have to send a password or its token without TLS. */
+export function checkEncrypted({ users, tls }: EtcdFile): void {
+  if (users === undefined || tls !== undefined) return;
+  const text =
+    'other machines may not send passwords without TLS: set `tls` in `discovery.etcd` of the cluster, or `clear-text-passwords: true` in `discovery`';
   throw new EtcdError('invalid', text);
 }
 

@@ -10,7 +10,7 @@ import {
 import { HandshakePace } from '../../../../runtime/service/handshake-pace.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { EtcdTls } from '../../model/etcd.ts';
-import { ClientLoad, readBody } from '../http/server.ts';
+import { ClientLoad, HANDSHAKE_BYTES, readBody } from '../http/server.ts';
 import { EtcdError } from './etcd-error.ts';
 
 /** Connections, and as many requests that wait for their answer. Each watch is one. */
@@ -19,8 +19,6 @@ const places: Places = { all: 2000, address: 200 };
 const SENDING_MS = 20_000;
 /** Longer than the `loop_wait` of Patroni, so that it keeps its connection. */
 const IDLE_MS = 120_000;
-/** What a connection holds until its handshake is complete. */
-const HANDSHAKE_BYTES = 64 << 10;
 /** The first byte of a client that speaks TLS. */
 const HANDSHAKE_RECORD = 0x16;
 

@@ -1,10 +1,20 @@
 import { listenAddresses } from '../../../../model/network/listen-addresses.ts';
+import type { Guest } from '../../../../runtime/service/admission.ts';
 import { hostAddresses, Listeners } from '../../../../runtime/service/listeners.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
 import type { TreeServer } from '../../../coordination/client/tree-connection.ts';
 import type { CatalogNode } from '../../model/catalog.ts';
+import { type DiscoveryRules, formerRules } from '../../model/discovery.ts';
 import type { EtcdFile } from '../../model/etcd.ts';
-import { checkToken, checkWrite, logIn } from './access.ts';
+import { isLocalWriter } from '../local-writers.ts';
+import {
+  allowsRemoteWrites,
+  checkEncrypted,
+  checkToken,
+  checkWrite,
+  type EtcdClient,
+  logIn,
+} from './access.ts';
 import type { Call, CallAnswer } from './call.ts';
 import { EtcdError } from './etcd-error.ts';
 import { EtcdPort, type Exchange, sendJson } from './etcd-port.ts';
@@ -39,6 +49,8 @@ export interface EtcdServiceParts {
   readonly nodes: () => readonly Pick<CatalogNode, 'node' | 'address'>[];
   /** Servers of the coordination service, that of this node first; undefined: the cluster has none. */
   readonly servers: () => readonly TreeServer[] | undefined;
+  /** Without them, those of a cluster below `SAFE_DEFAULTS_LEVEL`. */
+  readonly rules?: (() => DiscoveryRules | undefined) | undefined;
   readonly journal: Pick<RareJournal, 'warn'>;
 }
 
@@ -117,10 +129,15 @@ export class EtcdService {
   async #call(name: string, exchange: Exchange): Promise<CallAnswer | undefined> {
     const { request, response, guest, body } = exchange;
     const settings = this.#settings;
+    const { localWrites, clearTextPasswords } = this.#parts.rules?.() ?? formerRules;
+    // Patroni asks for the members first, so it is refused before it sends its password.
+    if (!guest.isLocal && !clearTextPasswords) checkEncrypted(settings);
+    const isOpen = localWrites || allowsRemoteWrites(settings);
+    const client = await clientOf(guest, isOpen);
     const call: Call = {
       request: Message.parse(body),
       store: this.#store,
-      checkWrite: () => checkWrite(settings, guest.isLocal),
+      checkWrite: () => checkWrite(settings, client),
       header: (revision) => ({ ...this.#ids, revision }),
     };
     if (name === 'cluster/member/list')
@@ -148,4 +165,10 @@ export class EtcdService {
       host: request.headers.host,
     });
   }
+}
+
+/** `isOpen`: it does not matter which user a program on this host has. */
+async function clientOf({ isLocal, socket }: Guest, isOpen: boolean): Promise<EtcdClient> {
+  if (!isLocal) return 'remote';
+  return isOpen || (await isLocalWriter(socket)) ? 'local-writer' : 'local-reader';
 }

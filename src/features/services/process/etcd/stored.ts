@@ -1,10 +1,11 @@
 import type { TreeStep } from '../../../coordination/client/transaction.ts';
+import { ownRoots } from '../../../coordination/model/access.ts';
 import { EtcdError } from './etcd-error.ts';
 import { CHANGES_KEPT, type Change, type Entry } from './keyspace.ts';
 import { fromBase64, Message, toBase64 } from './message.ts';
 
 /** Everything of etcd's interface is below this node of the coordination service. */
-export const root = '/etcd';
+export const root: string = ownRoots.etcd;
 
 /**
  * `revision`: the number of the last change. `keys`: a node for each key. `changes`: the last changes, in nodes that are used in

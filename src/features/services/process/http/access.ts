@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { type AccessRole, includesRole } from '../../../../model/security/access.ts';
 import type { TokenRole } from '../../model/discovery.ts';
 
-/** What programs on this host may do without a token. */
+/** What programs on this host may do without a token, if their user may write. */
 const localRole: AccessRole = 'register';
 
 interface Visitor {
@@ -46,6 +46,10 @@ export function isPythonClient(headers: IncomingHttpHeaders): boolean {
 /** A page cannot make a browser send another name than its own to another site, for the same reason. */
 export function mayBeBrowser(headers: IncomingHttpHeaders): boolean {
   return /mozilla|opera/i.test(headers['user-agent'] ?? '');
+}
+
+export function hasToken({ headers, query }: Omit<Visitor, 'isLocal'>): boolean {
+  return (tokenOf(headers) ?? query.get('token') ?? '') !== '';
 }
 
 /** The token as clients of Consul send it. */

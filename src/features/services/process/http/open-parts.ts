@@ -1,8 +1,13 @@
 import { isIpv4 } from '../../../../model/network/ip-address.ts';
 import { type HostAddress, listenAddresses } from '../../../../model/network/listen-addresses.ts';
-import { type DiscoveryConfig, type DiscoveryPart, listenOf } from '../../model/discovery.ts';
+import {
+  type DiscoveryFile,
+  type DiscoveryPart,
+  formerRules,
+  listenOf,
+} from '../../model/discovery.ts';
 
-type Listening = Pick<DiscoveryConfig, 'listen' | 'listenFor'>;
+type Listening = Pick<DiscoveryFile, 'listen' | 'listenFor' | 'rules'>;
 
 export const httpParts: readonly DiscoveryPart[] = ['services', 'keys', 'page'];
 
@@ -14,7 +19,9 @@ export function closedText(
   present: readonly HostAddress[],
 ): string | undefined {
   const part = partOf(path);
-  const open = listenAddresses(listenOf(settings, part), present);
+  const isNamedOnly = part === 'keys' && !(settings.rules ?? formerRules).listenOpensKeys;
+  const names = listenOf(isNamedOnly ? { ...settings, listen: [] } : settings, part);
+  const open = listenAddresses(names, present);
   const wildcards = isIpv4(asked) ? ['::', '0.0.0.0'] : ['::'];
   if ([asked, ...wildcards].some((address) => open.includes(address))) return undefined;
   return `Permission denied: ${asked} is not open for ${part}. Send a token, or add the address to \`listen-for.${part}\` in \`discovery:\``;

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
+import { type SecureContext, TLSSocket } from 'node:tls';
 import type { AccessRole } from '../../../../model/security/access.ts';
 import { httpRefusal, type OwnNames } from '../../../../model/security/http-guard.ts';
 import type { LegacyUse } from '../../../../model/security/legacy-http.ts';
@@ -10,13 +11,17 @@ import {
   type Places,
   WAITING_BYTES,
 } from '../../../../runtime/service/admission.ts';
+import { HandshakePace } from '../../../../runtime/service/handshake-pace.ts';
 import type { RareJournal } from '../../../../runtime/service/rare-journal.ts';
-import type { TokenRole } from '../../model/discovery.ts';
-import { isPythonClient, mayBeBrowser, roleByToken, roleOf } from './access.ts';
+import { type DiscoveryRules, formerRules, type TokenRole } from '../../model/discovery.ts';
+import { isLocalWriter } from '../local-writers.ts';
+import { hasToken, isPythonClient, mayBeBrowser, roleByToken, roleOf } from './access.ts';
 import type { HttpAnswer, HttpCall, HttpPart } from './call.ts';
 import { Turns } from './turns.ts';
 import { type BeginWait, WaitingRoom } from './waiting-room.ts';
 
+/** What a connection holds until its handshake of TLS is complete. */
+export const HANDSHAKE_BYTES: number = 64 << 10;
 const BODY_MAX_BYTES: number = 1 << 20;
 /** A larger body is not even read. */
 const READ_MAX_BYTES = 1 << 24;
@@ -71,6 +76,8 @@ export interface DiscoveryHttpOptions {
   readonly parts: readonly HttpPart[];
   /** The tokens that are valid now. */
   readonly tokens: () => readonly TokenRole[];
+  /** Without them, those of a cluster below `SAFE_DEFAULTS_LEVEL`. */
+  readonly rules?: (() => DiscoveryRules | undefined) | undefined;
   readonly names: () => Omit<OwnNames, 'read'>;
   /** Whether a client may rely on a behaviour of an older release. */
   readonly acceptsLegacy?: ((use: LegacyUse) => boolean) | undefined;
@@ -88,6 +95,7 @@ interface Origin {
   readonly guest: Guest;
   /** The request came by the Unix socket. */
   readonly isSocket: boolean;
+  readonly isEncrypted: boolean;
 }
 
 /** What the checks of a request without a token have found. */
@@ -99,6 +107,9 @@ interface Check {
 }
 
 const passed: Check = { refusal: undefined, isUnknownHost: false };
+
+const clearTextRefusal =
+  'Permission denied: this token has crossed the network without TLS. Use HTTPS at the port of `tls` in `discovery:`, or set `clear-text-passwords: true` there';
 
 /** Clients keep connections for their next question. */
 const IDLE_MS = 60_000;
@@ -122,6 +133,7 @@ export class DiscoveryHttp {
   readonly #turns = new Turns(TURN_MS);
   readonly #room: WaitingRoom;
   readonly #origins = new WeakMap<Socket, Origin>();
+  readonly #handshakes = new HandshakePace();
   #refused = 0;
 
   constructor(options: DiscoveryHttpOptions) {
@@ -133,8 +145,8 @@ export class DiscoveryHttp {
     this.#admission = new Admission({ name: 'HTTP', places: () => places, journal, isMember });
   }
 
-  /** A server that does not listen yet. `isSocket`: it will listen on a Unix socket. */
-  server(isSocket = false): Server {
+  /** A server that does not listen yet. `isSocket`: it will listen on a Unix socket. `tls`: gives the present certificate for HTTPS. */
+  server(isSocket = false, tls?: () => SecureContext | undefined): Server {
     const server = createServer({
       keepAliveTimeout: IDLE_MS,
       requestTimeout: SENDING_MS,
@@ -147,8 +159,18 @@ export class DiscoveryHttp {
     server.on('connection', (socket) => {
       const guest = this.#admission.admit(socket, isSocket);
       if (typeof guest === 'string') return this.#refuseConnection(socket, `${guest}\n`);
-      this.#origins.set(socket, { guest, isSocket });
-      this.#room.receive(socket, toHttp, () => guest.hold(0));
+      const receive = (ready: Socket): void => {
+        this.#origins.set(ready, { guest, isSocket, isEncrypted: tls !== undefined });
+        this.#room.receive(ready, toHttp, () => guest.hold(0));
+      };
+      if (tls === undefined) return receive(socket);
+      socket.on('error', () => socket.destroy());
+      this.#handshakes.add(guest, () => {
+        const secureContext = tls();
+        if (secureContext === undefined) return guest.close();
+        guest.hold(HANDSHAKE_BYTES);
+        if (!socket.destroyed) receive(new TLSSocket(socket, { isServer: true, secureContext }));
+      });
     });
     server.on('request', (request, response) => this.#receive(request, response));
     server.on('clientError', (_, socket) => {
@@ -187,7 +209,12 @@ export class DiscoveryHttp {
     const tokens = this.#options.tokens();
     // A web page has neither.
     const isProgram = origin.isSocket || roleByToken({ headers, query }, tokens) !== undefined;
-    const { refusal, isUnknownHost } = isProgram ? passed : this.#check(request, path ?? '', guest);
+    const { localWrites, clearTextPasswords } = this.#options.rules?.() ?? formerRules;
+    const isExposed = !guest.isLocal && !origin.isEncrypted && !clearTextPasswords;
+    const exposesToken = isExposed && tokens.length > 0 && hasToken({ headers, query });
+    const checked = isProgram ? passed : this.#check(request, path ?? '', guest);
+    const { isUnknownHost } = checked;
+    const refusal = exposesToken ? clearTextRefusal : checked.refusal;
     if (refusal !== undefined) {
       this.#options.journal.warn('guard', `refused a request of ${guest.client}: ${refusal}`);
       request.resume();
@@ -195,6 +222,7 @@ export class DiscoveryHttp {
       return;
     }
     const role = roleOf({ isLocal: guest.isLocal, headers, query }, tokens);
+    const leastRole = localWrites ? role : roleOf({ isLocal: false, headers, query }, tokens);
     // Under a name of its own a page can send any header.
     const mayWriteByGet = isProgram || (isPythonClient(headers) && !isUnknownHost);
     const mayBePage = isUnknownHost || mayBeBrowser(headers);
@@ -207,7 +235,9 @@ export class DiscoveryHttp {
       } else if (path === undefined) refuse(response, 400, 'the path has a broken escape (%)');
       else {
         const asked = { method, path, query, headers, body, role, mayWriteByGet, acceptsLegacy };
-        void this.#answer(new Call(asked, response), response, guest);
+        const call = new Call({ ...asked, role: leastRole }, response);
+        const asWriter = leastRole === role ? undefined : () => new Call(asked, response);
+        void this.#answer(call, asWriter, response, guest);
       }
     });
   }
@@ -245,11 +275,19 @@ export class DiscoveryHttp {
     return { refusal: refusal ?? closed, isUnknownHost };
   }
 
-  async #answer(call: HttpCall, response: ServerResponse, guest: Guest): Promise<void> {
+  /** `asWriter`: the same call for a local user who may write. The user is looked up only if `call` is denied, so reads do not wait. */
+  async #answer(
+    call: HttpCall,
+    asWriter: (() => HttpCall) | undefined,
+    response: ServerResponse,
+    guest: Guest,
+  ): Promise<void> {
     const { method, path } = call;
-    const ask = (): Promise<HttpAnswer> => {
+    const ask = async (): Promise<HttpAnswer> => {
       guest.hold(0);
-      return this.#ask(call);
+      const answer = await this.#ask(call);
+      if (answer.status !== 403 || asWriter === undefined) return answer;
+      return (await isLocalWriter(guest.socket)) ? await this.#ask(asWriter()) : answer;
     };
     try {
       const answer = await (changePath.test(path) ? this.#inTurn(guest, ask) : ask());

@@ -13,6 +13,7 @@ const connectWithinMs = 5000;
 const pauseMs = 100;
 /** How often a process that uses a server of another node looks for the one of its own. */
 const returnEveryMs = 30_000;
+const proveEveryMs = 250;
 
 export interface LinkParts {
   /** Servers of the coordination service, the one of this node first. */
@@ -29,6 +30,7 @@ export class TreeLink {
   readonly #parts: LinkParts;
   #opening: Promise<TreeClient> | undefined;
   #returns: NodeJS.Timeout | undefined;
+  #proofs: NodeJS.Timeout | undefined;
   #isClosed = false;
 
   constructor(parts: LinkParts) {
@@ -46,6 +48,7 @@ export class TreeLink {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    clearInterval(this.#proofs);
     clearInterval(this.#returns);
     const tree = await this.#opening?.catch(() => undefined);
     await tree?.connection.close();
@@ -80,6 +83,10 @@ export class TreeLink {
       throw error;
     }
     connection.onEnd = () => this.#lost();
+    // After an upgrade the connection is older than the key.
+    const prove = (): void => connection.prove(this.#parts.servers()[0]?.key);
+    clearInterval(this.#proofs);
+    this.#proofs = setInterval(prove, proveEveryMs).unref();
     clearInterval(this.#returns);
     if (!isNearest) this.#returns = setInterval(() => void this.#return(), returnEveryMs).unref();
     return tree;
@@ -108,10 +115,15 @@ export class TreeLink {
 
 /** Where the coordination service may run, this node first; undefined: the cluster does not have it. */
 export function coordinationServers(
-  { node: self, coordinationPort: port }: Pick<DiscoveryFile, 'node' | 'coordinationPort'>,
+  file: Pick<DiscoveryFile, 'node' | 'coordinationPort' | 'coordinationKey'>,
   catalog: Catalog | undefined,
 ): readonly TreeServer[] | undefined {
+  const { node: self, coordinationPort: port, coordinationKey: key } = file;
   if (port === undefined) return undefined;
   const others = (catalog?.nodes ?? []).filter(({ node, isMember }) => isMember && node !== self);
-  return ['127.0.0.1', ...others.map(({ address }) => address)].map((host) => ({ host, port }));
+  return ['127.0.0.1', ...others.map(({ address }) => address)].map((host) => ({
+    host,
+    port,
+    key,
+  }));
 }

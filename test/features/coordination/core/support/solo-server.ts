@@ -1,6 +1,7 @@
 import { addMs, type Instant, instant } from '../../../../../src/base/instant.ts';
 import { Prng } from '../../../../../src/base/prng.ts';
 import type {
+  ClientOrigin,
   CoordinationEffect,
   CoordinationInput,
   CoordinationNote,
@@ -102,7 +103,7 @@ export class SoloServer {
   }
 
   /** A connection that has not asked for anything. */
-  open(identities: readonly Identity[] = []): number {
+  open(identities: readonly Identity[] = [], origin: ClientOrigin = 'network'): number {
     this.#connections += 1;
     const connection = this.#connections;
     const address = '192.0.2.7';
@@ -110,6 +111,7 @@ export class SoloServer {
       kind: 'client-connected',
       connection,
       address,
+      origin,
       identities: [{ scheme: 'ip', id: address }, ...identities],
       password: `password-${connection}`.padEnd(16, '.'),
       nonce: `${connection}`.padStart(32, '0'),

@@ -14,12 +14,13 @@ const usual = { port: 2379, listen: [], advertise: [], remoteWrites: false };
 const tls = { certificate: '', key: '' };
 
 test('other machines write only with users, an authority or `remote-writes`', () => {
-  expect(() => checkWrite(usual, true)).not.toThrow();
+  expect(() => checkWrite(usual, 'local-writer')).not.toThrow();
+  expect(() => checkWrite(usual, 'local-reader')).toThrow('usermod');
   for (const more of [{}, { tls }]) {
-    expect(() => checkWrite({ ...usual, ...more }, false)).toThrow('may only read');
+    expect(() => checkWrite({ ...usual, ...more }, 'remote')).toThrow('may only read');
   }
   for (const more of [{ remoteWrites: true }, { users: [] }, { tls: { ...tls, authority: '' } }]) {
-    expect(() => checkWrite({ ...usual, ...more }, false)).not.toThrow();
+    expect(() => checkWrite({ ...usual, ...more }, 'remote')).not.toThrow();
   }
 });
 

@@ -19,7 +19,14 @@ function open(asked: string, settings: Parameters<typeof closedText>[2]): readon
   return paths.filter((path) => closedText(path, asked, settings, present) === undefined);
 }
 
-test('`listen` opens every part, at its addresses', () => {
+test('`listen` does not open the keys', () => {
+  const rules = { localWrites: false, clearTextPasswords: false, listenOpensKeys: false };
+  expect(open('192.0.2.1', { listen: ['eth0'], rules })).toEqual(paths.slice(0, 3));
+  const listenFor = { ...none, keys: ['eth0'] };
+  expect(open('192.0.2.1', { listen: ['eth0'], listenFor, rules })).toEqual(paths);
+});
+
+test('below feature level 30 `listen` opens every part, at its addresses', () => {
   expect(open('192.0.2.1', { listen: ['eth0'] })).toEqual(paths);
   expect(open('198.51.100.1', { listen: ['eth0'] })).toEqual([]);
   expect(open('198.51.100.1', { listen: ['0.0.0.0'] })).toEqual(paths);
