@@ -137,9 +137,9 @@ describe('service discovery in a cluster', { timeout: 120_000 }, () => {
     const other = cluster.lab.hosts[1] as Host;
     const get = async (path: string, ...more: readonly string[]): Promise<string> =>
       (await other.exec(['curl', '-s', ...more, `http://${first.address(0)}:8500${path}`])).stdout;
-    await expect.poll(() => get('/v1/kv/?recurse')).toContain('is not open for keys');
+    await expect.poll(() => get('/')).toContain('is not open for page');
+    expect(await get('/v1/kv/?recurse')).toContain('is not open for keys');
     expect(await get('/v1/%6Bv/?recurse')).toContain('is not open for keys');
-    expect(await get('/')).toContain('is not open for page');
     expect(await get('/', '-H', `X-Consul-Token: ${token}`)).toContain('<h1>lab</h1>');
     expect(await get('/v1/catalog/services')).toContain('"web"');
     const listening = await first.execOrThrow(['ss', '-Hlntu', 'sport', '=', ':8600']);
