@@ -3,6 +3,7 @@ import * as registry from '../features/problems.ts';
 import type { ClusterConfig } from '../model/config.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Remedy } from '../model/quorum/survival.ts';
+import type { RaiseEffect } from '../model/raise-effects.ts';
 import type { Reason } from '../model/reason.ts';
 import type { SectionMetric } from '../model/section-metric.ts';
 import type { StatusReport } from './requests.ts';
@@ -47,6 +48,8 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
     | { inStatus(status: StatusReport): readonly string[] }
     | { inConfig(config: ClusterConfig): readonly string[] }
   );
+  /** As `FeatureModel.raiseEffects`, for what only the report shows. */
+  raiseEffects?(status: StatusReport): readonly RaiseEffect[];
 }
 
 export interface FeatureTable {

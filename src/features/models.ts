@@ -15,5 +15,6 @@ export { featureModel as pgsql } from './pgsql/model.ts';
 export { featureModel as pings } from './pings/model.ts';
 export { featureModel as postgresql } from './postgresql/model.ts';
 export { featureModel as providers } from './providers/model.ts';
+export { featureModel as services } from './services/model.ts';
 export { featureModel as tasks } from './tasks/model.ts';
 export { featureModel as volumes } from './volumes/model.ts';

@@ -12,10 +12,15 @@ import { dataNamesText } from './reason-text.ts';
 import type { ClusterStatus } from './status.ts';
 
 export interface RaiseEffect {
-  /** A sentence that names the resource, without a full stop. */
+  /** A resource, or another part of the cluster such as `port 2181`. */
+  readonly subject: string;
   readonly text: string;
-  /** What the user can do about it, before or after. */
-  readonly remedy: string;
+  /** How to keep the present behaviour, or a better one. It can be done before the level rises. */
+  readonly fix: string;
+}
+
+export function hasRaiseEffects({ level = 1 }: ClusterStatus, to: number): boolean {
+  return level < SAFE_DEFAULTS_LEVEL && to >= SAFE_DEFAULTS_LEVEL;
 }
 
 export function raiseEffects(
@@ -23,7 +28,7 @@ export function raiseEffects(
   facts: ClusterStatus,
   to: number,
 ): readonly RaiseEffect[] {
-  if ((facts.level ?? 1) >= SAFE_DEFAULTS_LEVEL || to < SAFE_DEFAULTS_LEVEL) return [];
+  if (!hasRaiseEffects(facts, to)) return [];
   return [
     ...stayingWithData(config, facts, to),
     ...waitingForProof(config, facts),
@@ -41,8 +46,9 @@ function stayingWithData(
   return dataNotices(config, { ...facts, level })
     .filter(({ unit }) => !tied.includes(unit))
     .map(({ unit, names, remedies }) => ({
-      text: `${unit} will stay on the node of its data${names.length === 0 ? '' : ` (${dataNamesText(names)})`}, and no longer fail over`,
-      remedy: commandsText(remedies),
+      subject: unit,
+      text: `it will stay on the node of its data${names.length === 0 ? '' : ` (${dataNamesText(names)})`}, and no longer fail over`,
+      fix: commandsText(remedies),
     }));
 }
 
@@ -51,7 +57,8 @@ function waitingForProof(config: ClusterConfig, facts: ClusterStatus): readonly 
     ({ node }) => config.nodes[node]?.role === 'witness' || canBeFenced(config.fencing, node),
   );
   return unstoppable(config, isProvable, facts).map(({ resource, why }) => ({
-    text: `${resource} will fail over only when its node is confirmed to be off, because ${why}`,
-    remedy: `if it may run twice: holdfast resource set ${resource} accept-split-brain=true`,
+    subject: resource,
+    text: `it will fail over only when its node is confirmed to be off, because ${why}`,
+    fix: `if it may run twice: holdfast resource set ${resource} accept-split-brain=true`,
   }));
 }

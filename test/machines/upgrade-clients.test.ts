@@ -71,7 +71,12 @@ test('clients that were admitted before the level rises lose no write, and a loc
 
   const file = `/srv/${basename(current)}`;
   await alpha.copyIn(current, file);
-  await holdfast(alpha, 'cluster', 'upgrade', '--package', file, '--yes', '--keep-level');
+  // The previous release runs this command, and must not raise the level unseen.
+  const upgrade = ['holdfast', 'cluster', 'upgrade', '--package', file, '--yes'];
+  expect(await alpha.exec(upgrade, { timeoutMs: 400_000 })).toMatchObject({
+    exitCode: 107,
+    stderr: expect.stringContaining('port 2181'),
+  });
   await allWork();
   for (const [name, script] of Object.entries(clients)) {
     await beta.writeFile(`/srv/${name}.sh`, `while ${script}; do sleep 0.2; done\n`);

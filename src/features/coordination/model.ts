@@ -4,7 +4,7 @@ import type { Complete } from '../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../model/settings-file.ts';
 import type { MemberAddress } from '../../model/status.ts';
 import type { coordinationSettings } from './config/settings.ts';
-import type { AccessRules } from './model/access.ts';
+import { type AccessRules, coordinationAccessChanges } from './model/access.ts';
 import { clientPortAttribute } from './model/client-ports.ts';
 import type { TreePart } from './model/tree-part.ts';
 
@@ -19,6 +19,7 @@ declare module '../../model/config.ts' {
 export type CoordinationConfig = Complete<typeof coordinationSettings>;
 
 export const featureModel: FeatureModel = {
+  raiseEffects: coordinationAccessChanges,
   isRepeatedAttribute: (name) => name === clientPortAttribute,
 };
 

@@ -1,5 +1,5 @@
 import type { ClusterConfig } from '../../model/config.ts';
-import type { AccessChange } from '../../model/security/access-change.ts';
+import type { RaiseEffect } from '../../model/raise-effects.ts';
 import { configuredNames } from '../../model/security/http-guard.ts';
 import type { LegacyKind, LegacyUse } from '../../model/security/legacy-http.ts';
 
@@ -20,7 +20,7 @@ export function legacyAccessChanges(
   accepted:
     | { readonly kinds: readonly LegacyKind[]; readonly uses: readonly LegacyUse[] }
     | undefined,
-): readonly AccessChange[] {
+): readonly RaiseEffect[] {
   if (options.legacyHttp !== undefined || accepted?.kinds.includes('host') !== true) return [];
   const hosts = accepted.uses.filter(({ kind }) => kind === 'host').map(({ name }) => name);
   const used = hosts.length === 0 ? '' : `; clients have used ${hosts.join(', ')}`;

@@ -7,6 +7,7 @@ import { configuredNames } from '../../model/security/http-guard.ts';
 import { LEGACY_USES_MAX, type LegacyKind } from '../../model/security/legacy-http.ts';
 import { spanText } from '../../model/text/duration.ts';
 import type { SeenUse, Upgrade } from './model.ts';
+import { legacyAccessChanges } from './model.ts';
 
 declare module '../../api/requests.ts' {
   interface StatusReport {
@@ -36,6 +37,7 @@ export interface LegacyHttpReport {
 type LegacyProblemCode = 'legacy-http';
 
 export const featureStatus: FeatureStatus<LegacyProblemCode> = {
+  raiseEffects: (status) => legacyAccessChanges(status, status.legacyHttp),
   problems: legacyProblems,
   meanings: {
     'legacy-http':

@@ -1,7 +1,10 @@
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { ResourceId } from '../../model/ids.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { addressCheckSettings, serviceSettings } from './config/settings.ts';
-import type { DiscoveryConfig } from './model/discovery.ts';
+import { type DiscoveryConfig, discoveryAccessChanges } from './model/discovery.ts';
+
+export const featureModel: FeatureModel = { raiseEffects: discoveryAccessChanges };
 
 declare module '../../model/config.ts' {
   interface ClusterConfig {

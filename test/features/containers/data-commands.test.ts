@@ -183,7 +183,7 @@ test('a container from before the upgrade moves with a warning, until the user h
   expect(await said('node standby bravo --wait')).toContain(warning);
   const nodes = nodesOfDb();
   expect(nodes).toHaveLength(1);
-  const change = 'shop will stay on the node of its data (volume data)';
+  const change = 'shop: it will stay on the node of its data (volume data)';
   // As the command of the previous release asks.
   const client = new ControlClient({ socket: served.socket(), by: 'root', timeoutMs: 10_000 });
   await expect(client.ask('raise-level', {})).rejects.toThrow(change);

@@ -32,7 +32,7 @@ test.each([
   ['/var/lib/mysql/shop/orders.ibd', '/var/lib/mysql'],
   ['/var/lib/postgresql/15/main/base/5/1259', '/var/lib/postgresql'],
   ['/var/lib/private/shop/x.db', '/var/lib/private/shop'],
-  ['/var/lib/samba/private/sam.ldb.d/DC=SHOP.ldb', '/var/lib/samba/private/sam.ldb.d'],
+  ['/var/lib/samba/private/sam.ldb.d/metadata.tdb', '/var/lib/samba/private/sam.ldb.d'],
   ['/var/lib/docker/volumes/shop/_data/a/x.db', '/var/lib/docker/volumes/shop/_data'],
   ['/var/www/html/wp-content/uploads/a.png', '/var/www'],
   ['/var/mail/anna', '/var/mail'],

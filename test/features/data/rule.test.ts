@@ -410,7 +410,9 @@ describe('with safe defaults', () => {
     site.raise();
     expect(site.afterLoss()).toEqual([bravo]);
     const effects = () => raiseEffects(site.config, site.state.facts(), SAFE_DEFAULTS_LEVEL);
-    expect(effects()).toMatchObject([{ text: expect.stringContaining('db will stay') }]);
+    expect(effects()).toMatchObject([
+      { subject: 'db', text: expect.stringContaining('will stay') },
+    ]);
     site.raise(SAFE_DEFAULTS_LEVEL);
     expect([site.plan().actions, effects()]).toEqual([[], []]);
     expect(site.afterLoss(bravo)).toEqual([]);

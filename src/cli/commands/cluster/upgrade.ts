@@ -1,12 +1,13 @@
 import { integer, string as text } from '@oclif/core/flags';
 import type { FlagInput } from '@oclif/core/interfaces';
+import { featureStatuses } from '../../../api/feature-status.ts';
 import { problemsOf } from '../../../api/problems.ts';
 import type { StatusReport } from '../../../api/requests.ts';
 import { firstVersionOf, LOWEST_LEVEL, levelOfVersion } from '../../../model/former-levels.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { KEPT_EVENTS_LEVEL } from '../../../model/levels.ts';
 import { withoutRevision } from '../../../model/package-manager/package-manager.ts';
-import { raiseEffects } from '../../../model/raise-effects.ts';
+import { hasRaiseEffects, raiseEffects } from '../../../model/raise-effects.ts';
 import { compareVersions } from '../../../model/rules/condition-holds.ts';
 import { VERSION } from '../../../model/version.ts';
 import { safeText } from '../../../screen/safe-text.ts';
@@ -205,11 +206,15 @@ export default class ClusterUpgrade extends ClusterCommand {
   }
 
   /** Prints each resource that will behave differently. Returns whether there is one. */
-  async #listEffects({ facts }: StatusReport, level: number): Promise<boolean> {
-    const effects = raiseEffects((await this.client.config()).config, facts, level);
-    for (const { text, remedy } of effects) {
-      this.log(safeText(`change: ${text}`));
-      this.log(safeText(`  ${remedy}`));
+  async #listEffects(status: StatusReport, level: number): Promise<boolean> {
+    if (!hasRaiseEffects(status.facts, level)) return false;
+    const effects = [
+      ...raiseEffects((await this.client.config()).config, status.facts, level),
+      ...featureStatuses.flatMap((feature) => feature.raiseEffects?.(status) ?? []),
+    ];
+    for (const { subject, text, fix } of effects) {
+      this.log(safeText(`change for ${subject}: ${text}`));
+      this.log(safeText(`  ${fix}`));
     }
     return effects.length > 0;
   }

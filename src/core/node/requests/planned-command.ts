@@ -118,7 +118,7 @@ export function plannedCommand(
         return append({ kind: 'raise-level', level, by: request.by });
       return refuse(
         'unsafe',
-        `the feature level stays ${state.level} until you accept these changes: ${effects.map(({ text }) => text).join('; ')}`,
+        `the feature level stays ${state.level} until you accept these changes: ${effects.map(({ subject, text }) => `${subject}: ${text}`).join('; ')}`,
         'holdfast cluster upgrade --finish',
       );
     }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ClusterConfig } from '../../../model/config.ts';
+import type { RaiseEffect } from '../../../model/raise-effects.ts';
 import { type AccessRole, includesRole } from '../../../model/security/access.ts';
-import type { AccessChange } from '../../../model/security/access-change.ts';
 import { isAtOrBelow } from './tree-part.ts';
 
 /** The parts of the tree in which holdfast keeps data of its own. */
@@ -83,10 +83,10 @@ function hashOf(...texts: readonly string[]): string {
 /** The clients of the coordination service that work below `SAFE_DEFAULTS_LEVEL`, and that this configuration refuses from then on. */
 export function coordinationAccessChanges({
   coordination,
-}: Pick<ClusterConfig, 'coordination'>): readonly AccessChange[] {
+}: Pick<ClusterConfig, 'coordination'>): readonly RaiseEffect[] {
   if (coordination === undefined) return [];
   const { port, listen, localWrites, remoteWrites, clearTextPasswords } = coordination;
-  const changes: AccessChange[] = [];
+  const changes: RaiseEffect[] = [];
   const add = (text: string, fix: string): void =>
     void changes.push({ subject: `port ${port}`, text, fix });
   add(

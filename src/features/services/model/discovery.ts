@@ -1,8 +1,8 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import type { NodeDirectories } from '../../../model/nodes/node-directories.ts';
+import type { RaiseEffect } from '../../../model/raise-effects.ts';
 import type { AccessRole } from '../../../model/security/access.ts';
-import type { AccessChange } from '../../../model/security/access-change.ts';
 import type { LegacyKind } from '../../../model/security/legacy-http.ts';
 import type { Complete } from '../../../model/settings/setting.ts';
 import { readSettingsFile, settingsFileText } from '../../../model/settings-file.ts';
@@ -138,10 +138,10 @@ const parts = [
 export function discoveryAccessChanges({
   discovery,
   coordination,
-}: Pick<ClusterConfig, 'discovery' | 'coordination'>): readonly AccessChange[] {
+}: Pick<ClusterConfig, 'discovery' | 'coordination'>): readonly RaiseEffect[] {
   if (discovery === undefined) return [];
   const { httpPort, tokens, etcd, localWrites, clearTextPasswords } = discovery;
-  const changes: AccessChange[] = [];
+  const changes: RaiseEffect[] = [];
   const add = (port: number, text: string, fix: string): void =>
     void changes.push({ subject: `port ${port}`, text, fix });
   if (localWrites !== true) {
