@@ -112,7 +112,7 @@ describe('the volumes of a container', () => {
     await host.signalUnit('holdfast', 'SIGKILL');
     await host.exec(['kill', '-KILL', agent]);
     await cluster.until('the new version', ({ facts }) => (facts.members[0]?.level ?? 0) >= 15);
-    await holdfast(host, ['cluster', 'upgrade', '--finish']);
+    await holdfast(host, ['cluster', 'upgrade', '--finish', '--yes']);
     await cluster.until('the probe', ({ facts }) => facts.data?.found[0]?.paths[0] === '/image');
     expect(await id()).toBe(before);
     await write('/short');

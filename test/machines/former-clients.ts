@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { StatusProblem } from '../../src/api/status-problem.ts';
 import type { Host } from '../lab/host.ts';
-import { holdfast, until } from './machine-cluster.ts';
+import { holdfast } from './machine-cluster.ts';
 
 /** Each HTTP port of a node, with a name for it that only DNS would know. */
 const ports = [
@@ -44,15 +44,10 @@ export class FormerClients {
     return clients;
   }
 
-  /** Upgrades the cluster. Host names that only the former release accepts are written down before the level rises. */
-  async upgrade(file: string): Promise<void> {
-    const upgrade = ['cluster', 'upgrade', '--yes'];
-    const flags = this.#isLegacy ? ['--keep-level'] : [];
-    await holdfast(this.#host, ...upgrade, '--package', file, ...flags);
+  /** Host names that only the former release accepts are written down before the level rises. */
+  async beforeFinish(): Promise<void> {
     if (!this.#isLegacy) return;
     await holdfast(this.#host, 'set', `http-names=${ports.map(({ name }) => name).join(',')}`);
-    const finish = ['holdfast', ...upgrade, '--finish'];
-    await until('the level is raised', async () => (await this.#host.exec(finish)).exitCode === 0);
   }
 
   /** Checks that the names were treated as before at every moment, and ends the rest as `status` proposes. */

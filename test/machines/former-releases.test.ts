@@ -99,8 +99,15 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const file = `/srv/${basename(current)}`;
       await host.copyIn(current, file);
       const { report } = await old.observed(async () => {
-        if (clients !== undefined) await clients.upgrade(file);
-        else await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes');
+        const upgrade = ['holdfast', 'cluster', 'upgrade', '--yes'];
+        await host.execOrThrow([...upgrade, '--package', file, '--keep-level'], {
+          timeoutMs: 600_000,
+        });
+        await clients?.beforeFinish();
+        await until(
+          'the level is raised',
+          async () => (await host.exec([...upgrade, '--finish'])).exitCode === 0,
+        );
       });
       await old.settled();
       expect(report.failures).toEqual({});
@@ -164,7 +171,7 @@ test('a pair with a shared witness of the last release is upgraded, and still fa
     await holdfast(host, 'cluster', 'upgrade', '--package', file, '--yes', '--keep-level');
     await old.settled();
     await install(witness, current);
-    const finish = ['holdfast', 'cluster', 'upgrade', '--finish'];
+    const finish = ['holdfast', 'cluster', 'upgrade', '--finish', '--yes'];
     await until('the level is raised', async () => (await host.exec(finish)).exitCode === 0);
     await old.settled();
   });

@@ -51,6 +51,11 @@ async function succeeds(host: Host, ...words: readonly string[]): Promise<void> 
   expect(exitCode, stdout + stderr).toBe(0);
 }
 
+async function toCurrent(host: Host): Promise<void> {
+  await succeeds(host, '--package', '/srv/current.deb', '--keep-level');
+  await succeeds(host, '--finish');
+}
+
 describe.each([
   ['f8e31fba', 3, three],
   ['f8e31fba', 2, pair],
@@ -71,7 +76,7 @@ describe.each([
     expect(levelOfVersion(version)).toBe(level);
     await host.copyIn(former, '/srv/former.deb');
     await host.copyIn(current, '/srv/current.deb');
-    await succeeds(host, '--package', '/srv/current.deb');
+    await toCurrent(host);
     await site.settled();
     expect((await facts()).level).toBe(FEATURE_LEVEL);
 
@@ -131,7 +136,7 @@ describe.each([
     await host.powerOn();
     await until('it is back', async () => (await holdfast(host, 'wait')) !== '');
     await site.settled();
-    await succeeds(host, '--package', '/srv/current.deb');
+    await toCurrent(host);
     await site.settled();
     expect((await facts()).level).toBe(FEATURE_LEVEL);
   });

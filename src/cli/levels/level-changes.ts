@@ -50,6 +50,48 @@ export const levelChanges: readonly LevelChanges[] = [
           'After `--finish`, a restored cluster asks before it uses [an earlier volume](../reference/special-cases-data.md#an-earlier-volume) of which one copy is gone',
         remedy: 'run the command that `status` gives',
       },
+      {
+        change:
+          '`apply` keeps every setting that a command has made, if the file does not mention it',
+        remedy: 'end such a setting with `--exact`, or with `holdfast resource set NAME KEY=`',
+      },
+      {
+        change:
+          'In a script, `apply`, `config rollback` and `config delete-part` refuse to remove a resource, an alert, a mandatory rule or a protection. `apply` also refuses to replace the value of a command, and like `resource create` to add a unit while a node is off',
+        remedy: 'add `--yes`. In Ansible, set `confirm` or `holdfast_confirm`',
+      },
+      {
+        change:
+          '`replicate` refuses a Redis or Mosquitto that does not save each write, directories that the host needs, and a `storage` that a reboot empties. Existing volumes keep working',
+        remedy: 'run the commands of the refusal, or give the server `data: disposable`',
+      },
+      {
+        change:
+          '`cluster destroy` disables the units that use a volume, and `node replace` refuses a server on which the ids of their owners are taken',
+        remedy: 'follow the output of the command',
+      },
+      {
+        change:
+          'After `--finish`, only root and the group `holdfast-register` may [write or lock](../applications/coordination.md#access) at the ports 2181, 8500 and 2379 of a node without credentials',
+        remedy:
+          '`usermod -aG holdfast-register USER`, or `local-writes: true` in `coordination` and `discovery`',
+      },
+      {
+        change:
+          'After `--finish`, ZooKeeper clients on other machines need credentials to write, and no anonymous client can use the keys of Consul and etcd or the locks of holdfast',
+        remedy:
+          'set `coordination.remote-writes`. Start running `holdfast lock` commands again before you finish',
+      },
+      {
+        change:
+          'After `--finish`, other machines may send passwords and tokens only with TLS, and `discovery.listen` no longer opens the keys',
+        remedy: 'set `tls` or `clear-text-passwords` in that section, and `listen-for.keys`',
+      },
+      {
+        change:
+          'After `--finish`, a cluster that began with 0.1.0 no longer answers HTTP requests for unknown host names',
+        remedy: 'add the names to `http-names`',
+      },
     ],
   },
   {
