@@ -100,7 +100,12 @@ async function start(lab: Lab, host: Host): Promise<void> {
       bin_dir: programs,
       use_unix_socket: true,
       basebackup: { checkpoint: 'fast' },
-      parameters: { unix_socket_directories: '/var/run/postgresql' },
+      parameters: {
+        unix_socket_directories: '/var/run/postgresql',
+        ssl: 'on',
+        ssl_cert_file: '/etc/ssl/certs/ssl-cert-snakeoil.pem',
+        ssl_key_file: '/etc/ssl/private/ssl-cert-snakeoil.key',
+      },
       pg_hba: ['local all all peer', 'host all,replication all samenet scram-sha-256'],
       authentication: {
         superuser: { username: 'postgres', password },

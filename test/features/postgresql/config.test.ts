@@ -38,6 +38,7 @@ function problems(text: string): readonly string[] {
 test.each([
   file(),
   file('cluster: 15/shop, clients: "10.0.0.0/8,2001:db8::/32", without-replica: wait'),
+  file(`${addresses}, clients: 192.0.2.0/24`),
   file(`${addresses}, clients: none, settings.auto_explain.log_analyze: "on"`),
   file(
     addresses,

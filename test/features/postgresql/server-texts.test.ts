@@ -65,7 +65,12 @@ it('limits slots to a tenth of the disk, and quotes values', () => {
 });
 
 it('adds its lines to a file once, and removes exactly them', () => {
-  const lines = accessLines(['192.0.2.1', 'fe80::1%eth0', 'bravo.example'], ['192.0.2.0/24']);
+  const lines = accessLines({
+    peers: ['192.0.2.1', 'fe80::1%eth0', 'bravo.example'],
+    clients: ['192.0.2.0/24'],
+    isStrict: true,
+    superusers: ['postgres'],
+  });
   expect(lines[0].slice(1, 4).map((it) => it.split(' ')[3])).toEqual([
     '192.0.2.1/32',
     'fe80::1/128',
@@ -79,6 +84,20 @@ it('adds its lines to a file once, and removes exactly them', () => {
   });
   fc.assert(holds, { seed: 1 });
   expect(withOwnLines('no line end', [], ['last'])).toBe('no line end\nlast # added by holdfast\n');
+});
+
+it('admits clients only with TLS, no superuser, and nobody before it knows the superusers', () => {
+  const access = { peers: ['192.0.2.1'], clients: ['192.0.2.0/24'], isStrict: true };
+  const [first, last] = accessLines({ ...access, superusers: ['postgres', 'a "b", c'] });
+  expect(first.filter((it) => /^host .*scram/.test(it))).toEqual([]);
+  expect(last).toEqual([
+    'hostssl all "postgres","a ""b"", c" 192.0.2.0/24 reject',
+    'hostssl all all 192.0.2.0/24 scram-sha-256',
+  ]);
+  expect(accessLines({ ...access, superusers: undefined })[1]).toEqual([]);
+  expect(accessLines({ ...access, isStrict: false, superusers: undefined })[1]).toEqual([
+    'host all all 192.0.2.0/24 scram-sha-256',
+  ]);
 });
 
 it('names positions and segments as PostgreSQL does', () => {

@@ -19,7 +19,8 @@ class Connection {
 
   constructor(host: string) {
     const stream = () => this.#socket;
-    this.#client = new pg.Client({ ...login, host, stream, connectionTimeoutMillis: 2000 });
+    const ssl = { rejectUnauthorized: false };
+    this.#client = new pg.Client({ ...login, host, stream, ssl, connectionTimeoutMillis: 2000 });
     this.#client.on('error', () => this.close());
     this.#ready = this.#client.connect();
     // The kernel would repeat a lost SYN only after a second.

@@ -13,6 +13,7 @@ import { endLab, freshServer, shell, sql, unthrottle, waitFor } from './servers.
 import { Writer } from './writer.ts';
 
 export const address = '10.77.0.150';
+export const network = '10.77.0.0/24';
 
 export interface Roles {
   readonly primary: Host;
@@ -54,9 +55,13 @@ export class Database {
     );
   }
 
-  /** Applies the whole configuration, and does not wait for the result. Returns what the command has printed. */
+  /** Applies the whole configuration, and does not wait for the result. Returns what the command has printed. It sets `clients`, because a database with data admits none by default. */
   apply(parameters: object = {}, keys: object = {}): Promise<string> {
-    const db = { agent: 'postgresql', with: { address: `${address}/24`, ...parameters }, ...keys };
+    const db = {
+      agent: 'postgresql',
+      with: { address: `${address}/24`, clients: network, ...parameters },
+      ...keys,
+    };
     // These hosts fail again and again, and must stay eligible.
     const config = {
       cluster: 'machines',

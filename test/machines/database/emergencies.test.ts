@@ -64,11 +64,12 @@ for (const [file, line] of [
   ['postgresql.conf', 'work_mme = 8MB'],
   ['pg_hba.conf', 'host all all 10.0.0.0/8 scram-sha256'],
 ]) {
-  trial(`status warns of a typo in ${file}`, async ({ db, replica }) => {
-    const path = `${configDirectory}/${file}`;
-    await shell(replica, `echo '${line}' >>${path}; systemctl reload postgresql`);
+  trial(`status warns of a typo in ${file}`, async ({ db, primary, replica }) => {
+    // A replica would get the pg_hba.conf of its primary back.
+    const [host, path] = [file === 'pg_hba.conf' ? primary : replica, `${configDirectory}/${file}`];
+    await shell(host, `echo '${line}' >>${path}; systemctl reload postgresql`);
     expect(await untilWarning(db, 'would not start again')).toContain(file);
-    await shell(replica, `sed -i '\\|${line}|d' ${path}; systemctl reload postgresql`);
+    await shell(host, `sed -i '\\|${line}|d' ${path}; systemctl reload postgresql`);
     await untilNoWord(db, 'would not start again');
   });
 }

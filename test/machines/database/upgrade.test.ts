@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { lastRelease } from '../former-release.ts';
 import { install, TestPackages } from '../machine-cluster.ts';
-import { currentDeb, type Database, withDatabase } from './database.ts';
+import { encryptedSenders, logsIn, turnTlsOff } from './access.ts';
+import { reload } from './administrator.ts';
+import { login } from './answers.ts';
+import { address, currentDeb, type Database, network, withDatabase } from './database.ts';
 import { powerOffDiverged } from './machine-faults.ts';
-import { bootLab, copyMark, shell, startTime, waitFor } from './servers.ts';
+import { bootLab, configDirectory, copyMark, shell, sql, startTime, waitFor } from './servers.ts';
 
 async function untilLevel(db: Database, words: string): Promise<void> {
   await waitFor(`cluster upgrade ${words} succeeds`, () =>
@@ -20,8 +23,9 @@ test('a database works through an upgrade from the last release, and on the way 
   ]);
   await withDatabase(await bootLab(), async (db) => {
     await db.form({ deb: former });
-    await db.apply();
+    await db.apply({ clients: undefined });
     const { primary, replica, other } = await db.open();
+    await turnTlsOff(replica);
     const [marks, times] = [await db.each(copyMark), await db.each(startTime)];
     await install(replica, current);
     await db.whole();
@@ -36,10 +40,33 @@ test('a database works through an upgrade from the last release, and on the way 
       await install(host, current);
       await db.whole();
     }
-    await untilLevel(db, '--finish');
+    const before = await db.each(startTime);
+    const last = (await db.whole()).primary;
+    await sql(last, `create role old login password '${login.password}'`);
+    expect(await logsIn(db.lab, address, 'user=shop sslmode=disable')).toBe(true);
+    // This is the remedy for a client without TLS.
+    await shell(
+      last,
+      `echo 'host postgres old ${network} scram-sha-256' >>${configDirectory}/pg_hba.conf`,
+    );
+    await reload(last);
+    const gapMs = await db.writer.gapMs(async () => {
+      await untilLevel(db, '--finish');
+      await waitFor('both replicas use TLS', async () => (await encryptedSenders(last)) === 2);
+      for (const host of db.nodes) {
+        await waitFor(
+          `${host.name} admits only the listed client without TLS`,
+          async () =>
+            (await logsIn(db.lab, host.address(), 'user=old sslmode=disable')) &&
+            !(await logsIn(db.lab, host.address(), 'user=shop sslmode=disable')),
+        );
+      }
+    });
+    console.log(`the raise of the level: ${gapMs} ms without a commit`);
+    expect(await db.each(startTime)).toEqual(before);
     await db.moveTo((await db.whole()).replica);
     await db.whole();
-    await untilLevel(db, '--level 28');
+    await untilLevel(db, '--level 29');
     for (const host of db.nodes) {
       await host.copyIn(former, '/srv/former.deb');
       await shell(host, 'dpkg -i /srv/former.deb');

@@ -7,6 +7,7 @@ import { resourceId } from '../../../model/ids.ts';
 import type { Texts } from '../../../model/kinds/parameters.ts';
 import { isAddress } from '../../../model/network/ip-address.ts';
 import { parseNetwork } from '../../../model/network/networks.ts';
+import { namesClients, usualClients } from '../model/access.ts';
 import type { DatabaseConfig } from '../model/database.ts';
 import { checkServerSetting } from './server-settings.ts';
 
@@ -36,15 +37,16 @@ export function readDatabase(value: unknown, place: Place): DatabaseConfig {
     'a version and a name from pg_lsclusters, such as 15/main',
   );
   const alone = valid('without-replica', (it) => /^(continue|wait)$/.test(it), 'continue or wait');
+  const usual = usualClients(address);
+  const named =
+    texts.clients === undefined ? undefined : readClients(texts.clients, at.in('clients'));
   return {
     name: resourceId(place.key),
     ...(address && { address }),
     ...(readers && { readers }),
     ...(cluster && { cluster }),
-    clients:
-      texts.clients === undefined
-        ? usualClients(address)
-        : readClients(texts.clients, at.in('clients')),
+    clients: named ?? usual,
+    ...(usual.length > 0 && named?.join() === usual.join() && { namesUsualClients: true }),
     withoutReplica: alone === 'wait' ? 'wait' : 'continue',
     settings: readServerSettings(settings, texts, at),
   };
@@ -53,12 +55,11 @@ export function readDatabase(value: unknown, place: Place): DatabaseConfig {
 /** The inverse of `readDatabase`, without default values. */
 export function parametersOf(database: DatabaseConfig): Texts {
   const { address, readers, cluster, clients, withoutReplica, settings } = database;
-  const isUsual = clients.join() === usualClients(address).join();
   return {
     ...(address && { address }),
     ...(readers && { readers }),
     ...(cluster && { cluster }),
-    ...(!isUsual && { clients: clients.join(',') || 'none' }),
+    ...(namesClients(database) && { clients: clients.join(',') || 'none' }),
     ...(withoutReplica === 'wait' && { 'without-replica': withoutReplica }),
     ...Object.fromEntries(
       Object.entries(settings).map(([name, value]) => [SETTING_PREFIX + name, value]),
@@ -68,11 +69,6 @@ export function parametersOf(database: DatabaseConfig): Texts {
 
 function hasPrefix(text: string): boolean {
   return isAddress(text) && text.includes('/');
-}
-
-function usualClients(address: string | undefined): readonly string[] {
-  const network = parseNetwork(address ?? '');
-  return network === undefined ? [] : [network];
 }
 
 function readClients(text: string, place: Place): readonly string[] {

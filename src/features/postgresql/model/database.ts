@@ -17,8 +17,10 @@ export interface DatabaseConfig {
   readonly readers?: string | undefined;
   /** Debian's name for the server, such as `15/main`. Undefined: the only one on each host. */
   readonly cluster?: string | undefined;
-  /** The networks from which clients may log in with a password. */
+  /** The networks from which clients may log in with a password; by default that of `address`. See `admittedClients`. */
   readonly clients: readonly string[];
+  /** The user has written `clients`, although it equals its default. */
+  readonly namesUsualClients?: true | undefined;
   /** What the primary does with commits while it has no replica. */
   readonly withoutReplica: 'continue' | 'wait';
   readonly settings: Readonly<Record<string, string>>;

@@ -19,7 +19,7 @@ export const databaseParameters: readonly KindParameter[] = [
   {
     name: 'clients',
     summary:
-      'Networks that may log in with a password, with commas, or none; by default the network of address',
+      'Networks that may log in with a password and TLS, with commas, or none; for a new database, by default the network of address',
     public: true,
   },
   {

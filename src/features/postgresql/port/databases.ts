@@ -5,6 +5,7 @@ import { agentName } from '../../../model/agents/agent-spec.ts';
 import { instanceId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import { kindOf, unitOf } from '../../../model/kinds/kinds.ts';
 import { isLeftAlone } from '../../../model/lease/outside.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { isIntact } from '../../../model/status.ts';
 import type { CopyHost } from '../host/server/copy-host.ts';
@@ -138,6 +139,7 @@ export class Databases {
           .instancesOn(self)
           .some((it) => isOwn(it) && isIntact(it)),
       isLeftAlone: () => isLeftAlone(state().actingConfig, instanceId(resource), self),
+      isStrict: () => state().level >= SAFE_DEFAULTS_LEVEL,
       password: (creates) =>
         ownSecret(this.#around, secretName({ name: databaseName(resource) }), creates),
       onUnit: (operation) => resources.units.perform(operation, unitOf(operation.agent) ?? ''),

@@ -3,7 +3,7 @@ import { isSameData } from '../../../base/same-data.ts';
 import { record } from '../../../core/store/event-log.ts';
 import type { State } from '../../../core/store/state.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
+import { REPLACEMENT_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
 import { databaseName, databaseOf } from '../model/database.ts';
 import { type Around, copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
@@ -171,13 +171,18 @@ function claimed(
   const primary = { node, order: order?.id ?? 0 };
   const { index, lastMs } = state;
   if (lineage === undefined) {
-    const { identity } = set.copies[node] ?? {};
+    const { identity, data } = set.copies[node] ?? {};
     const { kind, nodes } = prospectOf(set, around);
     const mayFound =
       set.origin === undefined ? kind === 'open' && nodes.includes(node) : set.forced === node;
     if (identity === undefined || !mayFound) return set;
     const first = granted(set, { primary, lineage: [], position: 0, isForced: true }, index);
-    return { ...first, origin: { id: `${lastMs}-${index}`, identity, isPending: true } };
+    const wasInUse = !set.origin && data !== 'empty' && state.level >= SAFE_DEFAULTS_LEVEL;
+    return {
+      ...first,
+      origin: { id: `${lastMs}-${index}`, identity, isPending: true },
+      ...(wasInUse && { wasInUse }),
+    };
   }
   const isForced = isByHand || set.forced === node;
   if (!isForced && !(set.members.includes(node) && wins(set, node, tipOf(lineage, position))))

@@ -2,6 +2,7 @@ import { linesOf } from '../../../../runtime/resources/command.ts';
 import { ownSettings } from '../../model/database.ts';
 import type { Goal } from '../../model/replicas/protocol.ts';
 import {
+  type Access,
   accessLines,
   baseText,
   fileText,
@@ -13,10 +14,13 @@ import {
   withOwnLines,
 } from './config-texts.ts';
 import type { Installation } from './installation.ts';
+import type { RuleFiles } from './rule-texts.ts';
 import { AGENT_ROLE, REPLICA_ROLE } from './session.ts';
 
 export const baseFile = 'conf.d/zz-holdfast-base.conf';
 export const roleFile = 'conf.d/zz-holdfast-role.conf';
+export const tlsFile = 'conf.d/zz-holdfast-tls.conf';
+export const CERTIFICATE_FILE = 'holdfast.pem';
 const slotSettings: readonly string[] = ['wal_level', 'max_replication_slots'];
 export const PASSWORD_FILE = 'holdfast.pgpass';
 /**
@@ -64,9 +68,17 @@ until [ -d "$place" ]; do place=\${place%/*}; place=\${place:-/}; done
 stat -f -c '%b %S' "$place"; mkdir -p conf.d
 for file in postgresql.conf conf.d/*.conf; do case $file in */zz-holdfast-*) ;; *) [ ! -f "$file" ] || { cat "$file"; echo; }; esac; done`;
 
+/** Prints the paths of pg_hba.conf and pg_ident.conf. While PostgreSQL rejects its configuration, they are `$1` and `$2`. */
+const pathsScript = `for name in hba ident; do
+  file=$(postgres -c config_file="$ETC/postgresql.conf" -C \${name}_file 2>/dev/null) || file=$1
+  [ -f "$file" ] || file=$ETC/pg_$name.conf
+  printf '%s\\n' "$file"; shift
+done`;
+
 /** The parts of the configuration of a server that holdfast writes. */
 export class ConfigFiles {
   readonly #installation: Installation;
+  #rulePaths: RuleFiles | undefined;
 
   constructor(installation: Installation) {
     this.#installation = installation;
@@ -105,10 +117,29 @@ export class ConfigFiles {
       : undefined;
   }
 
-  /** Returns whether the server has to read its files again. */
-  async writeAccess(peers: readonly string[], clients: readonly string[]): Promise<boolean> {
-    const isMapNew = await this.#edit('pg_ident.conf', [`holdfast root ${AGENT_ROLE}`]);
-    return (await this.#edit('pg_hba.conf', ...accessLines(peers, clients))) || isMapNew;
+  /** The values of `hba_file` and `ident_file`. Unless `isDoubted`, they are taken to be as they were. */
+  async rulePaths(isDoubted = false): Promise<RuleFiles> {
+    if (this.#rulePaths !== undefined && !isDoubted) return this.#rulePaths;
+    const known = [this.#rulePaths?.hba ?? '', this.#rulePaths?.ident ?? ''];
+    const [hba = '', ident = ''] = linesOf(await this.#installation.sh(pathsScript, known));
+    this.#rulePaths = { hba, ident };
+    return this.#rulePaths;
+  }
+
+  /** `rules` replace those of the administrator. Returns whether the server has to read its files again. */
+  async writeAccess(access: Access, rules: RuleFiles | undefined): Promise<boolean> {
+    const { hba, ident } = await this.rulePaths(true);
+    const isMapNew = await this.#edit(ident, [`holdfast root ${AGENT_ROLE}`], [], rules?.ident);
+    return (await this.#edit(hba, ...accessLines(access), rules?.hba)) || isMapNew;
+  }
+
+  /** Returns whether the file has changed. */
+  writeTls(text: string): Promise<boolean> {
+    return this.#put(tlsFile, text, '022');
+  }
+
+  async removeTls(): Promise<void> {
+    await this.#installation.sh('cd "$ETC"; exec rm -f "$@"', [tlsFile, CERTIFICATE_FILE]);
   }
 
   async writePassword(password: string): Promise<void> {
@@ -137,17 +168,18 @@ for file in "$PGDATA/postgresql.auto.conf" "$ETC/postgresql.conf" "$ETC"/conf.d/
   }
 
   /** Throws if that line is a comment already, because then it is not the one that PostgreSQL means. */
-  async commentOut(file: string, line: number): Promise<void> {
+  async commentOut(file: string, line: number, why: string): Promise<void> {
     const script = `sed -n "$2p" "$1" | grep -Eq '^\\s*[^#[:space:]]' || { echo "PostgreSQL rejects $1" >&2; exit 1; }
-sed -i --follow-symlinks "$2s/^/# rejected by PostgreSQL, and disabled by holdfast: /" "$1"`;
-    await this.#installation.sh(script, [file, String(line)]);
+sed -i --follow-symlinks "$2s/^/# $3: /" "$1"`;
+    await this.#installation.sh(script, [file, String(line), why]);
   }
 
   /** `limits`: a replica would not start with less, so those stay, with the line that includes them. */
   async remove(limits: Goal['limits'], settings: Goal['settings']): Promise<void> {
     const keepsSlots = await this.#keepSlots(settings);
     const { limits: raised = {} } = (await this.writeBase({ id: 0, settings: {}, limits })).written;
-    for (const name of ['pg_ident.conf', 'pg_hba.conf']) await this.#edit(name, []);
+    for (const path of Object.values(await this.rulePaths())) await this.#edit(path, []);
+    await this.removeTls();
     await this.#installation.sh(unpinScript, [pinLine]);
     await this.#installation.sh('cd "$ETC"; rm -f "$@"', [baseFile, roleFile, PASSWORD_FILE]);
     if (Object.keys(raised).length > 0) await this.#put(baseFile, fileText(raised), '022');
@@ -168,9 +200,14 @@ sed -i --follow-symlinks "$2s/^/# rejected by PostgreSQL, and disabled by holdfa
     return true;
   }
 
-  async #edit(name: string, first: readonly string[], last?: readonly string[]): Promise<boolean> {
-    const before = await this.#installation.sh('exec cat "$ETC/$1"', [name]);
-    const after = withOwnLines(before, first, last);
+  async #edit(
+    name: string,
+    first: readonly string[],
+    last?: readonly string[],
+    rest?: string,
+  ): Promise<boolean> {
+    const before = await this.#installation.sh('cd "$ETC"; exec cat "$1"', [name]);
+    const after = withOwnLines(rest ?? before, first, last);
     if (after !== before) await this.#put(name, after, '027');
     return after !== before;
   }

@@ -140,23 +140,46 @@ export function fileText(
   return [head, ...lines, ''].join('\n');
 }
 
+/** Whom holdfast admits to a server. */
+export interface Access {
+  /** The addresses of the nodes. */
+  readonly peers: readonly string[];
+  readonly clients: readonly string[];
+  /** All connections need TLS, and `superusers` are no clients. */
+  readonly isStrict: boolean;
+  /** Undefined: they are not known yet, so no client is admitted. */
+  readonly superusers: readonly string[] | undefined;
+}
+
 /** The rules of holdfast go first in pg_hba.conf. Those for clients go last, so that the administrator's rules win. */
-export function accessLines(
-  peers: readonly string[],
-  clients: readonly string[],
-): readonly [readonly string[], readonly string[]] {
+export function accessLines({
+  peers,
+  clients,
+  isStrict,
+  superusers,
+}: Access): readonly [readonly string[], readonly string[]] {
   const network = (host: string): string => `${host}${{ 4: '/32', 6: '/128' }[isIP(host)] ?? ''}`;
+  const type = isStrict ? 'hostssl' : 'host';
   const ofPeers = peers.map(
     (host) =>
-      `host replication,postgres ${REPLICA_ROLE} ${network(host.replace(/%.*/, ''))} scram-sha-256`,
+      `${type} replication,postgres ${REPLICA_ROLE} ${network(host.replace(/%.*/, ''))} scram-sha-256`,
   );
+  // pg_hba.conf has no word for superusers, and no way to write a line break in a name.
+  const names = (isStrict ? superusers : [])?.map((it) =>
+    /[\r\n]/.test(it) ? 'all' : `"${it.replaceAll('"', '""')}"`,
+  );
+  const ofClients = clients.flatMap((it) => [
+    ...(names?.length ? [`${type} all ${names.join()} ${network(it)} reject`] : []),
+    `${type} all all ${network(it)} scram-sha-256`,
+  ]);
   return [
     [
       `local postgres ${AGENT_ROLE} peer map=holdfast`,
       ...ofPeers,
       `host all ${AGENT_ROLE},${REPLICA_ROLE} all reject`,
+      ...(isStrict ? [`host replication ${AGENT_ROLE},${REPLICA_ROLE} all reject`] : []),
     ],
-    clients.map((it) => `host all all ${network(it)} scram-sha-256`),
+    names === undefined ? [] : ofClients,
   ];
 }
 

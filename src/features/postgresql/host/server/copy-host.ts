@@ -8,6 +8,7 @@ import type { Role } from './config-texts.ts';
 import { CopySteps } from './copy-steps.ts';
 import { createInstallation, findInstallation, otherServers } from './installation.ts';
 import { NoteFiles } from './note-file.ts';
+import { restoreCertificate } from './own-certificate.ts';
 import { forgetStarts, setRestarts } from './restarts.ts';
 import { Server } from './server.ts';
 import { whileReleasing } from './shutdown.ts';
@@ -127,6 +128,7 @@ export class CopyHost {
     await installation.sh(': >"$PGDATA/standby.signal"');
     await server.files.silence();
     await server.writeBase();
+    await restoreCertificate(installation);
     await server.allowAccess(undefined, true);
     await server.writeRole(
       isProven ? { kind: 'sealed' } : await this.#firstRole(server, lastTerm(label.lineage)),

@@ -134,7 +134,9 @@ export class CopySteps {
     const isOfSet = note.label !== undefined && note.label.set === around.set()?.origin?.id;
     if (!isOfSet || (live && live.identity !== note.identity) || this.#work) return;
     if (live) this.#tidying ??= removeLeftovers(this.server).catch(() => {});
-    await this.#tending.tend(live, kind === 'lead' && typeof live?.timeline === 'string');
+    const leads = kind === 'lead' && typeof live?.timeline === 'string';
+    const follows = kind === 'follow' && live?.timeline === null;
+    await this.#tending.tend(live, leads ? 'leads' : follows ? 'follows' : undefined);
   }
 
   async #perform(step: Exclude<Step, { kind: 'look' }>, live: Live | undefined): Promise<void> {

@@ -42,6 +42,7 @@ export class Leading {
     await server.writeRole(
       live.timeline ? { kind: 'primary', waitsFor: undefined } : { kind: 'sealed' },
     );
+    await server.amend({ superusers: undefined });
     await server.allowAccess(live);
     await server.reload(live);
     if ((await this.#examiner.facts(0)).isRestartDue) await server.restart();

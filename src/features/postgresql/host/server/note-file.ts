@@ -23,6 +23,10 @@ export interface Note {
   readonly isBroken?: boolean | undefined;
   /** The last settings with which the server has worked. */
   readonly applied?: Goal | undefined;
+  /** The access rules that this server has last taken from its primary, or has published itself in this term. */
+  readonly rules?: { readonly digest: string; readonly term?: number } | undefined;
+  /** The superusers of its database. Undefined: this copy does not know yet whom its primary refuses. */
+  readonly superusers?: readonly string[] | undefined;
 }
 
 export class NoteFiles {

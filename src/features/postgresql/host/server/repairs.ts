@@ -44,7 +44,11 @@ export async function runRepair(
 }
 
 /** Makes the new data the copy of this node. */
-export async function complete(server: Server, { label }: Repair, identity: string): Promise<void> {
+export async function complete(
+  server: Server,
+  { kind, label }: Repair,
+  identity: string,
+): Promise<void> {
   await server.installation.sh(
     'rm -f "$ETC/holdfast.pg_wal" "$ETC"/holdfast.space-*; cd "$PGDATA"; chmod go-w,o-rx .; : >standby.signal; sync .',
   );
@@ -56,6 +60,7 @@ export async function complete(server: Server, { label }: Repair, identity: stri
     leads: undefined,
     strayedAt: undefined,
     lapsedIn: undefined,
+    ...(kind === 'copy' && { superusers: undefined }),
   });
 }
 

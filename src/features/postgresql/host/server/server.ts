@@ -3,9 +3,10 @@ import { isSameData } from '../../../../base/same-data.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import { journal } from '../../../../runtime/journal.ts';
+import { admittedClients } from '../../model/access.ts';
 import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
 import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
-import { type Role, roleMark, standbyNames } from './config-texts.ts';
+import { type Access, type Role, roleMark, standbyNames } from './config-texts.ts';
 import { type DiskState, readDisk } from './disk-state.ts';
 import { type Installation, output } from './installation.ts';
 import type { Note, NoteFiles } from './note-file.ts';
@@ -21,6 +22,7 @@ import {
   type WrongLine,
   wrongLinesQuery,
 } from './queries.ts';
+import type { RuleFiles } from './rule-texts.ts';
 import { type PsqlLimits, psql, REPLICA_ROLE, Session } from './session.ts';
 import { whileReleasing } from './shutdown.ts';
 import type { Surroundings } from './surroundings.ts';
@@ -34,6 +36,12 @@ const RELOAD_MS = 5000;
 /** Both ends notice a dead path within seconds, and the replica then tries the next address of its source. */
 const patience =
   "connect_timeout=3 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1 options='-c tcp_user_timeout=5000 -c tcp_keepalives_idle=2 -c tcp_keepalives_interval=1 -c statement_timeout=0'";
+/**
+ * With channel binding, only a server that knows the password can end the TLS connection, whatever its certificate. libpq would
+ * otherwise use the certificates in the home directory of postgres, which are meant for other servers.
+ */
+const secrecy =
+  'sslmode=require channel_binding=require sslrootcert=/nonexistent sslcert=/nonexistent';
 
 /** The single actions on the server of this host, of which steps and operations consist. */
 export class Server {
@@ -48,7 +56,7 @@ export class Server {
   #role: Role | undefined;
   /** Why the server has not answered the last time. */
   silence: unknown;
-  #access = '';
+  #access: Access | undefined;
   #password: string | undefined;
 
   constructor(
@@ -117,7 +125,7 @@ export class Server {
         'warning',
         `agent: ${this.around.resource}: commenting out ${file}:${line}, which PostgreSQL rejects`,
       );
-      await this.files.commentOut(file, line);
+      await this.files.commentOut(file, line, 'rejected by PostgreSQL, and disabled by holdfast');
     }
     // The server finds unknown names only once the syntax is right.
     if (mayEdit && wrong.length > 0) return await this.reload(live, true);
@@ -185,12 +193,17 @@ export class Server {
   }
 
   /** Lets the agent, the other nodes and the clients log in. Unless `isDoubted`, the files are taken to be as they were left. */
-  async allowAccess(live: Live | undefined, isDoubted = false): Promise<void> {
-    const peers = this.around.hosts().flatMap(({ addresses }) => addresses.map(({ host }) => host));
-    const { clients = [] } = this.around.database() ?? {};
-    const access = JSON.stringify([peers, clients]);
-    if (access === this.#access && !isDoubted) return;
-    if (await this.files.writeAccess(peers, clients)) {
+  async allowAccess(live: Live | undefined, isDoubted = false, rules?: RuleFiles): Promise<void> {
+    const { around } = this;
+    const database = around.database();
+    const access: Access = {
+      peers: around.hosts().flatMap(({ addresses }) => addresses.map(({ host }) => host)),
+      clients: database ? admittedClients(database, around.set()) : [],
+      isStrict: around.isStrict(),
+      superusers: this.#note.superusers,
+    };
+    if (isSameData(access, this.#access) && !isDoubted) return;
+    if (await this.files.writeAccess(access, rules)) {
       await this.reload(live);
       this.session.close();
     }
@@ -248,7 +261,7 @@ export class Server {
       ?.addresses.map(({ host }) => host);
     const port = around.set()?.copies[node]?.server?.port ?? installation.port;
     const name = acknowledges ? around.self : `new ${around.self}`;
-    return `host=${hosts?.join()} port=${port} user=${REPLICA_ROLE} dbname=postgres passfile='${installation.configDirectory}/${PASSWORD_FILE}' application_name='${name}' gssencmode=disable ${patience}`;
+    return `host=${hosts?.join()} port=${port} user=${REPLICA_ROLE} dbname=postgres passfile='${installation.configDirectory}/${PASSWORD_FILE}' application_name='${name}' gssencmode=disable ${patience}${around.isStrict() ? ` ${secrecy}` : ''}`;
   }
 
   /** Asks over a connection of replication, which `max_connections` does not limit. */

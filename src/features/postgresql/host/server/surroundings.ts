@@ -17,6 +17,8 @@ export interface Surroundings {
   /** The log says that this node runs its copy. */
   isOwned(): boolean;
   isLeftAlone(): boolean;
+  /** All nodes offer TLS and take the access rules of the primary, so both are required. */
+  isStrict(): boolean;
   /** The password of replication; undefined until this node has it. `creates`: makes one unless the cluster has one. */
   password(creates: boolean): Promise<string | undefined>;
   onUnit(operation: Operation): Promise<OperationResult>;

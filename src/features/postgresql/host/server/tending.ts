@@ -1,16 +1,23 @@
+import { isSameData } from '../../../../base/same-data.ts';
+import { lastTerm } from '../../model/replicas/lineage.ts';
 import type { Look } from '../../model/replicas/protocol.ts';
 import type { Examiner } from './examiner.ts';
 import { Hangs } from './hangs.ts';
 import { LastingError } from './lasting-error.ts';
 import { tendSlots } from './logical-slots.ts';
+import { offerTls } from './own-certificate.ts';
 import type { Live } from './queries.ts';
 import { Roles } from './roles.ts';
 import type { Server } from './server.ts';
+import { shareRules } from './shared-rules.ts';
 import { type Vitals, vitalsQuery } from './vitals.ts';
 
 const ROUND_MS = 800;
 /** A server that does not let holdfast in cannot say that its files have changed. */
 const BLIND_MS = 3000;
+
+/** `leads`: the server is the primary of the present term. `follows`: it is a replica of that primary. */
+export type Duty = 'leads' | 'follows' | undefined;
 
 /** Undoes what happens to a server between two steps: replaced files, changed roles, and processes that hang. */
 export class Tending {
@@ -21,6 +28,9 @@ export class Tending {
   readonly #error: LastingError;
   #atMs = -Infinity;
   #files: string | undefined;
+  /** What has last been acted on. */
+  #tls: string | undefined;
+  #rules: unknown;
 
   constructor(server: Server, examiner: Examiner) {
     this.#server = server;
@@ -30,12 +40,12 @@ export class Tending {
     this.#error = new LastingError(server.around.resource);
   }
 
-  /** Call it after each step on data of the set. `leads`: the server is the primary of the present term. */
-  async tend(live: Live | undefined, leads: boolean): Promise<void> {
-    const [atMs, isFirst] = [performance.now(), leads && !this.#roles.exist];
+  /** Call it after each step on data of the set. */
+  async tend(live: Live | undefined, duty: Duty): Promise<void> {
+    const [atMs, isFirst] = [performance.now(), duty === 'leads' && !this.#roles.exist];
     if (atMs - this.#atMs < (live ? ROUND_MS : BLIND_MS) && !isFirst) return;
     this.#atMs = atMs;
-    await (live ? this.#tendServer(live, leads, atMs) : this.#tendFiles()).then(
+    await (live ? this.#tendServer(live, duty, atMs) : this.#tendFiles()).then(
       () => this.#error.clear(),
       (error: Error) => this.#error.failed(error),
     );
@@ -55,16 +65,20 @@ export class Tending {
     return { ...found, followers, commitsHang, isPreparing: !this.#roles.exist };
   }
 
-  async #tendServer(live: Live, leads: boolean, atMs: number): Promise<void> {
+  async #tendServer(live: Live, duty: Duty, atMs: number): Promise<void> {
     const server = this.#server;
     const vitals = await server.session.ask<Vitals>(
       vitalsQuery(server.installation.configDirectory),
     );
     this.#hangs.see(live, vitals, atMs);
-    if (leads) await this.#roles.keep(live, vitals);
+    const isElecting = server.around.set()?.election !== undefined;
+    // Replicas connect as soon as the roles exist, so TLS comes first. Its failure must not keep the other repairs back.
+    const tls = this.#tendTls(live, vitals, isElecting);
+    await tls.catch(() => {});
+    if (duty === 'leads') await this.#roles.keep(live, vitals);
     const files = `${live.startedAt} ${vitals.files}`;
     // The files are left alone during an election, because clients are waiting for its end.
-    if (server.around.set()?.election !== undefined) return;
+    if (isElecting) return await tls;
     if (files !== this.#files) {
       await server.restoreFiles(live);
       // A server that has started without our settings gets them with a restart, when it is its turn.
@@ -74,6 +88,47 @@ export class Tending {
       this.#files = files;
     }
     await tendSlots(server, live, vitals, await this.#examiner.facts());
+    if (duty !== undefined) await this.#tendAccess(live, vitals, duty);
+    await tls;
+  }
+
+  async #tendTls(
+    live: Live,
+    { loadedAt, files, hasTls }: Vitals,
+    isElecting: boolean,
+  ): Promise<void> {
+    const mark = `${loadedAt} ${files}`;
+    if (mark === this.#tls || (isElecting && hasTls)) return;
+    if (await offerTls(this.#server, live)) await this.#examiner.facts(0);
+    this.#tls = mark;
+  }
+
+  /** A new replica admits clients only once it has the rules by which its primary refuses some of them. */
+  async #tendAccess(live: Live, vitals: Vitals, duty: Duty): Promise<void> {
+    const server = this.#server;
+    const { around, note } = server;
+    const { loadedAt, files, rules, superusers } = vitals;
+    const term = lastTerm(note.label?.lineage ?? []);
+    const mark = [
+      loadedAt,
+      files,
+      rules,
+      superusers,
+      note.superusers,
+      duty,
+      term,
+      around.isStrict(),
+      await around.password(false),
+    ];
+    if (isSameData(mark, this.#rules)) return;
+    try {
+      if (around.isStrict()) await shareRules(server, live, duty === 'leads');
+    } finally {
+      await server.amend({ superusers });
+      await server.allowAccess(live);
+    }
+    await this.#examiner.facts(0);
+    this.#rules = mark;
   }
 
   async #tendFiles(): Promise<void> {

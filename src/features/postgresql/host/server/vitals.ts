@@ -24,6 +24,12 @@ export interface Vitals {
   }[];
   /** It changes when one of the files that holdfast needs is changed or removed, and once more two seconds later. */
   readonly files: string;
+  /** When the server has last read its files. */
+  readonly loadedAt: string;
+  readonly hasTls: boolean;
+  /** It changes with `publishedRules`. */
+  readonly rules: number | null;
+  readonly superusers: readonly string[];
   /** It changes with the password, the attributes and the rights of holdfast's roles. */
   readonly roles: string | null;
   /** Only superusers can still connect, or nearly so. */
@@ -38,6 +44,9 @@ export const rewindFunctions: readonly string[] = [
   'pg_read_binary_file(text, bigint, bigint, boolean)',
 ];
 
+/** The access rules that the primary has published. */
+export const publishedRules: string = `shobj_description(to_regrole('${AGENT_ROLE}'), 'pg_authid')`;
+
 export function vitalsQuery(configDirectory: string): string {
   const inEtc = (name: string): string => `${configDirectory}/${name}`;
   const watched = sqlList(['postgresql.auto.conf', inEtc(baseFile)]);
@@ -50,6 +59,10 @@ export function vitalsQuery(configDirectory: string): string {
   'files', (select string_agg(concat(size, change, change > now() - interval '2 s'), ',')
       from unnest(${watched} || array[current_setting('config_file'), current_setting('hba_file'), current_setting('ident_file')]) path, pg_stat_file(path, true))
     || (select count(size) from unnest(${sqlList([pinFile, inEtc(roleFile), inEtc(PASSWORD_FILE)])}) path, pg_stat_file(path, true)),
+  'loadedAt', pg_conf_load_time(),
+  'hasTls', current_setting('ssl')::boolean,
+  'rules', hashtext(${publishedRules}),
+  'superusers', array(select rolname from pg_authid where rolsuper and rolname not in ('${AGENT_ROLE}', '${REPLICA_ROLE}') order by 1),
   'roles', (select hashtext(string_agg(concat(it, pg_has_role(it.oid, 'pg_checkpoint', 'usage'), has_database_privilege(it.oid, 'postgres', 'connect'),
       ${rewindFunctions.map((it) => `has_function_privilege(it.oid, ${escapeLiteral(it)}, 'execute')`).join()}), '' order by rolname))::text
     from pg_authid it where rolname in ('${AGENT_ROLE}', '${REPLICA_ROLE}')),

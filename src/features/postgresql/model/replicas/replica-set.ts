@@ -14,6 +14,8 @@ export interface ReplicaSet {
   readonly resource: ResourceId;
   /** Undefined until the first primary is chosen. */
   readonly origin?: Origin | undefined;
+  /** The first primary had data already, and so has access rules of its own. Since feature level 30. */
+  readonly wasInUse?: true | undefined;
   readonly lineage: Lineage;
   /** The holder of the last term, and the order that promoted it. */
   readonly primary?: { readonly node: NodeId; readonly order: number } | undefined;
