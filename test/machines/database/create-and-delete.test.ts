@@ -18,11 +18,15 @@ function trial(name: string, work: (db: Database) => Promise<void>): void {
 }
 
 /** Throws unless the command exits with 0. */
-async function typeReadmeLine(db: Database): Promise<void> {
+async function typeReadmeLine(db: Database, hasData = false): Promise<void> {
   const line = /^ {4}holdfast (resource create db postgresql .*)$/m.exec(readme)?.[1] ?? '';
   expect(line).toContain('--wait');
   await db.type(line.replace('192.0.2.150', address));
   await db.heal();
+  if (hasData) {
+    const problem = await db.untilProblem(/admits no client/);
+    await db.type(/holdfast (resource set [^"]*)/.exec(problem)?.[1] ?? '');
+  }
   await db.open();
 }
 
@@ -36,7 +40,7 @@ trial("README's line exits with 0 if the first copies are slow", async (db) => {
 
 trial("README's line exits with 0 with 1 GB of data", async (db) => {
   await shell(db.lab.host('beta'), 'runuser -u postgres -- pgbench -q -i -I dtG -s 80');
-  await typeReadmeLine(db);
+  await typeReadmeLine(db, true);
   const size = "select pg_database_size('postgres') > 1e9";
   expect(await db.each((host) => sql(host, size))).toEqual(['t', 't', 't']);
 });

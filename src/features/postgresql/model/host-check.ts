@@ -148,7 +148,7 @@ function dataConcerns(name: string, { hasUnloggedTables, server }: HostCheck): r
   const notes: readonly (readonly [boolean, string, string])[] = [
     [
       hasUnloggedTables,
-      `has unlogged tables in ${name}, which each promotion and each start of the resource empties`,
+      `has unlogged tables in ${name}, which a failover or a switchover empties`,
       'if their rows matter: ALTER TABLE … SET LOGGED',
     ],
     [

@@ -1,7 +1,7 @@
 /* What the replica sets mean for the scheduler. */
 
 import type { Unpromotable } from '../../../model/feature-model.ts';
-import type { NodeId } from '../../../model/ids.ts';
+import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { promotionAttribute } from '../../../model/status.ts';
 import { databaseName, databaseOf, partId } from './database.ts';
@@ -52,7 +52,7 @@ export function promotionScores(
     const running = set.members.filter((it) => copyOn(set, it, snapshot));
     if (hasRole(set, node, snapshot)) return 5;
     if (tip !== undefined && betterThan(set, tip, running).length > 0) return 2;
-    if (!running.includes(node)) return 1;
+    if (!running.includes(node)) return isAwaited(set, node, snapshot) ? 4 : 1;
     if (set.primary?.node === node) return 4;
     return (tip === undefined ? 2 : 3) - Number(disappointsClients(set, node));
   };
@@ -60,6 +60,14 @@ export function promotionScores(
   return Object.fromEntries(
     sets.map((set) => [promotionAttribute(set.resource), String(scoreOf(set))]),
   );
+}
+
+/** After a stop of the whole database, a replica that starts sooner must not take the place of a primary that has more data. */
+function isAwaited(set: ReplicaSet, node: NodeId, snapshot: Snapshot): boolean {
+  const isOut = snapshot.status.instances.some(
+    (it) => it.node === node && primitiveOf(it.instance) === set.resource && it.role !== 'stopped',
+  );
+  return set.primary?.node === node && set.copies[node]?.hasUnreplicated === true && !isOut;
 }
 
 /** Whether some clients of the last primary could not continue on this copy. */

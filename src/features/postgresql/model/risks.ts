@@ -4,8 +4,8 @@ import { listText } from '../../../model/reason-text.ts';
 
 /** Nodes report these kinds all the time. A release may not know the kinds of a later one. */
 export interface Risk {
-  readonly kind: 'typo' | 'setting' | 'unwaited' | 'locale' | 'namesake';
-  /** The wrong lines, the settings that are off, the databases and roles that do not wait, the missing locales, or the names of connections. */
+  readonly kind: 'typo' | 'setting' | 'unwaited' | 'locale' | 'namesake' | 'closed';
+  /** The wrong lines, the settings that are off, the databases and roles that do not wait, the missing locales, the names of connections, or the network that is not admitted. */
   readonly names: readonly string[];
 }
 
@@ -48,6 +48,10 @@ export function riskTexts(
     case 'namesake':
       return [
         `a client of ${database} streams under the name ${list}, so it can confirm commits in place of that node's replica. Give it another application_name`,
+      ];
+    case 'closed':
+      return [
+        `${database} admits no client on another machine: it had data, so it keeps the rules of its pg_hba.conf. Add your clients to that file on ${node}, or admit their network: holdfast resource set ${database} with.clients=${names.join()}`,
       ];
     default:
       return [];

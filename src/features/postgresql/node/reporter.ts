@@ -38,6 +38,7 @@ export class Reporter {
       counts: counts(view, look),
       term: lineage && position !== undefined ? tipOf(lineage, position).term : known?.term,
       sealsStopped: (look.server === 'stopped' && look.isSealed) || undefined,
+      hasUnreplicated: look.hasUnreplicated || undefined,
       state: obstacle === undefined ? this.#state(view, look, now) : 'blocked',
       trouble: obstacle ?? lackOfRoom ?? look.trouble,
       lacksRoom: lackOfRoom !== undefined || undefined,

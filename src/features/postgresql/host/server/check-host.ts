@@ -8,6 +8,7 @@ import { type Facts, factsQuery, type Live, liveQuery } from './queries.ts';
 import { RiskFinder } from './risk-finder.ts';
 import { measureDisks } from './room.ts';
 import { REPLICA_ROLE, Session, sqlList } from './session.ts';
+import { hasUnloggedTables } from './unlogged.ts';
 
 const usageQuery = `select json_build_object(
   'settings', (select json_object_agg(name, setting::int) from pg_settings where name = any(${sqlList(checkedSettings)})),
@@ -15,9 +16,6 @@ const usageQuery = `select json_build_object(
   'otherSlots', (select count(*) from pg_replication_slots where slot_name !~ '^holdfast_'),
   'plainSlots', array(select slot_name from pg_replication_slots it
     where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1))`;
-
-/** An unlogged table has a file with the rows that it gets after a recovery. */
-const unloggedScript = `find -L "$PGDATA/base" "$PGDATA/pg_tblspc" -name '*_init' -print -quit 2>/dev/null || true`;
 
 /** Changes nothing, and needs no resource yet. Undefined: this host has no such server. */
 export async function checkHost(cluster: string | undefined): Promise<HostCheck | undefined> {
@@ -44,7 +42,7 @@ export async function checkHost(cluster: string | undefined): Promise<HostCheck 
       ({ message }: Error) => message.replace(/^error: /, ''),
     ),
     installedLocales: linesOf(await output(['locale', '-a'])),
-    hasUnloggedTables: (await installation.sh(unloggedScript)) !== '',
+    hasUnloggedTables: await hasUnloggedTables(installation),
   };
 }
 

@@ -156,7 +156,7 @@ export class CopyHost {
   ): Promise<OperationResult> {
     const { server, examiner } = steps;
     const waiting = done('its data is being replaced');
-    if (this.#around.isOwned() && steps.isRepairing) return waiting;
+    if (this.#around.isOwned() && steps.isSwitching) return waiting;
     const answer = await perform();
     if (
       answer.status !== 'done' ||
@@ -237,7 +237,11 @@ export class CopyHost {
       (usual === this.#server ? undefined : await findInstallation(undefined));
     if (found !== undefined && this.#steps?.server.installation.equals(found)) return this.#steps;
     this.close();
-    const unit = { stop: () => this.#switchUnit('stop'), start: () => this.#switchUnit('start') };
+    const unit = {
+      stop: () => this.#switchUnit('stop'),
+      start: () => this.#switchUnit('start'),
+      resume: () => this.#switchUnit('start', true),
+    };
     this.#steps =
       found &&
       new CopySteps(
@@ -253,20 +257,20 @@ export class CopyHost {
     return this.#steps;
   }
 
-  async #switchUnit(action: 'start' | 'stop'): Promise<void> {
+  async #switchUnit(action: 'start' | 'stop', isPrepared = false): Promise<void> {
     const [steps, owning] = [this.#steps, this.#owning];
     if (steps === undefined || !this.#around.isOwned()) return;
     if (owning === undefined) throw new Error('it waits for its first monitor');
     const perform: Perform = () =>
       this.#around.onUnit({ ...owning, action, timeoutMs: UNIT_MS, isUnitLimited: true });
-    if (action === 'start') await this.#prepare(steps);
+    if (action === 'start' && !isPrepared) await this.#prepare(steps);
     const { exitCode, reason } = await (action === 'start' ? started : stopped)(steps, perform);
     if (exitCode !== ocf.ok) throw new Error(reason);
   }
 }
 
-async function hasNoData({ isRepairing, server }: CopySteps): Promise<boolean> {
-  return isRepairing || server.note.isBroken === true || !(await server.disk()).hasFiles;
+async function hasNoData({ isSwitching, server }: CopySteps): Promise<boolean> {
+  return isSwitching || server.note.isBroken === true || !(await server.disk()).hasFiles;
 }
 
 /** Data that does not start after its repair is copied again, if PostgreSQL says that the data is the cause. */

@@ -13,6 +13,7 @@ import { complete, type Progress, type Repair } from './repairs.ts';
 import { prepareRewind, rewind, Unrewindable } from './rewind.ts';
 import type { Server } from './server.ts';
 import { Tending } from './tending.ts';
+import { dropUnlogged, restoreUnlogged } from './unlogged.ts';
 import { comesTrue } from './waiting.ts';
 
 const RETRY_FIRST_MS = 500;
@@ -23,6 +24,8 @@ const REQUEST_MS = 30_000;
 export interface UnitSwitch {
   stop(): Promise<void>;
   start(): Promise<void>;
+  /** Starts the server with its files as they are. */
+  resume(): Promise<void>;
 }
 
 interface Work extends Progress {
@@ -46,6 +49,9 @@ export class CopySteps {
   /** The removal of what a full copy has left. An earlier agent may have left something too. */
   #tidying: Promise<void> | undefined;
   #unrewindableTo: Source | undefined;
+  #isResuming = false;
+  /** The start of the server after which the kept files of unlogged tables were removed. */
+  #droppedAt: string | undefined;
   /** `percent`: how far the work had got when it failed. */
   #retry = { atMs: 0, pauseMs: RETRY_FIRST_MS, percent: 0 };
   readonly #stepError: LastingError;
@@ -68,6 +74,11 @@ export class CopySteps {
 
   get isRepairing(): boolean {
     return this.#work !== undefined && this.#work.kind !== 'configuring';
+  }
+
+  /** The server is down on purpose. */
+  get isSwitching(): boolean {
+    return this.isRepairing || this.#isResuming;
   }
 
   get isWorking(): boolean {
@@ -134,6 +145,10 @@ export class CopySteps {
     const isOfSet = note.label !== undefined && note.label.set === around.set()?.origin?.id;
     if (!isOfSet || (live && live.identity !== note.identity) || this.#work) return;
     if (live) this.#tidying ??= removeLeftovers(this.server).catch(() => {});
+    if (live && (live.timeline || !note.leads) && this.#droppedAt !== live.startedAt) {
+      this.#droppedAt = live.startedAt;
+      await dropUnlogged(this.server.installation).catch(() => {});
+    }
     const leads = kind === 'lead' && typeof live?.timeline === 'string';
     const follows = kind === 'follow' && live?.timeline === null;
     await this.#tending.tend(live, leads ? 'leads' : follows ? 'follows' : undefined);
@@ -162,10 +177,28 @@ export class CopySteps {
         await this.leading.found(live, step.label);
         break;
       case 'lead':
-        await this.leading.lead(live, step);
+        await this.leading.lead(live, step, () => this.#resume());
     }
     this.#stepError.clear();
     if (step.kind === 'lead' || this.#following.isWorking) this.#workError.clear();
+  }
+
+  /** If the unlogged tables cannot be restored, it starts as a replica again, and a later step promotes it. */
+  async #resume(): Promise<void> {
+    const { server } = this;
+    this.#isResuming = true;
+    this.#begin('configuring', async ({ signal }) => {
+      await this.#unit.stop();
+      await checkStopped(server);
+      const isRestored = await restoreUnlogged(server.installation).catch(() => false);
+      if (!isRestored) await server.amend({ leads: {} });
+      server.session.close();
+      signal.throwIfAborted();
+      if (isRestored) await server.installation.sh('rm "$PGDATA/standby.signal"');
+      await (isRestored ? this.#unit.resume() : this.#unit.start());
+    });
+    await this.#work?.done;
+    this.#isResuming = false;
   }
 
   #configure(goal: Goal, live: Live | undefined): void {
@@ -197,8 +230,7 @@ export class CopySteps {
       await this.#tidying;
       await this.#unit.stop();
       try {
-        if ((await server.disk()).pid !== undefined)
-          throw new Error('PostgreSQL runs outside its unit: stop it');
+        await checkStopped(server);
         if (step.kind === 'copy') await copy(server, step, progress);
         else await rewind(server, step, live?.position ?? step.fork, progress);
         // The request of a person ends with a report that the data is gone.
@@ -248,4 +280,9 @@ export class CopySteps {
         this.#work = undefined;
       });
   }
+}
+
+async function checkStopped(server: Server): Promise<void> {
+  if ((await server.disk()).pid !== undefined)
+    throw new Error('PostgreSQL runs outside its unit: stop it');
 }

@@ -1,5 +1,7 @@
 import { listText } from '../../../../model/reason-text.ts';
+import { admittedClients } from '../../model/access.ts';
 import type { Look } from '../../model/replicas/protocol.ts';
+import type { Risk } from '../../model/risks.ts';
 import { roleMark, sourceIn } from './config-texts.ts';
 import { type DiskState, hasUserFiles, lsnText, segmentName } from './disk-state.ts';
 import { survivingSlots } from './logical-slots.ts';
@@ -7,6 +9,7 @@ import { type Facts, factsQuery, type Live, userObjectsQuery } from './queries.t
 import { forgetStarts } from './restarts.ts';
 import { RiskFinder } from './risk-finder.ts';
 import { highest, type Server } from './server.ts';
+import { canRestoreUnlogged, hasUnloggedTables } from './unlogged.ts';
 
 /** For these facts the server parses its files. */
 const FACTS_MS = 3000;
@@ -23,6 +26,7 @@ export class Examiner {
   #startedAt: string | undefined;
   /** The system identifier of data that is known not to be empty. */
   #used: string | undefined;
+  #unlogged: { readonly of: string; readonly value: boolean } | undefined;
 
   constructor(server: Server) {
     this.#server = server;
@@ -61,6 +65,9 @@ export class Examiner {
         label || identity === this.#used || (await hasUserFiles(server.installation))
           ? 'some'
           : ifUnused,
+      hasUnreplicated:
+        isStandby &&
+        (await this.#keepsUnlogged(identity, `${pid} ${cleanEnd}`, cleanEnd !== undefined)),
       isOrigin: !isStandby || leads !== undefined,
       server: pid === undefined ? 'stopped' : 'starting',
       position: isSealed ? cleanEnd : undefined,
@@ -89,6 +96,21 @@ export class Examiner {
     return (await this.#server.installation.sh(nextRecordScript, words)) === '';
   }
 
+  /** Whether this replica was the primary, and can continue as such with the rows of its unlogged tables. */
+  async keepsUnlogged({ identity, timeline, startedAt }: Live): Promise<boolean> {
+    return timeline === null && (await this.#keepsUnlogged(identity, startedAt, false));
+  }
+
+  /** `of` changes with each start and stop. `isClean`: it has not started since its shutdown as the primary. */
+  async #keepsUnlogged(identity: string, of: string, isClean: boolean): Promise<boolean> {
+    const { leads, strayedAt } = this.#server.noteFor(identity);
+    if (leads?.timeline === undefined || strayedAt !== undefined) return false;
+    const find = isClean ? hasUnloggedTables : canRestoreUnlogged;
+    if (this.#unlogged?.of !== of)
+      this.#unlogged = { of, value: await find(this.#server.installation) };
+    return this.#unlogged.value;
+  }
+
   async #lookAtServer(live: Live): Promise<Look> {
     const server = this.#server;
     const { identity, timeline, position, startedAt } = live;
@@ -109,7 +131,9 @@ export class Examiner {
     const { label, isProven, leads, strayedAt } = server.noteFor(identity);
     const facts = await this.facts(isNew ? 0 : FACTS_MS);
     const { port, traits, pendingRestart } = facts;
-    const [slots, risks] = [survivingSlots(facts, isPrimary), await this.#risks.find(live, facts)];
+    const slots = survivingSlots(facts, isPrimary);
+    const closed = isPrimary && !facts.admitsOthers ? this.#unadmitted() : [];
+    const risks = [...(await this.#risks.find(live, facts)), ...closed];
     const floating = server.around.database()?.address?.split('/')[0];
     const covering = ['*', floating?.includes(':') ? '::' : '0.0.0.0', floating];
     const missesAddress =
@@ -120,6 +144,7 @@ export class Examiner {
       isOrigin: isPrimary || leads !== undefined,
       server: isPrimary ? 'primary' : 'replica',
       isSealed: await this.isSealed(live),
+      hasUnreplicated: await this.keepsUnlogged(live),
       source: isPrimary ? undefined : sourceIn(live.role),
       isStreaming: live.receiver?.isStreaming,
       followers: isPrimary ? live.followers : undefined,
@@ -137,6 +162,16 @@ export class Examiner {
       },
       trouble: label && troubleIn(facts),
     };
+  }
+
+  /** The network that a new database would have admitted. */
+  #unadmitted(): readonly Risk[] {
+    const { around } = this.#server;
+    const database = around.database();
+    const names = database?.clients.filter(
+      (it) => !admittedClients(database, around.set()).includes(it),
+    );
+    return names?.length ? [{ kind: 'closed', names }] : [];
   }
 
   async #noteStray({ identity, lastSwitch = 1 }: DiskState): Promise<void> {

@@ -5,6 +5,7 @@ import { type Role, roleMark, standbyNames, waitsOnlyFor } from './config-texts.
 import type { Examiner } from './examiner.ts';
 import { output } from './installation.ts';
 import type { Live } from './queries.ts';
+import { setRestarts } from './restarts.ts';
 import { ENDLESS_MS, type Server } from './server.ts';
 import { awaitShutdown, holdArchiver, type Stragglers } from './shutdown.ts';
 import { type Vitals, vitalsQuery } from './vitals.ts';
@@ -55,7 +56,8 @@ export class Leading {
     });
   }
 
-  async lead(before: Live | undefined, step: Lead): Promise<void> {
+  /** `resume` restarts a replica as the primary that it was, in place of a promotion. */
+  async lead(before: Live | undefined, step: Lead, resume: () => Promise<void>): Promise<void> {
     const server = this.#server;
     const { label, offer } = step;
     if (before === undefined) return;
@@ -64,7 +66,10 @@ export class Leading {
     if (isReplica && label.lineage.length > 1 && before.position !== label.lineage.at(-1)?.start)
       throw new Error('its WAL no longer ends where it was elected');
     const role = this.#roleFor(before, step);
-    const noted = { label, isProven: true, leads: {}, strayedAt: undefined, lapsedIn: undefined };
+    // After a forced term, the archive may have a later timeline, which a restore would take for the current one.
+    const resumes = !label.lineage.at(-1)?.isForced && (await this.#examiner.keepsUnlogged(before));
+    const leads = resumes ? server.note.leads : {};
+    const noted = { label, isProven: true, leads, strayedAt: undefined, lapsedIn: undefined };
     // A full disk or too few slots must keep neither the list of replicas nor the promotion back. Later steps report that.
     const offered = server.offer(before, offer);
     const results = await Promise.allSettled([
@@ -74,6 +79,12 @@ export class Leading {
       offered.catch(() => {}),
     ]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
+    if (resumes) {
+      await resume();
+      // Replicas count as current once they have a record of this term, and a plain start writes none.
+      void server.session.checkpoint(ENDLESS_MS).catch(() => {});
+      return;
+    }
     if (isReplica) {
       await server.session.ask('select to_json(pg_promote(false))');
       const isPromoted = (): Promise<boolean> =>
@@ -96,6 +107,8 @@ export class Leading {
     const live = hangs ? undefined : await server.live();
     if (!server.noteFor((await server.disk()).identity).label) return;
     const stragglers = live ? await this.#windDown(live, timeoutMs / 2) : noStragglers;
+    // The server may have been started by an earlier release.
+    await setRestarts(installation, true);
     await installation.sh(': >"$PGDATA/standby.signal"');
     await server.writeRole({ kind: 'sealed' });
     const { pid } = await server.disk();

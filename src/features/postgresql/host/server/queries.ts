@@ -75,6 +75,8 @@ export interface Facts extends ServerFacts {
   /** The lines of its files that it rejects. */
   readonly typos: readonly string[];
   readonly logicalSlots: readonly LogicalSlot[];
+  /** A rule that is not for the roles of holdfast admits more than this host. */
+  readonly admitsOthers: boolean;
 }
 
 export interface LogicalSlot {
@@ -109,6 +111,8 @@ select json_build_object(
   'traits', (select jsonb_object_agg(name, setting) from pg_settings where name = any(${sqlList(traits)})) || (
     select jsonb_build_object('pg_hba.conf', hashtext(string_agg(row(type, database, user_name, address, netmask, auth_method)::text, ''))::text)
     from pg_hba_file_rules where not user_name && ${sqlList([AGENT_ROLE, REPLICA_ROLE])}),
+  'admitsOthers', exists(select from pg_hba_file_rules where type <> 'local' and auth_method <> 'reject'
+    and address !~ '^(127[.].*|::1|localhost|samehost)$' and not user_name && ${sqlList([AGENT_ROLE, REPLICA_ROLE])}),
   'pendingRestart', array(select name from pg_settings where pending_restart order by name),
   'isRestartDue', exists(select from pg_settings where pending_restart and (${isOurFile} or name in (select name from last where ${isOurFile}))),
   'unsafe', array(select name from pg_settings where name = any(${sqlList(Object.keys(neededSettings))}) and setting = 'off' order by name),

@@ -3,6 +3,7 @@ import { readDisk } from './disk-state.ts';
 import { findInstallation } from './installation.ts';
 import type { Note } from './note-file.ts';
 import { setRestarts } from './restarts.ts';
+import { dropUnlogged, restoreUnlogged } from './unlogged.ts';
 
 /** Unused slots would keep all WAL from now on. `$1`: the server is to take writes again. */
 const stoppedScript = `cd "$PGDATA"; rm -rf pg_replslot/holdfast_[0-9]* pg_replslot/holdfast_archive; [ -z "$1" ] || rm -f standby.signal`;
@@ -21,6 +22,8 @@ export async function giveBack(note: Note): Promise<void> {
     note.applied?.settings ?? {},
   );
   if (identity === undefined || identity !== note.identity) return;
+  if (note.leads && pid === undefined) await restoreUnlogged(installation);
+  await dropUnlogged(installation);
   const words = [note.leads ? 'yes' : '', installation.socketDirectory, String(installation.port)];
   await installation.sh(pid === undefined ? stoppedScript : runningScript, words);
 }

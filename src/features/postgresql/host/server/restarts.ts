@@ -3,14 +3,17 @@
 import { mkdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { pinFile, roleFile } from './config-files.ts';
 import { type Installation, output } from './installation.ts';
+import { keepScript } from './unlogged.ts';
 
 /** A replica whose standby.signal was removed would start as a second primary on the same timeline, and write to the archive. */
 const standbyScript = `if [ -f "$1/${pinFile}" ] && grep -Eqs "^holdfast.role = .(replica|sealed) " "$2/${roleFile}"; then : >>"$1/standby.signal"; fi`;
 
 /** The count of starts is reset whenever a new server has answered, so only failures in a row reach the limit. */
-function textFor({ owner, dataDirectory, configDirectory }: Installation): string {
-  const words = ['-c', standbyScript, 'sh', dataDirectory, configDirectory].map(
-    (word) => `"${word.replaceAll(/["\\]/g, '\\$&').replaceAll(/[$%]/g, '$&$&')}"`,
+function textFor({ owner, dataDirectory, configDirectory, version }: Installation): string {
+  const script = `${standbyScript}\ncd "$1"; PATH=/usr/lib/postgresql/${version}/bin:$PATH\n${keepScript}`;
+  const words = ['-ec', script, 'sh', dataDirectory, configDirectory].map(
+    (word) =>
+      `"${word.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll(/[$%]/g, '$&$&')}"`,
   );
   return `# Written by holdfast.
 [Unit]

@@ -105,6 +105,8 @@ export interface Look {
   /** The end of the records on its disk. It is exact for a sealed replica, and for a stopped primary it covers all commits. */
   readonly position?: number | undefined;
   readonly isSealed?: boolean | undefined;
+  /** It was stopped as the primary, and has data that no replica gets. That data survives only if it becomes the next primary. */
+  readonly hasUnreplicated?: boolean | undefined;
   /** Of a replica that takes no more records and is still applying some: a position in or after its last record. */
   readonly end?: number | undefined;
   readonly source?: Source | undefined;

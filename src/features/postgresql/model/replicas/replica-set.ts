@@ -83,6 +83,8 @@ export interface CopyReport {
   readonly counts: boolean;
   /** It can do so without being started. */
   readonly sealsStopped?: boolean | undefined;
+  /** As in a look. */
+  readonly hasUnreplicated?: true | undefined;
   /** The term of its last record. */
   readonly term?: number | undefined;
   readonly state: CopyState;
