@@ -41,7 +41,8 @@ test('one command gives a primary and two replicas', async () => {
     page.cast = new Map(exampleHosts.map((role, index) => [role, players[index] ?? role]));
   });
   await page.next('holdfast status', { shown: /^db +\w+ +primary/ });
-  for (const words of ['create user', 'export PGHOST', 'create table']) await page.next(words);
+  await page.next('createuser', { input: 'SECRET\nSECRET' });
+  for (const words of ['createdb', 'export PGHOST', 'create table']) await page.next(words);
   writer = page.next('>confirmed');
   await page.until('client', 'ls', 'confirmed');
   await untilCommit();

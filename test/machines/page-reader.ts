@@ -21,6 +21,8 @@ interface StepOptions {
   /** The lines that the page shows, by default all. `…` stands for the others. */
   readonly shown?: RegExp;
   readonly exitCode?: number;
+  /** What the user answers to its prompts. */
+  readonly input?: string;
 }
 
 /** A user who types the commands of a tutorial in their order. `HOLDFAST_REWRITE=1` writes their outputs into it. */
@@ -65,12 +67,17 @@ export class PageReader {
   }
 
   /** Types the next command, which must contain these words, and compares its output with the page. Returns all of it. */
-  async next(words: string, { shown, exitCode }: StepOptions = {}): Promise<string> {
+  async next(words: string, { shown, exitCode, input }: StepOptions = {}): Promise<string> {
     const index = this.#typed++;
     const [, places = '', command = '', written = ''] = this.#steps[index] ?? [];
     expect(command, `the next command of ${this.#page}`).toContain(words);
     let output = '';
-    for (const place of places.split(',')) output += await this.type(place, command, exitCode);
+    for (const place of places.split(','))
+      output += await this.type(
+        place,
+        input === undefined ? command : `setsid -w ${command} <<<'${input}'`,
+        exitCode,
+      );
     console.log(`${places}: ${command}\n${output}`);
     const block = excerpt(output, shown);
     if (isRewriting) this.#rewrite(index, block);
