@@ -1,3 +1,4 @@
+import { admittedClients } from '../../src/features/postgresql/model/access.ts';
 import {
   alsoReports,
   copyAt,
@@ -73,6 +74,21 @@ export const ofDatabases: readonly RemedyCase[] = [
     proposes:
       'free some room there; or, to delete that data first: holdfast resource reinit pg alpha --discard',
     answer: 'pg',
+  },
+  {
+    status: 'database-risk',
+    cause: async (scene) => {
+      await withDatabase(scene);
+      alsoReports(scene, 'charlie', ({ facts }) => {
+        const database = scene.host('charlie').agent?.state?.config?.databases?.[0];
+        const isClosed =
+          database && admittedClients(database, copyAt(scene, 'charlie').set).length === 0;
+        return facts && isClosed
+          ? { facts: { ...facts, risks: [{ kind: 'closed', names: database.clients }] } }
+          : {};
+      });
+    },
+    proposes: 'holdfast resource set pg with.clients=10.0.0.0/24',
   },
   {
     status: 'restart-pending',

@@ -42,7 +42,7 @@ trial('a stop and a start keep unlogged tables, whichever node is the primary', 
     await fill(primary);
     await expectRowsAfterStart(db, primary);
   }
-  // The term without a new timeline ends as any other does.
+  // The term without a new timeline ends like the others.
   await other.powerOff();
   await db.serving();
   await db.heal();

@@ -50,7 +50,7 @@ export function accessChanges(
       change: `${resource} will refuse new connections from ${listText(clients)} that use no TLS or log in as a superuser, unless a line of your own in pg_hba.conf admits them`,
       remedy: `turn on TLS in such a client, or add a line like this to pg_hba.conf on ${primary}, and reload PostgreSQL: host DATABASE USER ${network} scram-sha-256`,
     }));
-    // The reports cannot tell whether a replica has rules of its own, because they cover neither pg_ident.conf nor the options of a rule.
+    // The reports do not show whether a replica has rules of its own, because they cover neither pg_ident.conf nor the options of a rule.
     const ofReplicas = {
       resource,
       change: `the replicas of ${resource} will get pg_hba.conf and pg_ident.conf from ${primary}, and refuse clients that only their own files admit`,

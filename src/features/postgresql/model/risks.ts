@@ -51,7 +51,7 @@ export function riskTexts(
       ];
     case 'closed':
       return [
-        `${database} admits no client on another machine: it had data, so it keeps the rules of its pg_hba.conf. Add your clients to that file on ${node}, or admit their network: holdfast resource set ${database} with.clients=${names.join()}`,
+        `${database} admits no client on another machine: it had data, so it keeps the rules of its pg_hba.conf. Add your clients to that file on ${node}, or admit their network`,
       ];
     default:
       return [];

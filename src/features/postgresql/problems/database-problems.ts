@@ -97,8 +97,12 @@ function riskProblems({ name }: DatabaseReport, copy: CopyRow): readonly StatusP
   const { node, role, risks = [], missingSlots } = copy;
   const problems = risks.flatMap((risk) => {
     const severity = risk.kind === 'locale' && role === 'primary' ? 'critical' : 'warning';
+    const next =
+      risk.kind === 'closed'
+        ? `holdfast resource set ${name} with.clients=${risk.names.join()}`
+        : undefined;
     return riskTexts(risk, name, node).map((text) =>
-      problem(severity, 'database-risk', name, text),
+      problem(severity, 'database-risk', name, text, next),
     );
   });
   if (missingSlots === undefined || copy.state !== 'streaming') return problems;

@@ -1,5 +1,5 @@
 /*
- * Replication needs TLS, so a server whose administrator has turned that off gets a self-signed certificate. Nobody verifies it:
+ * Replication needs TLS, so a server whose administrator has turned that off gets a self-signed certificate. It is not verified:
  * SCRAM with channel binding proves that both ends of the TLS connection know the password of replication.
  */
 
