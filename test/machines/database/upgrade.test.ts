@@ -32,6 +32,8 @@ test('a database works through an upgrade from the last release, and on the way 
     expect(await db.each(startTime)).toEqual(times);
     // A new primary serves replicas of the last release, and then returns as the replica of one.
     await db.moveTo(replica);
+    // pg_rewind can fail until the first checkpoint after a promotion has ended.
+    await sql(replica, 'checkpoint');
     await powerOffDiverged(await db.whole());
     await db.serving();
     await db.heal();
