@@ -55,7 +55,7 @@ test('a hiccup ends no process', async () => {
     );
   const before = await processes();
   await page.next('cut.sh');
-  await page.until('alpha', 'holdfast events', 'alpha rode out');
+  await page.until('alpha', 'holdfast events', /alpha rode out.*kept running$/m);
   await page.next('holdfast events', { shown: /alpha rode out/ });
   await untilCommit();
   expect(await processes()).toEqual(before);
