@@ -94,7 +94,7 @@ export const ofStatus: readonly RemedyCase[] = [
     status: 'node-idle',
     cause: [
       ...['node standby bravo --wait', 'node standby charlie --wait'],
-      ...['resource create mail systemd:postfix --wait', 'node online bravo --wait'],
+      ...['resource create proxy systemd:squid --wait', 'node online bravo --wait'],
     ],
     proposes: 'holdfast rebalance',
   },
@@ -504,14 +504,14 @@ export const ofStatus: readonly RemedyCase[] = [
     status: 'legacy-http',
     shape: { level: 10 },
     config: 'discovery: {}',
-    cause: ['cluster upgrade --finish'],
+    cause: ['cluster upgrade --finish --yes'],
     proposes: 'holdfast set legacy-http=false',
   },
   {
     status: 'legacy-http',
     shape: { level: 10 },
     cause: async (scene) => {
-      await scene.type('cluster upgrade --finish');
+      await scene.type('cluster upgrade --finish --yes');
       await scene.type('set legacy-http=true');
       const client = new ControlClient({
         socket: scene.served.socket(),

@@ -306,7 +306,7 @@ export const ofDoctor: readonly RemedyCase[] = [
     shape: { level: 10 },
     cause: [
       'resource set db monitor.on-fail=fence start.on-fail=fence',
-      'cluster upgrade --finish',
+      'cluster upgrade --finish --yes',
     ],
     proposes:
       'if that is not intended: holdfast resource set db monitor.on-fail=restart start.on-fail=restart',
@@ -315,7 +315,7 @@ export const ofDoctor: readonly RemedyCase[] = [
     doctor: /task odd is due on fewer days/,
     shape: { level: 10 },
     config: 'tasks: { odd: { run: /bin/true, schedule: "0 3 */2 * 1" } }',
-    cause: ['cluster upgrade --finish'],
+    cause: ['cluster upgrade --finish --yes'],
     before: () => vi.stubEnv('VISUAL', "sed -i 's,[*]/2,1-31/2,'"),
     proposes: 'if that is not intended: holdfast config edit',
   },

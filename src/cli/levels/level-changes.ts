@@ -92,6 +92,17 @@ export const levelChanges: readonly LevelChanges[] = [
           'After `--finish`, a cluster that began with 0.1.0 no longer answers HTTP requests for unknown host names',
         remedy: 'add the names to `http-names`',
       },
+      {
+        change:
+          'After `--finish`, the `clients` of a [PostgreSQL database](../guides/postgresql.md) need TLS and cannot be superusers, and the replicas take `pg_hba.conf` and `pg_ident.conf` from the primary',
+        remedy:
+          'turn on TLS in the clients, or add your own lines on the primary. The previous release opens the network again, unless you set `clients=none`',
+      },
+      {
+        change:
+          'A PostgreSQL resource that you create on existing data adds no rule for clients, and replication uses TLS even with `ssl = off`',
+        remedy: 'set `clients` if holdfast shall admit a network',
+      },
     ],
   },
   {

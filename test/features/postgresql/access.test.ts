@@ -38,11 +38,11 @@ test('an upgrade lists the clients that it can shut out', () => {
   const facts = { level: 29, replicaSets: [{ resource: 'db-server', primary: { node: 'bravo' } }] };
   expect(accessChanges(config(), facts)).toMatchObject([
     {
-      resource: 'db',
-      change: expect.stringContaining('192.0.2.0/24 that use no TLS or log in as a superuser'),
-      remedy: expect.stringMatching(/on bravo.*host DATABASE USER 192.0.2.0\/24 scram-sha-256$/),
+      subject: 'db',
+      text: expect.stringContaining('192.0.2.0/24 that use no TLS or log in as a superuser'),
+      fix: expect.stringMatching(/on bravo.*host DATABASE USER 192.0.2.0\/24 scram-sha-256$/),
     },
-    { resource: 'db', change: expect.stringContaining('replicas of db will get pg_hba.conf') },
+    { subject: 'db', text: expect.stringContaining('its replicas will get pg_hba.conf') },
   ]);
   expect(accessChanges(config('clients: none'), facts)).toHaveLength(1);
   expect(accessChanges(config(), { ...facts, level: 30 })).toEqual([]);

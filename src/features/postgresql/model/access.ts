@@ -1,9 +1,9 @@
 /* Whom holdfast admits to a database, beside those whom its own pg_hba.conf admits. */
 
 import type { ClusterConfig } from '../../../model/config.ts';
-import type { ResourceId } from '../../../model/ids.ts';
 import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { parseNetwork } from '../../../model/network/networks.ts';
+import type { RaiseEffect } from '../../../model/raise-effects.ts';
 import { listText } from '../../../model/reason-text.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
 import { type DatabaseConfig, partId } from './database.ts';
@@ -27,34 +27,27 @@ export function admittedClients(
   return set?.wasInUse && !namesClients(database) ? [] : database.clients;
 }
 
-/** How a database behaves differently after an upgrade, and what keeps its clients working. */
-export interface AccessChange {
-  readonly resource: ResourceId;
-  readonly change: string;
-  readonly remedy: string;
-}
-
 /** The clients that the raise to `SAFE_DEFAULTS_LEVEL` can shut out. Both remedies work before the raise, too. */
 export function accessChanges(
   { databases = [] }: Pick<ClusterConfig, 'databases'>,
   { level = 1, replicaSets }: Pick<ClusterStatus, 'level' | 'replicaSets'>,
-): readonly AccessChange[] {
+): readonly RaiseEffect[] {
   if (level >= SAFE_DEFAULTS_LEVEL) return [];
   return databases.flatMap((database) => {
-    const { name: resource } = database;
+    const { name: subject } = database;
     const set = replicaSets?.find((it) => it.resource === partId(database, 'server'));
     const primary = set?.primary?.node ?? 'its primary';
     const clients = admittedClients(database, set);
     const ofClients = clients.slice(0, 1).map((network) => ({
-      resource,
-      change: `${resource} will refuse new connections from ${listText(clients)} that use no TLS or log in as a superuser, unless a line of your own in pg_hba.conf admits them`,
-      remedy: `turn on TLS in such a client, or add a line like this to pg_hba.conf on ${primary}, and reload PostgreSQL: host DATABASE USER ${network} scram-sha-256`,
+      subject,
+      text: `it will refuse new connections from ${listText(clients)} that use no TLS or log in as a superuser, unless a line of your own in pg_hba.conf admits them`,
+      fix: `turn on TLS in such a client, or add a line like this to pg_hba.conf on ${primary}, and reload PostgreSQL: host DATABASE USER ${network} scram-sha-256`,
     }));
     // The reports do not show whether a replica has rules of its own, because they cover neither pg_ident.conf nor the options of a rule.
     const ofReplicas = {
-      resource,
-      change: `the replicas of ${resource} will get pg_hba.conf and pg_ident.conf from ${primary}, and refuse clients that only their own files admit`,
-      remedy: `add the lines that only a replica has to the files on ${primary}, and reload PostgreSQL`,
+      subject,
+      text: `its replicas will get pg_hba.conf and pg_ident.conf from ${primary}, and refuse clients that only their own files admit`,
+      fix: `add the lines that only a replica has to the files on ${primary}, and reload PostgreSQL`,
     };
     return [...ofClients, ofReplicas];
   });
