@@ -48,6 +48,7 @@ export const slowUnitPatterns: readonly string[] = [
   'test/cli/timeline-long-ago.test.ts',
   'test/cli/two-nodes.test.ts',
   'test/cli/unfenced-node.test.ts',
+  'test/cli/upgrade-advice.test.ts',
   'test/cli/upgrade-run.test.ts',
   'test/cli/view-role.test.ts',
   'test/cli/wait-for-result.test.ts',

@@ -90,7 +90,7 @@ describe.each(debianReleases)('systemctl on %s', (release) => {
     );
     await sh(alpha, 'systemctl enable early; holdfast cluster upgrade --level 27 --yes');
     const before = await says(alpha, create);
-    await sh(alpha, 'holdfast cluster upgrade --finish');
+    await sh(alpha, 'holdfast cluster upgrade --finish --yes');
     expect(before).toContain('early.service is enabled');
     expect(await says(alpha, create)).not.toContain('enabled');
   });

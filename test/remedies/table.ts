@@ -51,6 +51,14 @@ export const testedElsewhere: readonly {
     file: 'test/machines/database/edits.test.ts',
     proposes: 'holdfast resource set db settings.work_mme=',
   },
+  ...[
+    'holdfast set coordination.local-writes=true',
+    'holdfast set coordination.remote-writes=true',
+    'holdfast set coordination.clear-text-passwords=true',
+    'holdfast set discovery.local-writes=true',
+    'holdfast set discovery.clear-text-passwords=true',
+    "holdfast set discovery.listen-for.keys='[net0,fd00::/64]'",
+  ].map((proposes) => ({ file: 'test/cli/upgrade-advice.test.ts', proposes })),
   { file: 'test/e2e/waiting-clients.test.ts', proposes: 'holdfast resource set ip drain=30s' },
   { file: 'test/machines/create.test.ts', proposes: 'holdfast node replace delta root@HOST' },
   {
@@ -117,5 +125,5 @@ export const withoutRemedy: readonly string[] = [
 export const openingWords: readonly string[] = [
   ...['add', 'after', 'allow', 'attach', 'boot', 'bring', 'build', 'check', 'correct', 'create'],
   ...['find', 'free', 'give', 'if', 'let', 'once', 'put', 'reduce', 'remove', 'set', 'start'],
-  ...['switch', 'use'],
+  ...['switch', 'turn', 'use'],
 ];

@@ -101,7 +101,7 @@ export const levelChanges: readonly LevelChanges[] = [
       {
         change:
           'A PostgreSQL resource that you create on existing data adds no rule for clients, and replication uses TLS even with `ssl = off`',
-        remedy: 'set `clients` if holdfast shall admit a network',
+        remedy: 'set `clients` to admit a network',
       },
     ],
   },

@@ -28,6 +28,6 @@ export function legacyAccessChanges(
   const fix =
     hosts.length === 0
       ? 'add the names that clients use to the option http-names'
-      : `keep only the names that are yours: holdfast set http-names='${names}'`;
+      : `add those that are yours to the option http-names, which would then be '${names}'`;
   return [{ subject: 'legacy-http', text: `the HTTP ports refuse unknown host names${used}`, fix }];
 }

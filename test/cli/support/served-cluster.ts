@@ -7,6 +7,7 @@ import { ControlServer } from '../../../src/daemon/control-server.ts';
 import type { HostWish } from '../../../src/features/volumes/model/host-facts.ts';
 import type { PresentCluster } from '../../../src/model/config-file/read-for-cluster.ts';
 import type { NodeId } from '../../../src/model/ids.ts';
+import { knownLevelOf } from '../../../src/model/nodes/known-level.ts';
 import { sharedWitnessesIn } from '../../../src/model/quorum/shared-witness.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Cluster, type ClusterShape } from '../../sim/support/cluster.ts';
@@ -87,7 +88,8 @@ export class ServedCluster {
     const { config, source, version } = read;
     const { level, members } = facts;
     const sharedWitnesses = sharedWitnessesIn(members);
-    return { config, source, version, level, size: members.length, sharedWitnesses };
+    const knownLevel = knownLevelOf(members);
+    return { config, source, version, level, knownLevel, size: members.length, sharedWitnesses };
   }
 
   #answer(host: number, request: ApiRequest): ApiResponse {

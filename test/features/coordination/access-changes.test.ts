@@ -56,9 +56,7 @@ test('the host names that only legacy-http allows are listed, unless the option 
   const accepted = { kinds: ['host'], uses: [{ kind: 'host', name: 'b.example' }] } as const;
   expect(
     legacyAccessChanges(configOf('options: { http-names: a.example }'), accepted),
-  ).toMatchObject([
-    { fix: expect.stringContaining("holdfast set http-names='a.example,b.example'") },
-  ]);
+  ).toMatchObject([{ fix: expect.stringContaining("'a.example,b.example'") }]);
   expect(legacyAccessChanges(configOf('options: { legacy-http: true }'), accepted)).toEqual([]);
   expect(legacyAccessChanges(configOf(''), undefined)).toEqual([]);
 });
@@ -71,7 +69,7 @@ test('the keys that `listen` no longer opens are listed, until `listen-for` name
       ),
     ).map(({ fix }) => fix);
   expect(fixes('listen-for: { keys: [eth1] }')).toEqual([
-    expect.stringContaining('["eth1","eth0"]'),
+    expect.stringContaining("keys='[eth1,eth0]'"),
   ]);
   expect(fixes('listen-for: { keys: [eth0, eth1] }')).toEqual([]);
 });

@@ -59,7 +59,7 @@ async function upgradedFrom(level: number): Promise<{
   const run = async (line: string): Promise<void> => {
     expect(await cluster.run(...line.split(' '))).toMatchObject({ exitCode: 0 });
   };
-  await run('cluster upgrade --finish');
+  await run('cluster upgrade --finish --yes');
   const viewer = new ControlClient({ socket: cluster.viewSocket(1), by: 'ann', timeoutMs: 60_000 });
   return {
     run,

@@ -96,7 +96,7 @@ export function coordinationAccessChanges({
   if (localWrites !== true) {
     add(
       `only root and users with the role register can ${remoteWrites ? '' : 'change the tree without credentials, or '}use holdfast lock`,
-      'usermod -aG holdfast-register USER on each node, or for all users: holdfast set coordination.local-writes=true',
+      'give a user that role with usermod -aG holdfast-register USER on each node; or, for all users: holdfast set coordination.local-writes=true',
     );
   }
   if (listen.length === 0) return changes;
@@ -113,7 +113,7 @@ export function coordinationAccessChanges({
     );
   }
   add(
-    'holdfast lock needs a key to use the server of another machine. Without one it loses its lock: if the previous version has started it, or if it runs outside the cluster',
+    'a command under holdfast lock needs a key to use the server of another machine. It has none, and loses its lock, if the previous version has started it or it runs outside the cluster',
     'start such commands again with the new version. Outside the cluster, give them a copy of /run/holdfast/coordination/register.key as --auth-file',
   );
   return changes;

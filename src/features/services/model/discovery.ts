@@ -147,7 +147,7 @@ export function discoveryAccessChanges({
   if (localWrites !== true) {
     const who = 'only root and users with the role register can';
     const fix =
-      'usermod -aG holdfast-register USER on each node, such as postgres for Patroni, or for all users: holdfast set discovery.local-writes=true';
+      'give a user such as postgres for Patroni that role with usermod -aG holdfast-register USER on each node; or, for all users: holdfast set discovery.local-writes=true';
     add(httpPort, `${who} register services, send heartbeats or change keys without a token`, fix);
     if (etcd?.remoteWrites === false && !etcd.users && !etcd.tls?.authority) {
       add(etcd.port, `${who} change the keys of etcd`, fix);
@@ -159,7 +159,7 @@ export function discoveryAccessChanges({
     add(
       httpPort,
       '"listen" does not let other machines read keys and sessions without a token',
-      `holdfast set discovery.listen-for.keys='${JSON.stringify([...named, ...closed])}'`,
+      `holdfast set discovery.listen-for.keys='[${[...named, ...closed].join(',')}]'`,
     );
   }
   if (clearTextPasswords !== true) {

@@ -64,7 +64,7 @@ enter() {
   mv -T "./\${1##*/}" "$(unused "./\${1##*/}.before-holdfast")"
   hold "$1" 700
   [ -z "$(ls -A)" ] || fail "another program has made $1 again"
-  chown --reference="$BASE/data/$2" .; chmod --reference="$BASE/data/$2" .
+  chown "$(stat -c %u:%g "$BASE/data/$2")" .; chmod "$(stat -c %a "$BASE/data/$2")" .
 }
 
 depart() {
