@@ -98,7 +98,9 @@ export class Trial {
   async takenOver(when: string, asked = this.cluster.rows): Promise<void> {
     const { cluster, owner, successor } = this;
     const waiting = asked.filter(
-      (it) => inRelease(it.leaseClass, cluster.release) === 'unstoppable',
+      (it) =>
+        inRelease(it.leaseClass, cluster.release) === 'unstoppable' ||
+        it.base?.includes('ocf:heartbeat:Filesystem'),
     );
     await this.served(
       when,
