@@ -22,6 +22,7 @@ const entries: Readonly<Record<string, string>> = {
   discovery: 'src/features/services/process/main.ts',
   'udp-balancer': 'src/features/farms/balancer/udp/main.ts',
   'files-worker': 'src/features/files/host/files-worker.ts',
+  'stale-worker': 'src/features/volumes/host/stale-worker.ts',
   'stand-in': 'src/stand-in/main.ts',
   'config-worker': 'src/daemon/config-worker.ts',
   'launch-worker': 'src/runtime/resources/launch-worker.ts',

@@ -103,6 +103,11 @@ export const levelChanges: readonly LevelChanges[] = [
           'A PostgreSQL resource that you create on existing data adds no rule for clients, and replication uses TLS even with `ssl = off`',
         remedy: 'set `clients` to admit a network',
       },
+      {
+        change:
+          'After `--finish`, programs cannot list a replicated directory on the secondary, so a [backup](../guides/backup.md#back-up-the-data) that includes it fails there',
+        remedy: 'exclude it on that node, or set `HOLDFAST_ALLOW_STALE=1` for the job',
+      },
     ],
   },
   {

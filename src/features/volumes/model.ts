@@ -3,6 +3,7 @@ import { resourceId } from '../../model/ids.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
 import { isVolume, withVolumes } from './model/parts.ts';
 import { volumeBans } from './model/placement.ts';
+import { allowStale } from './model/storage.ts';
 import { portOf } from './model/volume.ts';
 import { membersOf, volumeName, wantedVolumes } from './model/wanted.ts';
 
@@ -14,6 +15,14 @@ export const featureModel: FeatureModel = {
       membersOf(owner, config).includes(resource) ? paths : [],
     ),
   tools: (config) => (wantedVolumes(config).length === 0 ? [] : ['drbdadm', 'rsync', 'fuser']),
+  raiseEffects: (_, { volumes = [] }) =>
+    volumes
+      .filter(({ paths }) => paths.length > 0)
+      .map(({ name, paths }) => ({
+        subject: name,
+        text: `a backup that includes ${paths.join(' or ')} will fail on the secondary, which has old data there`,
+        fix: `remove that from the backups of the secondary, or set ${allowStale} in the environment of the job`,
+      })),
   hostNeeds({ primitive }) {
     if (!isVolume(primitive)) return [];
     const port = portOf({ slot: Number(primitive.parameters.slot) });

@@ -46,7 +46,10 @@ it('warns of a user who has another id on the other node, until its advice is ty
   await script(secondary, 'useradd -N -u 951 clerk');
   await script(primary, `useradd -N -u 950 clerk; chown clerk ${recordsDirectory}`);
   await site.cluster.until('it warns', async () => /usermod/.test((await found())?.next), 200_000);
-  const commands = ['usermod -u 950 clerk', 'find / -xdev -uid 951 -exec chown -h clerk {} +'];
+  const commands = [
+    'usermod -u 950 clerk',
+    'HOLDFAST_ALLOW_STALE=1 find / -xdev -uid 951 -exec chown -h clerk {} +',
+  ];
   expect((await found()).next).toBe(
     `on ${secondary.name}, while none of its processes runs: ${commands.join('; then give it its other files again: ')}`,
   );

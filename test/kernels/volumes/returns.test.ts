@@ -39,6 +39,16 @@ it('copies every write again to a secondary whose file is restored', async () =>
   expect((await site.serving()).name).toBe(secondary.name);
 });
 
+it('fails a backup on the secondary, also after a move', async () => {
+  const backup = (host: Host): Promise<string> =>
+    script(host, `ls ${recordsDirectory} 2>&1 || true`);
+  const { primary, secondary } = await site.whole();
+  await site.cluster.until('it fails', async () => /not permitted/.test(await backup(secondary)));
+  await site.type(`resource move site ${secondary.name} --wait=10min`);
+  expect(await backup(secondary)).toContain('log');
+  await site.cluster.until('it fails', async () => /not permitted/.test(await backup(primary)));
+});
+
 it('copies only the changes after a reboot', async () => {
   const { secondary } = await site.whole();
   const resets = secondary.kernel.resets().length;

@@ -3,10 +3,7 @@
 import { linesOf } from '../../../runtime/resources/command.ts';
 import type { Layout } from '../model/volume.ts';
 import { writeRunFile } from './volume-files.ts';
-import { runScript } from './volume-script.ts';
-
-/** The longest time that a timer can have. */
-const ENDLESS_MS = 2 ** 31 - 1;
+import { ENDLESS_MS, runScript } from './volume-script.ts';
 
 interface Moves {
   readonly entering: readonly string[];

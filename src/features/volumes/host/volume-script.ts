@@ -53,3 +53,6 @@ export async function shellOutput(
   );
   throw new Error((end.exitCode === undefined ? undefined : lines.at(-1)) ?? endText(end));
 }
+
+/** The longest time that a timer can have. */
+export const ENDLESS_MS: number = 2 ** 31 - 1;

@@ -2,6 +2,7 @@
 
 import type { NodeId } from '../../../model/ids.ts';
 import { shellWord } from '../../../model/text/shell-words.ts';
+import { allowStale } from './storage.ts';
 
 type AccountKind = 'user' | 'group';
 
@@ -80,7 +81,7 @@ export function accountRepair(
   const [flag, test, change] = kind === 'user' ? ['-u', '-uid', 'chown'] : ['-g', '-gid', 'chgrp'];
   const head = `on ${node}, while none of its processes runs: ${kind}`;
   if (former === undefined) return `${head}add ${flag} ${id} ${name}`;
-  return `${head}mod ${flag} ${id} ${name}; then give it its other files again: find / -xdev ${test} ${former} -exec ${change} -h ${name} {} +`;
+  return `${head}mod ${flag} ${id} ${name}; then give it its other files again: ${allowStale} find / -xdev ${test} ${former} -exec ${change} -h ${name} {} +`;
 }
 
 function counterpartOf({ path, kind, id }: Owner, all: readonly Owner[]): Owner | undefined {

@@ -14,3 +14,6 @@ export function storageOf({ id, storage = '' }: Pick<Layout, 'id' | 'storage'>):
     return { kind: 'file', path: `${storage.replace(/\/+$/, '') || volumeDirectory}/${id}.img` };
   return { kind: 'group', group: storage, path: `/dev/${storage}/${id}` };
 }
+
+/** In the environment of a program, this lets it list the old directories of a node that does not have the volume mounted. */
+export const allowStale = 'HOLDFAST_ALLOW_STALE=1';

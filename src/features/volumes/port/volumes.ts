@@ -4,6 +4,7 @@ import { ownSecret } from '../../../daemon/own-secret.ts';
 import type { PortAround } from '../../../daemon/port.ts';
 import { type LinkId, type NodeId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { knownData } from '../../../model/local-data/known-data.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
@@ -15,6 +16,7 @@ import type { Peers } from '../host/drbd-config.ts';
 import { deviceIn, readDevices } from '../host/drbd-state.ts';
 import { Flusher } from '../host/flusher.ts';
 import { mountFault } from '../host/mounts.ts';
+import { StaleDirectories } from '../host/stale-directories.ts';
 import { kernelSignsOf, StuckRequests } from '../host/stuck-requests.ts';
 import { pathsIn } from '../host/volume-files.ts';
 import { VolumeHost } from '../host/volume-host.ts';
@@ -39,9 +41,11 @@ export class Volumes {
       readonly requests: StuckRequests;
       readonly owners: DirectoryOwners;
       seen?: string;
+      isMounted?: boolean | undefined;
     }
   >();
   readonly #flushers = new Map<string, Flusher>();
+  readonly #stale = new StaleDirectories();
   readonly #timer = setInterval(() => this.#watch(), WATCH_MS).unref();
   readonly #closing = new AbortController();
 
@@ -55,6 +59,18 @@ export class Volumes {
     const look = await this.#hostOf(layout.id).take(layout, step);
     const owners = this.#owners(layout.id, look);
     this.#around.feed(volumeProtocol.answer({ volume: layout.id, look: { ...look, owners } }));
+    const entry = this.#hosts.get(layout.id);
+    if (entry !== undefined) entry.isMounted = look.isMounted;
+    this.#guardStale();
+  }
+
+  #guardStale(): void {
+    const { level = 1, volumes = [] } = this.#around.state().facts();
+    const stale = volumes.filter(
+      ({ id, nodes }) => nodes.includes(this.#around.self) && !this.#hosts.get(id)?.isMounted,
+    );
+    if (level < SAFE_DEFAULTS_LEVEL || this.#closing.signal.aborted) return;
+    void this.#stale.guard(stale.flatMap(({ paths }) => paths));
   }
 
   /** Only the holder has seen the directories last, so the other node takes their ids from it. */
@@ -137,6 +153,7 @@ export class Volumes {
   async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#closing.abort();
+    this.#stale.close();
     for (const id of this.#flushers.keys()) void this.#endFlushes(id);
     await Promise.all(this.#hosts.values().map(({ host }) => host.interrupt()));
   }
@@ -186,8 +203,7 @@ export class Volumes {
     const text = this.#hosts.size === 0 ? '' : readDevices();
     for (const [id, entry] of this.#hosts) {
       const volume = this.#volume(id);
-      if (volume === undefined) this.#hosts.delete(id);
-      if (volume === undefined) void this.#endFlushes(id);
+      if (volume === undefined) this.#forget(id);
       const seen = JSON.stringify({ ...(volume && deviceIn(text, minorOf(volume))), percent: 0 });
       if (seen !== entry.seen) this.#around.feed(volumeProtocol.answer({ volume: id }));
       entry.seen = seen;
@@ -198,6 +214,12 @@ export class Volumes {
         this.#around.feed(volumeProtocol.answer({ volume: id, isStuck }));
       entry.host.isStuck = isStuck;
     }
+  }
+
+  #forget(id: string): void {
+    this.#hosts.delete(id);
+    void this.#endFlushes(id);
+    this.#guardStale();
   }
 
   #volume(id: string): Volume | undefined {
