@@ -1,3 +1,4 @@
+import { headlineOf } from '../../../src/screen/headline.ts';
 import type { CatalogueCluster } from './catalogue-cluster.ts';
 import type { HostView } from './host-view.ts';
 import { isStanding, type Lapse } from './judge.ts';
@@ -38,8 +39,10 @@ export class ScreenWatch {
   /** The standing warning about the unstoppable rows must not hide a screen that would be green without it. */
   async #isGreen(screen: string): Promise<boolean> {
     if (!/^\S+: 1 (?:problem|warning)/.test(screen)) return /^\S+: no problems/.test(screen);
-    const problems = await this.#cluster.problems();
-    return problems?.every((it) => it.severity === 'note' || isStanding(it)) ?? false;
+    const { stdout } = await this.#cluster.witness.exec(['holdfast', 'status', '--json']);
+    const { status, problems = [] } = JSON.parse(stdout || '{}');
+    const urgent = problems.filter((it) => it.severity !== 'note' && !isStanding(it));
+    return status !== undefined && headlineOf(status, urgent.length).mood === 'good';
   }
 
   #faults(): ReadonlyMap<Row, string> {
