@@ -8,6 +8,10 @@ export const featureCommands: FeatureCommands = {
   },
   before: 'resource manage',
   subject: 'resources',
+  async checkText(client, text) {
+    if (text.includes('postgresql'))
+      await (await import('./cli/host-concerns.ts')).checkNewDatabases(client, text);
+  },
   hostWarnings: async (client, config) =>
     config.databases
       ? (await import('./cli/host-concerns.ts')).databaseWarnings(client, config)

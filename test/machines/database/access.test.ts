@@ -119,6 +119,10 @@ trial(
         `echo 'host all all all trust # of ${host.name}' >>${configDirectory}/pg_hba.conf`,
       ),
     );
+    await expect(db.apply({ clients: undefined })).rejects.toThrow(/without a password/);
+    await db.each((host) =>
+      shell(host, `sed -i 's/trust # of/scram-sha-256 # of/' ${configDirectory}/pg_hba.conf`),
+    );
     await db.apply({ clients: undefined });
     const { replica, other } = await db.open();
     await untilLogins(db, {

@@ -1,8 +1,10 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { withoutAnswer } from '../../../cli/apply/lacks-with.ts';
 import type { Finding } from '../../../cli/doctor/finding.ts';
+import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
+import { readConfig } from '../../../model/config-file/read-config.ts';
 import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
 import type { DatabaseConfig } from '../model/database.ts';
 import { type Checked, concernsOf } from '../model/host-check.ts';
@@ -33,6 +35,25 @@ export async function databaseWarnings(
     return [...concerns.map(({ node, text, fix }) => `${node} ${text}; ${fix}`), ...risks];
   });
   return (await Promise.all(lines)).flat();
+}
+
+/** A new database makes its servers listen on all addresses, which must not let in a machine without a password. */
+export async function checkNewDatabases(client: ControlClient, text: string): Promise<void> {
+  const read = readConfig(text);
+  if (read.kind === 'invalid' || read.config.databases === undefined) return;
+  const status = await client.status();
+  for (const database of read.config.databases) {
+    if (status.databases?.some(({ name }) => name === database.name)) continue;
+    for (const { node, check } of await checksOf(client, status, read.config, database)) {
+      const [line] = check.server?.hiddenTrust ?? [];
+      if (line === undefined) continue;
+      throw new UserError(
+        'conflict',
+        `${database.name} would open the server on ${node}, which listens only on localhost: line ${line} of its pg_hba.conf admits other machines without a password`,
+        'remove that line, or write scram-sha-256 in the place of trust',
+      );
+    }
+  }
 }
 
 /** For `doctor`, which has the risks from `status`. */

@@ -29,6 +29,8 @@ export interface ServerCheck {
   readonly locales: readonly string[];
   /** The slots that a promotion loses. */
   readonly plainSlots: readonly string[];
+  /** The lines of pg_hba.conf that trust other machines, if the server listens only on loopback. Since feature level 30. */
+  readonly hiddenTrust?: readonly number[] | undefined;
   readonly risks: readonly Risk[];
 }
 

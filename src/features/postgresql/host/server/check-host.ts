@@ -15,7 +15,10 @@ const usageQuery = `select json_build_object(
   'otherSenders', (select count(*) from pg_stat_replication where usename <> '${REPLICA_ROLE}'),
   'otherSlots', (select count(*) from pg_replication_slots where slot_name !~ '^holdfast_'),
   'plainSlots', array(select slot_name from pg_replication_slots it
-    where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1))`;
+    where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1),
+  'hiddenTrust', array(select line_number from pg_hba_file_rules
+    where current_setting('listen_addresses') ~ '^(localhost|127\\.0\\.0\\.1|::1|[ ,])*$'
+      and type <> 'local' and auth_method = 'trust' and address !~ '^(127\\.[0-9.]+|::1|localhost|samehost)$' order by 1))`;
 
 /** Changes nothing, and needs no resource yet. Undefined: this host has no such server. */
 export async function checkHost(cluster: string | undefined): Promise<HostCheck | undefined> {
@@ -50,7 +53,7 @@ async function checkServer({ version }: Installation, session: Session): Promise
   const [live, facts] = [await session.ask<Live>(liveQuery), await session.ask<Facts>(factsQuery)];
   return {
     ...(await session.ask<
-      Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots'>
+      Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots' | 'hiddenTrust'>
     >(usageQuery)),
     version,
     isPrimary: live.timeline !== null,
