@@ -137,7 +137,11 @@ describe('a cluster that is managed on one of its own servers', () => {
     expect(await run(create)).toMatchObject({ exitCode: 0 });
     const bravo = lab.host('bravo');
     const note = 'mkdir /var/lib/holdfast-volumes; touch /var/lib/holdfast-volumes/site-data.json';
-    await bravo.execOrThrow(['sh', '-c', `${note}; systemctl enable nginx`]);
+    const unit = '[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=multi-user.target\n';
+    for (const host of [alpha, bravo])
+      await host.writeFile('/etc/systemd/system/shop.service', unit);
+    await holdfast(alpha, 'resource', 'create', 'app', 'systemd:shop', '--wait');
+    await bravo.execOrThrow(['sh', '-c', `${note}; systemctl enable shop`]);
     // alpha, the only voter, is half removed already. Its key cannot be deleted while something is mounted on it.
     await alpha.execOrThrow(['sh', '-c', 'mount --bind /dev/null /etc/holdfast/node.key']);
     await alpha.execOrThrow([
@@ -157,7 +161,7 @@ describe('a cluster that is managed on one of its own servers', () => {
       expect.stringContaining('alpha: its files could not be removed'),
     ]);
     // At its next boot, bravo would serve the old directories below its volume.
-    expect((await bravo.exec(['systemctl', 'is-enabled', 'nginx'])).stdout).toBe('disabled\n');
+    expect((await bravo.exec(['systemctl', 'is-enabled', 'shop'])).stdout).toBe('disabled\n');
     await bravo.execOrThrow(['rm', '-r', '/var/lib/holdfast-volumes']);
     await alpha.execOrThrow(['umount', '/etc/holdfast/node.key']);
     expect(await run(destroy)).toMatchObject({

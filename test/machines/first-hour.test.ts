@@ -158,6 +158,10 @@ test('an empty server replaces bravo, gets the pushed file, and can serve', asyn
     });
     await untilWhole();
     await page.until('bravo', 'cat /etc/nginx/conf.d/slow.conf', 'limit_rate');
+    // The file is in place before the turn of the push has ended.
+    await page.untilCalm(({ facts }) => {
+      for (const { attributes } of facts.members) expect(attributes['files-of-web']).toBe('ready');
+    });
     await page.next('files diff');
   });
   await page.next('hostname');
