@@ -63,7 +63,8 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
   /** The name of each volume, and whether it is mounted on that host, outside a pause. */
   mountsOn(host: number): readonly (readonly [string, boolean])[] {
     const { copies } = this.simulation.host(host).ports.of(VolumePort);
-    const isPaused = this.simulation.world.kernel(host).paused.size > 0;
+    const { paused } = this.simulation.world.kernel(host);
+    const isPaused = paused.values().some((it) => it.length > 0);
     return this.volumes.map(({ id, name }) => [
       name,
       !isPaused && copies.get(id)?.mount !== undefined,
