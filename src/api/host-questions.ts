@@ -71,6 +71,7 @@ export const questionLevels: Readonly<Record<HostQuestion['kind'], number>> = {
   'watchdog-trial': TRIAL_LEVEL,
   'provider-test': 16,
   'volume-check': 29,
+  'data-check': 30,
   'database-check': REPLACEMENT_LEVEL,
 };
 

@@ -4,6 +4,7 @@ export { featureCommands as adopt } from './adopt/cli.ts';
 export { featureCommands as alerts } from './alerts/cli.ts';
 export { featureCommands as containers } from './containers/cli.ts';
 export { featureCommands as coordination } from './coordination/cli.ts';
+export { featureCommands as data } from './data/cli.ts';
 export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as emergency } from './emergency/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';

@@ -2,6 +2,7 @@
 
 export { requests as adopt } from './adopt/requests.ts';
 export { requests as alerts } from './alerts/requests.ts';
+export { requests as data } from './data/requests.ts';
 export { requests as drbd } from './drbd/requests.ts';
 export { requests as files } from './files/requests.ts';
 export { requests as postgresql } from './postgresql/requests.ts';

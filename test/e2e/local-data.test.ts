@@ -59,7 +59,7 @@ it('finds open and mapped files, later also closed ones, and no logs or caches',
   await expect.poll(found, soon).toEqual({ ...first, late: ['/var/lib/uploads'] });
 });
 
-it('says so before a move, with a command that ends the warning', async () => {
+it('refuses a move, with a command that ends the warning', async () => {
   const owner = await cluster.activeHost('open');
   const run = async (line: string): Promise<string> => {
     const { stdout, stderr } = await owner.exec([
@@ -79,8 +79,8 @@ it('says so before a move, with a command that ends the warning', async () => {
     `node standby ${owner.name} --dry-run`,
   ]) {
     const output = await run(line);
-    expect(output, line).toContain('open writes to /var/lib/open');
-    expect(output, line).toContain('holdfast resource set open data=');
+    expect(output, line).toMatch(/open (?:writes to |has its data only on \w+ \()\/var\/lib\/open/);
+    expect(output, line).toContain('holdfast resource set open ');
     expect(output, line).not.toContain('may fail:');
   }
   await holdfast(owner, command.split(' '));

@@ -1,6 +1,6 @@
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { DataWatch } from './port/data-watch.ts';
-import { measuredProbe } from './port/measured-probe.ts';
+import { copyFacts, measuredProbe } from './port/measured-probe.ts';
 
 export const featurePort: FeaturePort = { open };
 
@@ -10,5 +10,12 @@ function open(around: PortAround): Port {
   return {
     look: () => watch.look(),
     carryOut: (operation, perform) => measuredProbe(around, operation, perform),
+    answer(request) {
+      if (request.kind !== 'ask-host' || request.question.kind !== 'data-check') return undefined;
+      return copyFacts(request.question).then((copy) => {
+        const answer = { kind: 'data-check', copy } as const;
+        return { kind: 'host', node: around.self, answer, clock: undefined };
+      });
+    },
   };
 }

@@ -212,6 +212,15 @@ describe('the first start of a database', () => {
       charlie,
     ],
     ['the node with more bytes', { charlie: { bytes: 200e6 } }, charlie],
+    [
+      'the node with a small dump',
+      {
+        alpha: { files: 1, bytes: 90 },
+        bravo: { files: 1, bytes: 90 },
+        charlie: { files: 1, bytes: 20_000 },
+      },
+      charlie,
+    ],
     ['the preferred node if all are alike', { charlie: { files: 202, bytes: 121e6 } }, bravo],
   ] as const)('is on %s', (_, found, node) => {
     const site = new Site(`${unit('mariadb')}\nrules: [{ prefer: { resource: db, node: bravo } }]`);

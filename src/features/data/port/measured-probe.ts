@@ -4,8 +4,10 @@ import type { DataSize } from '../../../model/local-data/data-status.ts';
 import { dataTieOf } from '../../../model/local-data/data-ties.ts';
 import { clusterMounts, dataUsers } from '../../../model/local-data/data-users.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
+import { runProgram } from '../../../runtime/run-program.ts';
 import { Storage } from '../host/storage.ts';
 import { sizeOf } from '../host/written-files.ts';
+import type { CopyFacts, CopyWish } from '../requests.ts';
 
 /** Adds the size of its directories to the probe of a resource that stays with its data, and has no node yet. Undefined for any other operation. */
 export function measuredProbe(
@@ -21,10 +23,21 @@ export function measuredProbe(
   const storage = new Storage(clusterMounts(config));
   const directories = user.written.filter((it) => storage.isLocal(it));
   if (directories.length === 0) return undefined;
-  return Promise.all([perform(), ...directories.map(sizeOf)]).then(([result, ...found]) => {
-    const sizes = found.filter((it) => it !== undefined);
-    const sum = (key: keyof DataSize): number => sizes.reduce((all, it) => all + it[key], 0);
-    const size = { files: sum('files'), bytes: sum('bytes') };
-    return sizes.length === 0 ? result : { ...result, data: { size } };
-  });
+  return Promise.all([perform(), totalOf(directories)]).then(([result, size]) =>
+    size === undefined ? result : { ...result, data: { size } },
+  );
+}
+
+/** What that probe would find of a unit that is no resource yet. */
+export async function copyFacts({ directories, unit }: CopyWish): Promise<CopyFacts> {
+  const storage = new Storage([]);
+  const size = await totalOf(directories.filter((it) => it.startsWith('/') && storage.isLocal(it)));
+  const { exitCode } = await runProgram(['systemctl', '--quiet', 'is-active', '--', unit]);
+  return { files: 0, bytes: 0, ...size, wasRunning: exitCode === 0 };
+}
+
+async function totalOf(directories: readonly string[]): Promise<DataSize | undefined> {
+  const sizes = (await Promise.all(directories.map(sizeOf))).filter((it) => it !== undefined);
+  const sum = (key: keyof DataSize): number => sizes.reduce((all, it) => all + it[key], 0);
+  return sizes.length === 0 ? undefined : { files: sum('files'), bytes: sum('bytes') };
 }
