@@ -93,6 +93,7 @@ const kinds: { readonly [R in Reason['rule']]: CauseKind } = {
   'stopped-by-hand': 'intent',
   unfit: 'agent',
   'data-unchosen': 'agent',
+  'files-outdated': 'mode',
   'no-copy': 'ban',
   'data-moving': 'agent',
   'no-fit-replica': 'agent',

@@ -100,6 +100,7 @@ const steps: Steps = {
   unusable: cleanupNamed,
   'not-promotable': none,
   'data-unchosen': () => look('status'),
+  'files-outdated': ({ resource }) => fix(`resource set ${resource} files.allow-outdated=true`),
   'no-copy': () => look('status'),
   'data-moving': () => look('status'),
   'no-fit-replica': () => look('status'),

@@ -109,6 +109,7 @@ const texts: Texts = {
       : `the agent does not allow ${primitiveOf(instance)} to be promoted on ${node} (promotion score ${scoreText(score)})`,
   'data-elsewhere': tieText,
   'data-unchosen': ({ resource }) => `it is not decided yet which node has the data of ${resource}`,
+  'files-outdated': ({ resource, node }) => `${node} has missed a push of the files of ${resource}`,
   'no-copy': ({ resource, node }) => `${node} has no copy of the data of ${resource}`,
   'data-moving': ({ resource, node }) =>
     `the directories of ${resource} are being copied on ${node}`,

@@ -21,6 +21,8 @@ export type Reason =
   | { readonly rule: 'new-member'; readonly node: NodeId }
   /** For replicated databases. Since feature level 28. */
   | { readonly rule: 'data-unchosen'; readonly resource: ResourceId }
+  /** Since feature level 30. */
+  | { readonly rule: 'files-outdated'; readonly resource: ResourceId; readonly node: NodeId }
   | { readonly rule: 'no-copy'; readonly resource: ResourceId; readonly node: NodeId }
   /** `node` has the plain directories, whose data enters or leaves a volume. */
   | { readonly rule: 'data-moving'; readonly resource: ResourceId; readonly node: NodeId }

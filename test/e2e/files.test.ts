@@ -316,6 +316,32 @@ describe('a replaced node', { timeout: 240_000 }, () => {
   });
 });
 
+describe('a node that has missed a push', { timeout: 240_000 }, () => {
+  afterAll(() => cluster?.down());
+
+  test('does not serve its old files until the user allows that', async () => {
+    const cold = config.replace(', warm-standby: true', '');
+    const rules = 'rules:\n  - never: { resource: site, node: gamma }\n';
+    cluster = await TestCluster.up({ name: 'files-old', config: cold + rules, prepare });
+    await untilReady(cluster, [cluster.host('alpha'), cluster.host('beta')]);
+    await cluster.untilCalm();
+    const active = await cluster.activeHost('web');
+    const standby = cluster.host(active.name === 'alpha' ? 'beta' : 'alpha');
+    await standby.powerOff();
+    await cluster.untilCalm();
+    await active.writeFile(sitePath, siteText('second'));
+    expect(await pushed(active)).toMatch(/^0\n/);
+    await active.powerOff();
+    await standby.powerOn();
+    await follow(standby, {
+      code: 'resource-not-running',
+      proposes: 'holdfast resource set web files.allow-outdated=true',
+      first: async () => expect(await versionOn(standby)).toBe(''),
+    });
+    await expect.poll(() => versionOn(standby), soon).toBe('first');
+  });
+});
+
 describe('a cold standby', { timeout: 240_000 }, () => {
   beforeAll(async () => {
     const cold = config.replace(', warm-standby: true', '');

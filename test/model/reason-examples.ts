@@ -256,6 +256,10 @@ export const reasonExamples: { readonly [R in Reason['rule']]: readonly [Reason,
     },
     'web has its data only on bravo (volume pages and /srv/uploads)',
   ],
+  'files-outdated': [
+    { rule: 'files-outdated', resource: web, node: alpha },
+    'alpha has missed a push of the files of web',
+  ],
   'data-unchosen': [
     { rule: 'data-unchosen', resource: web },
     'it is not decided yet which node has the data of web',

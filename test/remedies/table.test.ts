@@ -79,7 +79,7 @@ describe('a test executes (see test/remedies/table.ts)', () => {
   });
 
   test('the command of every cause that a command ends', () => {
-    const tested: readonly string[] = inSimulation.flatMap((it) => ('rule' in it ? it.rule : []));
+    const tested = [...inSimulation, ...testedElsewhere].flatMap((it) => it.rule ?? []);
     const rules = Object.values(reasonExamples).flatMap(([reason]) => {
       const step = nextStep(reason, resourceId('web'));
       // A reason that wraps another one has no command of its own.

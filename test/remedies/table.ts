@@ -30,8 +30,15 @@ export const inSimulation: readonly RemedyCase[] = [
 export const testedElsewhere: readonly {
   readonly file: string;
   readonly code?: string;
+  /** The cause for which `why` proposes it. */
+  readonly rule?: string;
   readonly proposes: string;
 }[] = [
+  {
+    file: 'test/e2e/files.test.ts',
+    rule: 'files-outdated',
+    proposes: 'holdfast resource set web files.allow-outdated=true',
+  },
   {
     file: 'test/machines/pair-life.test.ts',
     proposes:

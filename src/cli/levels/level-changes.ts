@@ -105,6 +105,11 @@ export const levelChanges: readonly LevelChanges[] = [
       },
       {
         change:
+          'After `--finish`, a service does not start on a node that has [missed a push](../guides/files.md#what-is-checked)',
+        remedy: 'set `files.allow-outdated` if old files are better than an outage',
+      },
+      {
+        change:
           'After `--finish`, programs cannot list a replicated directory on the secondary, so a [backup](../guides/backup.md#back-up-the-data) that includes it fails there',
         remedy: 'exclude it on that node, or set `HOLDFAST_ALLOW_STALE=1` for the job',
       },

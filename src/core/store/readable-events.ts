@@ -29,7 +29,7 @@ const addedBy: Readonly<
     'commits-unguarded',
     'busy',
   ],
-  30: [],
+  30: ['files-outdated'],
 };
 
 /** Call it before the level is lowered. Keeps the events that the programs of `level` can print, or none if that is unknown. */

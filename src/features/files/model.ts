@@ -1,8 +1,10 @@
 import type { FeatureModel } from '../../model/feature-model.ts';
 import type { NodeId, ResourceId } from '../../model/ids.ts';
+import { outdatedBans } from './model/outdated.ts';
 import type { Base } from './model/tree.ts';
 
 export const featureModel: FeatureModel = {
+  bans: outdatedBans,
   isCommandLine: (keys, text) =>
     keys.at(-2) === 'files' && /^(?:test|reload)$/.test(keys.at(-1) ?? '') && text !== 'off',
 };

@@ -1,7 +1,7 @@
 /**
  * What the rest of holdfast knows of `files:` (docs/dev/adr/0123). Each node states in one attribute for each resource whether it
- * could take over: `ready`, `differs: REASON` or `fails: REASON`. The attribute ends with the membership, so a node that returns
- * is not ready until it has compared its files.
+ * could take over: `ready`, or a grade with its reason, such as `differs: REASON`. The attribute ends with the membership, so a node
+ * that returns is not ready until it has compared its files.
  */
 
 import type { ClusterConfig, MetaConfig, PrimitiveConfig } from '../config.ts';
@@ -22,9 +22,9 @@ export interface FileResource {
   readonly scope: string;
 }
 
-/** `fails`: the resource would not start there. `differs`: it would, and might behave differently. */
+/** `fails`: the resource would not start there. `differs`: it would, and might behave differently. `outdated`: it must not, because the node has missed a push. */
 export interface FileVerdict {
-  readonly grade: 'differs' | 'fails';
+  readonly grade: 'differs' | 'fails' | 'outdated';
   readonly text: string;
 }
 
@@ -77,8 +77,8 @@ export function fileVerdictIn(
   const value = attributes?.[filesAttribute(resource)];
   if (value === READY) return undefined;
   const [, grade, text = 'it has not checked its files yet'] =
-    /^(differs|fails): (.*)$/s.exec(value ?? '') ?? [];
-  return { grade: grade === 'fails' ? grade : 'differs', text };
+    /^(differs|fails|outdated): (.*)$/s.exec(value ?? '') ?? [];
+  return { grade: grade === 'fails' || grade === 'outdated' ? grade : 'differs', text };
 }
 
 /** What the working members have stated. A node that has not checked yet, or may not run the resource, is left out. */

@@ -1,3 +1,5 @@
+import { SAFE_DEFAULTS_LEVEL } from '../levels.ts';
+
 /** The settings in `files:`. */
 export const fileSettings = {
   paths: {
@@ -25,6 +27,14 @@ export const fileSettings = {
     otherwise: '`systemctl reload` for a unit',
     means:
       'line for `/bin/sh` that makes the running service read its files after a push; or `off`',
+  },
+  allowOutdated: {
+    key: 'allow-outdated',
+    type: 'flag',
+    default: false,
+    omitted: true,
+    since: SAFE_DEFAULTS_LEVEL as number,
+    means: '`true`: the resource may start on a node that has missed a push',
   },
   everyMs: {
     key: 'every',

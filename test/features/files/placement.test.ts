@@ -3,6 +3,7 @@ import { DryRun } from '../../../src/forecast/dry-run.ts';
 import { forecast } from '../../../src/forecast/forecast.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { lackLines } from '../../../src/model/readiness/lacks.ts';
+import { FEATURE_LEVEL } from '../../../src/model/version.ts';
 import { freshState, nothing, savedFrom, untilRest, wallMs } from '../../forecast/sample.ts';
 
 const head = `cluster: demo
@@ -24,8 +25,9 @@ const shapes = {
 /** The node of the address before and after the failure of alpha, and the warnings. */
 function failover(text: string, verdicts: readonly (string | undefined)[]): readonly unknown[] {
   const names = ['alpha', 'bravo', 'charlie'];
-  const state = untilRest(freshState(text, names));
+  const state = untilRest(freshState(text, names, FEATURE_LEVEL));
   const dryRun = new DryRun(state, wallMs);
+  dryRun.apply({ kind: 'raise-level', level: FEATURE_LEVEL, by: 'test' });
   for (const [i, { node, incarnation }] of state.members().entries()) {
     dryRun.apply({
       kind: 'attribute',
@@ -64,5 +66,23 @@ describe.each(Object.entries(shapes))('the failover of %s', (_, text) => {
   it('prefers other files to a test that fails, and takes the last node in any case', () => {
     expect(failover(text, ['ready', 'fails: no', 'differs: other'])[1]).toBe('charlie');
     expect(failover(text, ['ready', 'fails: no', 'fails: no'])[1]).toBe('bravo');
+  });
+});
+
+describe('a node that has missed a push', () => {
+  const verdicts = ['ready', 'outdated: it lacks them', 'outdated: it lacks them'];
+  const single = `${head}groups:\n  site: { members: [web, ip] }\n${rules}`;
+
+  it('does not take over, even as the last one', () => {
+    expect(failover(single, verdicts).slice(0, 2)).toEqual(['alpha', undefined]);
+  });
+
+  it('takes over with allow-outdated', () => {
+    const text = single.replace('paths:', 'allow-outdated: true, paths:');
+    expect(failover(text, verdicts).slice(0, 2)).toEqual(['alpha', 'bravo']);
+  });
+
+  it('keeps what it runs', () => {
+    expect(failover(single, verdicts.toReversed()).slice(0, 2)).toEqual(['alpha', 'charlie']);
   });
 });

@@ -66,7 +66,8 @@ export function findingsOf(
 }
 
 export function verdictOf(findings: readonly FileFinding[]): FileVerdict | undefined {
-  return findings.flatMap(({ grade, text }) => (grade === undefined ? [] : { grade, text }))[0];
+  const graded = findings.flatMap(({ grade, text }) => (grade ? { grade, text } : []));
+  return graded.find(({ grade }) => grade === 'outdated') ?? graded[0];
 }
 
 function differenceOf(
@@ -84,7 +85,10 @@ function differenceOf(
   const cause = result === undefined || result.kind === 'done' ? undefined : result.text;
   if (push !== undefined && lacksPush(set, own)) {
     const text = `it lacks the files that ${push.from} has pushed`;
-    return cause ? differs(`${text}: ${cause}`) : differs(text, isUnderWay(set, around));
+    const found = cause ? differs(`${text}: ${cause}`) : differs(text, isUnderWay(set, around));
+    // A node that serves, or has served last, may restart with the files that it has.
+    const mayStart = found.isPassing || own.serves || own.node === set.reference;
+    return mayStart ? found : { ...found, grade: 'outdated' };
   }
   if (reference === undefined) return undefined;
   if (own.digest !== reference.digest) {

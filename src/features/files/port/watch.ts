@@ -27,6 +27,8 @@ export class Watch {
   #others = '';
   /** A base is written at most once after each check. */
   #mayRemember = false;
+  /** The newest push when this node last served. If it lacks that one, a crash of the service must still end in a restart. */
+  #servedBeside: string | undefined;
 
   constructor(parts: TurnParts, reporter: Reporter, onNews: () => void) {
     this.parts = parts;
@@ -72,7 +74,9 @@ export class Watch {
     } as const;
     const { node: _, since: __, ...known } = set.reports.find((it) => it.node === self) ?? {};
     if (canonicalJson(known) !== canonicalJson(check)) this.#reporter.report(set, check);
-    const verdict = verdictOf(findingsOf(set, { ...check, node: self }, around));
+    if (check.serves) this.#servedBeside = set.push?.id;
+    const serves = (set.push && set.push.id === this.#servedBeside) || check.serves;
+    const verdict = verdictOf(findingsOf(set, { ...check, serves, node: self }, around));
     this.#reporter.state(this.#id, verdictValue(verdict));
     this.#rememberBase(set, around);
   }
