@@ -119,9 +119,22 @@ trial(
         `echo 'host all all all trust # of ${host.name}' >>${configDirectory}/pg_hba.conf`,
       ),
     );
-    await expect(db.apply({ clients: undefined })).rejects.toThrow(/without a password/);
+    const isRefused = (): Promise<void> =>
+      expect(db.apply({ clients: undefined })).rejects.toThrow(/machines: host all all all trust/);
+    await isRefused();
     await db.each((host) =>
-      shell(host, `sed -i 's/trust # of/scram-sha-256 # of/' ${configDirectory}/pg_hba.conf`),
+      shell(
+        host,
+        `systemctl stop postgresql; pg_conftool set listen_addresses localhost,${host.address()}`,
+      ),
+    );
+    await isRefused();
+    await db.each((host) => shell(host, 'systemctl start postgresql'));
+    await db.each((host) =>
+      shell(
+        host,
+        `sed -i 's|all trust # of|10.77.0.0/16 scram-sha-256 # of|' ${configDirectory}/pg_hba.conf`,
+      ),
     );
     await db.apply({ clients: undefined });
     const { replica, other } = await db.open();

@@ -37,20 +37,20 @@ export async function databaseWarnings(
   return (await Promise.all(lines)).flat();
 }
 
-/** A new database makes its servers listen on all addresses, which must not let in a machine without a password. */
+/** A new database makes its servers listen on all addresses, which must not let in a machine that the user has kept out. */
 export async function checkNewDatabases(client: ControlClient, text: string): Promise<void> {
   const read = readConfig(text);
   if (read.kind === 'invalid' || read.config.databases === undefined) return;
   const status = await client.status();
   for (const database of read.config.databases) {
-    if (status.databases?.some(({ name }) => name === database.name)) continue;
+    const isKnown = status.databases?.some(({ name }) => name === database.name);
+    if (isKnown || 'listen_addresses' in database.settings) continue;
     for (const { node, check } of await checksOf(client, status, read.config, database)) {
-      const [line] = check.server?.hiddenTrust ?? [];
-      if (line === undefined) continue;
+      if (check.hiddenRule === undefined) continue;
       throw new UserError(
         'conflict',
-        `${database.name} would open the server on ${node}, which listens only on localhost: line ${line} of its pg_hba.conf admits other machines without a password`,
-        'remove that line, or write scram-sha-256 in the place of trust',
+        `${database.name} would listen on all addresses of ${node}, and this line of its pg_hba.conf would then admit more machines: ${check.hiddenRule}`,
+        'give that line the network of your clients and scram-sha-256; or, to accept it, add the parameter settings.listen_addresses with the value *',
       );
     }
   }

@@ -12,6 +12,8 @@ export interface HostCheck {
   /** The names of `locale -a`. */
   readonly installedLocales: readonly string[];
   readonly hasUnloggedTables: boolean;
+  /** A rule of pg_hba.conf that only `listen_addresses` keeps from admitting strangers. Since feature level 30. */
+  readonly hiddenRule?: string | undefined;
   /** Why a running server does not let holdfast in. */
   readonly loginFault?: string | undefined;
   /** Undefined: the server does not answer. */
@@ -29,8 +31,6 @@ export interface ServerCheck {
   readonly locales: readonly string[];
   /** The slots that a promotion loses. */
   readonly plainSlots: readonly string[];
-  /** The lines of pg_hba.conf that trust other machines, if the server listens only on loopback. Since feature level 30. */
-  readonly hiddenTrust?: readonly number[] | undefined;
   readonly risks: readonly Risk[];
 }
 

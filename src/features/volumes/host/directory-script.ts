@@ -24,7 +24,7 @@ unused() { name=$1 n=1; while is_taken "$name"; do n=$((n + 1)); name=$1.$n; don
 # Prints the files in the copy $1 that pass the other arguments as tests, and that may differ from their originals.
 stale_files() (
   copy=$1; shift
-  (cd "$copy"; find . -type f "$@" -print0) | sort -z | comm -z -23 - "$copy.same"
+  (cd "$copy" && find . -type f "$@" -print0) | sort -z | comm -z -23 - "$copy.same"
 )
 
 # rsync compares only size and time, and writes in place, also through a hard link. So a file of the copy is trusted only if its
@@ -36,10 +36,10 @@ copy_tree() {
   mkdir -p "$2"; touch "$2.list"
   recently=$(($(date +%s) - 2))
   sync -f "$1"
-  (cd "$1"; find . $3 -type f ! -newerct "@$recently" -printf '%i %C@ %p\\0' 2>/dev/null || true) | sort -z >"$2.next"
+  (cd "$1" && find . $3 -type f ! -newerct "@$recently" -printf '%i %C@ %p\\0' 2>/dev/null || true) | sort -z >"$2.next"
   comm -z -12 "$2.list" "$2.next" | cut -z -d ' ' -f 3- | sort -z >"$2.same"
-  stale_files "$2" -links +1 >"$2.old"; (cd "$2"; xargs -0r rm -f) <"$2.old"
-  stale_files "$2" >"$2.old"; (cd "$2"; xargs -0r touch -c -t 197001020000) <"$2.old"
+  stale_files "$2" -links +1 >"$2.old"; (cd "$2" && xargs -0r rm -f) <"$2.old"
+  stale_files "$2" >"$2.old"; (cd "$2" && xargs -0r touch -c -t 197001020000) <"$2.old"
   code=0
   rsync -aHAXS $4 --numeric-ids --delete --inplace --no-whole-file -B 65536 --modify-window=-1 "$1/" "$2/" || code=$?
   # The code 24 says that a file has vanished meanwhile.

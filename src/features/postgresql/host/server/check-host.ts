@@ -2,6 +2,7 @@ import { linesOf } from '../../../../runtime/resources/command.ts';
 import { checkedSettings, type HostCheck, type ServerCheck } from '../../model/host-check.ts';
 import { layoutScript } from './copy-scripts.ts';
 import { readDisk } from './disk-state.ts';
+import { hiddenRule } from './hidden-rule.ts';
 import { findInstallation, type Installation, output } from './installation.ts';
 import { placeFault } from './places.ts';
 import { type Facts, factsQuery, type Live, liveQuery } from './queries.ts';
@@ -15,10 +16,7 @@ const usageQuery = `select json_build_object(
   'otherSenders', (select count(*) from pg_stat_replication where usename <> '${REPLICA_ROLE}'),
   'otherSlots', (select count(*) from pg_replication_slots where slot_name !~ '^holdfast_'),
   'plainSlots', array(select slot_name from pg_replication_slots it
-    where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1),
-  'hiddenTrust', array(select line_number from pg_hba_file_rules
-    where current_setting('listen_addresses') ~ '^(localhost|127\\.0\\.0\\.1|::1|[ ,])*$'
-      and type <> 'local' and auth_method = 'trust' and address !~ '^(127\\.[0-9.]+|::1|localhost|samehost)$' order by 1))`;
+    where slot_name !~ '^holdfast_' and not temporary and not to_jsonb(it) @> '{"failover": true}' order by 1))`;
 
 /** Changes nothing, and needs no resource yet. Undefined: this host has no such server. */
 export async function checkHost(cluster: string | undefined): Promise<HostCheck | undefined> {
@@ -46,6 +44,7 @@ export async function checkHost(cluster: string | undefined): Promise<HostCheck 
     ),
     installedLocales: linesOf(await output(['locale', '-a'])),
     hasUnloggedTables: await hasUnloggedTables(installation),
+    hiddenRule: await hiddenRule(installation),
   };
 }
 
@@ -53,7 +52,7 @@ async function checkServer({ version }: Installation, session: Session): Promise
   const [live, facts] = [await session.ask<Live>(liveQuery), await session.ask<Facts>(factsQuery)];
   return {
     ...(await session.ask<
-      Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots' | 'hiddenTrust'>
+      Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots'>
     >(usageQuery)),
     version,
     isPrimary: live.timeline !== null,

@@ -61,7 +61,7 @@ function joinedLines(text: string): string {
   return text.replaceAll(/\\\r?\n/g, '');
 }
 
-function tokensIn(text: string): readonly string[] {
+export function tokensIn(text: string): readonly string[] {
   return (text.match(tokenPattern) ?? []).filter((it) => !it.startsWith('#'));
 }
 

@@ -9,7 +9,7 @@ import type { Installation } from './installation.ts';
 /** Backup tools leave out directories with such a name. */
 const head = `kept=pgsql_tmp.holdfast-unlogged
 databases() { ls -d base/[0-9]* pg_tblspc/*/PG_"$(cat PG_VERSION)"_*/[0-9]* 2>/dev/null || true; }
-drop() { rm -rf $kept; for it in $(databases); do [ ! -d $it/$kept ] || rm -rf $it/$kept; done; }`;
+drop() { rm -rf $kept; for it in $(databases); do [ ! -d $it/$kept ] || rm -rf "\${it:?}/$kept"; done; }`;
 
 /** Runs in the data directory before each start, with the programs of PostgreSQL in `PATH`. */
 export const keepScript: string = `${head}
