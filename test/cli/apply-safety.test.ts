@@ -232,3 +232,26 @@ test('the role that may change the configuration may ask all that checks a chang
     expect(needed && includesRole('configure', needed), route).toBe(true);
   }
 });
+
+describe('an older file', () => {
+  test('asks before it brings back what a command has removed', async () => {
+    const text = `${head}${app.replace('restarts: 3', 'data: disposable')}`;
+    await begin(text, 'resource set app data=', 'resource set app restarts=1');
+    await expectQuestion(['apply', written(text)], 'brings back "app has data: disposable"');
+  });
+
+  test('asks before it lets a service leave its data', async () => {
+    await begin(site.replace('restarts: 3', 'data: local'));
+    await expectQuestion(['apply', written(site)], 'undoes the setting "app has data: local"');
+  });
+});
+
+test('resource create refuses a setting in the place of a parameter of a unit', async () => {
+  await begin(site);
+  expect(await run('resource create queue systemd:queue data=local')).toMatchObject({
+    exitCode: 64,
+    error: expect.stringContaining('holdfast resource set queue data=local'),
+  });
+  for (const line of ['create queue systemd:queue --stopped', 'set queue data=local'])
+    expect((await run(`resource ${line}`)).error).toBe('');
+});

@@ -174,6 +174,7 @@ export abstract class ApplyCommand extends ChangeCommand {
       ...kept.replaced.map(
         ({ text }) => `replaces the setting "${text}", which a command has made`,
       ),
+      ...kept.restored.map(({ text }) => `brings back "${text}", which a command has ended`),
       ...newRisks(after, status),
       ...absentNodeWarnings(after, status),
     ];

@@ -18,7 +18,12 @@ import { listText } from '../../model/reason-text.ts';
 import { generatedText } from '../changes/change.ts';
 import { UserError } from '../user-error.ts';
 import { clusterOf } from './config-for.ts';
-import { type History, settingsIn, settingsOfCommands } from './setting-origins.ts';
+import {
+  endedByCommands,
+  type History,
+  settingsIn,
+  settingsOfCommands,
+} from './setting-origins.ts';
 
 /** The cluster to which a file is applied. */
 export interface Target {
@@ -35,6 +40,8 @@ export interface KeptText {
   readonly mentioned: readonly KeptSetting[];
   /** Lasting settings that commands have made, and for which the file has another value. */
   readonly replaced: readonly KeptSetting[];
+  /** Lasting settings of the file that commands have ended. */
+  readonly restored: readonly KeptSetting[];
   /** Settings of commands that the text had already, because they are outside of the part or the added file. */
   readonly untouched: readonly KeptSetting[];
   /** The configuration as the agent will read it. Undefined: it refuses the file with all that is wrong. */
@@ -69,7 +76,8 @@ export async function withKeptSettings(
   const open = made.filter((it) => !ends(it)).flatMap((setting) => passedDown(setting, old, file));
   const own = openIn(file, open);
   const settings = [...roles.filter((role) => !mentions(file, role)), ...own];
-  const lists = { settings, mentioned, replaced, untouched };
+  const restored = (await endedByCommands(history, old, ownFile)).filter((it) => !ends(it));
+  const lists = { settings, mentioned, replaced, restored, untouched };
   // A shared witness gets its role with its admission, which leaves the text as it is.
   if (present.source === written) {
     return { text: written, ...lists, config: present.config };

@@ -4,6 +4,7 @@ import {
   hasPartOf,
   identityOf,
   type KeptSetting,
+  mentions,
   plainFile,
 } from '../../model/config-file/kept-settings.ts';
 import { survivalSettings } from '../../model/config-file/survival-settings.ts';
@@ -63,6 +64,27 @@ export async function settingsOfCommands(
   }
   for (const setting of open) made.add(setting);
   return all.filter((setting) => made.has(setting));
+}
+
+/** The lasting settings of a file that the configuration had, until a command ended them after the last file. */
+export async function endedByCommands(
+  history: History,
+  present: FilePart,
+  file: FilePart,
+): Promise<readonly KeptSetting[]> {
+  const added = survivalSettings(file).filter(
+    (it) => hasPartOf(present, it) && !mentions(present, it),
+  );
+  if (added.length === 0 || !mayAsk('GET', '/v1/config/revisions/1')) return [];
+  const revisions = (await history.revisions()).toReversed();
+  const former = new Set<string>();
+  for (const [age, revision] of revisions.entries()) {
+    const older = revisions[age + 1];
+    if (isFromFile(revision) || !older?.hasText) break;
+    const text = (await history.revision(older.version)).text;
+    for (const setting of survivalSettings(plainFile(text))) former.add(identityOf(setting));
+  }
+  return added.filter((it) => former.has(identityOf(it)));
 }
 
 export function settingsIn(file: FilePart, wallMs: number): readonly KeptSetting[] {

@@ -13,6 +13,7 @@ import { createResource, parseParameters } from '../../changes/create-resource.t
 import { fullAgentName } from '../../changes/full-agent-name.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
+import { UserError } from '../../user-error.ts';
 
 interface CreateFlags {
   group: string | undefined;
@@ -73,6 +74,7 @@ export default class ResourceCreate extends ChangeCommand {
     const parameters = parseParameters(argv.map(String).slice(2));
     const isTemplate = args.agent.startsWith('@');
     const agent = isTemplate ? args.agent : await fullAgentName(this.client, args.agent);
+    refuseSettings(args.name, agent, parameters);
     let hasWarned = false;
     // Called only for a valid configuration, and again if that has changed in the meantime.
     const check = async (text: string, before?: ClusterConfig): Promise<void> => {
@@ -87,7 +89,7 @@ export default class ResourceCreate extends ChangeCommand {
       this.doubt(hazardLines(read.config, before));
       this.doubt(unstoppableWarnings(read.config, new Set([resourceId(args.name)])));
       const status = await this.client.status();
-      this.doubt(dataWarnings(read.config, status, args.name));
+      if (!flags.stopped) this.doubt(dataWarnings(read.config, status, args.name));
       const risks = absentNodeWarnings(read.config, status);
       if (flags.yes || flags['dry-run']) this.doubt(risks);
       else if (risks.length > 0) await confirm(safeText(risks.join('; ')), args.name, false);
@@ -128,4 +130,22 @@ export default class ResourceCreate extends ChangeCommand {
       await confirm(`create ${safeText(name)} anyway?`, name, false);
     }
   }
+}
+
+/** A unit has no parameters, so the user has meant a setting, which may be the one that keeps its data safe. */
+function refuseSettings(
+  name: string,
+  agent: string,
+  parameters: Readonly<Record<string, string>>,
+): void {
+  const keys = Object.keys(parameters);
+  const key = keys.find((it) =>
+    ['data', 'replicate', 'files', 'needs'].includes(it.split('.')[0] ?? ''),
+  );
+  if (key === undefined || !/^(?:systemd|lsb):/.test(agent)) return;
+  throw new UserError(
+    'bad-request',
+    `${key} is a setting of the resource, not a parameter of ${agent}`,
+    `create it with --stopped and without that, and start it after holdfast resource set ${name} ${key}=${parameters[key]}`,
+  );
 }

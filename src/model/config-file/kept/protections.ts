@@ -20,6 +20,7 @@ export function protectionsIn(file: FilePart, config: ClusterConfig): readonly K
     ({ id, written }) =>
       !('isWhole' in written) &&
       (id === 'options.takeover' ||
+        (written.kind !== 'ban' && written.values.data === 'local') ||
         guardingKeys.some((key) => id.endsWith(`.${key}`)) ||
         guardingSections.some((section) => id.startsWith(`${section}.`)) ||
         databases.some((prefix) => id.startsWith(prefix))),

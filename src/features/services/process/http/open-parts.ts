@@ -24,7 +24,7 @@ export function closedText(
   const open = listenAddresses(names, present);
   const wildcards = isIpv4(asked) ? ['::', '0.0.0.0'] : ['::'];
   if ([asked, ...wildcards].some((address) => open.includes(address))) return undefined;
-  return `Permission denied: ${asked} is not open for ${part}. Send a token, or add the address to \`listen-for.${part}\` in \`discovery:\``;
+  return `Permission denied: ${asked} is not open for ${part}. Send a valid token, or add the address to \`listen-for.${part}\` in \`discovery:\``;
 }
 
 function partOf(path: string): DiscoveryPart {
