@@ -3,7 +3,7 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NewOrder } from '../../model/command.ts';
 import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
-import { DATA_LEVEL } from '../../model/levels.ts';
+import { DATA_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import {
   type DataCopy,
   type DataPlace,
@@ -50,6 +50,7 @@ export function noteDataAnswer(state: State, order: Order, answer: StampedAnswer
   if (order.action !== 'start' && order.action !== 'probe') return;
   const { paths, isUntouched = neverBegan(answer) } = answer.data ?? {};
   if (paths !== undefined) noteFound(state, order.instance, paths);
+  else notePresent(state, order.instance, answer.data?.present ?? []);
   const user = userOf(state, order.instance);
   if (isUntouched) {
     if (user?.isOnHost && !state.data?.places.some((place) => place.order === order.id)) return;
@@ -120,6 +121,13 @@ export function userOf(state: State, instance: InstanceId): DataUser | undefined
 
 function pathsOf({ data }: State, { id }: DataUser): readonly string[] {
   return data?.found.find(({ resource }) => resource === id)?.paths ?? [];
+}
+
+/** Each node may have found other directories. */
+function notePresent(state: State, instance: InstanceId, present: readonly string[]): void {
+  const user = state.level >= SAFE_DEFAULTS_LEVEL ? userOf(state, instance) : undefined;
+  if (user === undefined || present.length === 0) return;
+  noteFound(state, instance, [...new Set([...pathsOf(state, user), ...present])].toSorted());
 }
 
 function noteFound(state: State, instance: InstanceId, paths: readonly string[]): void {

@@ -5,8 +5,7 @@ export const featureCommands: FeatureCommands = {
   commands: {},
   subject: 'resources',
   async checkText(client, text) {
-    const { namesKnownData } = await import('../../model/local-data/known-data.ts');
-    if (namesKnownData(text))
+    if (text.includes('systemd'))
       await (await import('./cli/check-first-starts.ts')).checkFirstStarts(client, text);
   },
 };

@@ -1,6 +1,7 @@
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
+import { unitCopies } from './host/unit-copies.ts';
 import { DataWatch } from './port/data-watch.ts';
-import { copyFacts, measuredProbe } from './port/measured-probe.ts';
+import { measuredProbe } from './port/measured-probe.ts';
 
 export const featurePort: FeaturePort = { open };
 
@@ -12,8 +13,8 @@ function open(around: PortAround): Port {
     carryOut: (operation, perform) => measuredProbe(around, operation, perform),
     answer(request) {
       if (request.kind !== 'ask-host' || request.question.kind !== 'data-check') return undefined;
-      return copyFacts(request.question).then((copy) => {
-        const answer = { kind: 'data-check', copy } as const;
+      return unitCopies(request.question.units).then((copies) => {
+        const answer = { kind: 'data-check', copies } as const;
         return { kind: 'host', node: around.self, answer, clock: undefined };
       });
     },

@@ -1,23 +1,27 @@
 import type { AskHost } from '../../api/declared/hosts.ts';
+import { readMap, readText } from '../../model/arguments/readers.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { DataSize } from '../../model/local-data/data-status.ts';
+import type { UnitCopy, UnitWish } from './model.ts';
 
-export interface CopyWish {
-  readonly directories: readonly string[];
-  readonly unit: string;
-}
-
-export interface CopyFacts extends DataSize {
-  readonly wasRunning: boolean;
+interface CheckWish {
+  readonly units: readonly UnitWish[];
 }
 
 declare module '../../api/host-questions.ts' {
   interface HostQuestions {
-    readonly data: { readonly kind: 'data-check' } & CopyWish;
+    readonly data: { readonly kind: 'data-check' } & CheckWish;
   }
   interface HostAnswers {
-    readonly data: { readonly kind: 'data-check'; readonly copy: CopyFacts };
+    readonly data: { readonly kind: 'data-check'; readonly copies: readonly UnitCopy[] };
   }
+}
+
+function readUnit(value: unknown, key: string): UnitWish {
+  const { unit, directory } = readMap(value, key);
+  return {
+    unit: readText(unit, `${key}.unit`),
+    directory: directory === undefined ? undefined : readText(directory, `${key}.directory`),
+  };
 }
 
 export const requests = {
@@ -26,19 +30,18 @@ export const requests = {
     role: 'configure',
     args: {
       node: { type: 'node' },
-      directories: {
-        listOf: (path: unknown): string => String(path),
-        means: 'the data directories of a server',
+      units: {
+        listOf: (value: unknown, key: string): UnitWish => readUnit(value, key),
+        means: 'each with a systemd `unit`, and its data `directory` if that is known',
       },
-      unit: { type: 'text', means: 'its systemd unit' },
     },
-    request: ({ node, ...wish }: CopyWish & { readonly node: NodeId }): AskHost => ({
+    request: ({ node, units }: CheckWish & { readonly node: NodeId }): AskHost => ({
       kind: 'ask-host',
       node,
-      question: { kind: 'data-check', ...wish },
+      question: { kind: 'data-check', units },
     }),
     answer: 'host',
     means:
-      '`host`: `copy`, with the `files` and `bytes` of these directories, and `wasRunning`; from feature level 30 on',
+      '`host`: `copies`, for each unit its `directories` with their `files` and `bytes`, and `wasRunning`; from feature level 30 on',
   },
 } as const;

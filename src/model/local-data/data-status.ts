@@ -63,6 +63,8 @@ export interface DataAnswer {
   readonly isUntouched?: true | undefined;
   /** For the probe of a resource that has no node yet: the content of its data directory. */
   readonly size?: DataSize | undefined;
+  /** The directories of that size, if the cluster knew of none. Unlike `paths`, they do not choose this node. Since feature level 30. */
+  readonly present?: readonly string[] | undefined;
 }
 
 /** A volume or a path of the node that a resource uses. */

@@ -39,11 +39,6 @@ const moving: readonly string[] = ['redis', 'valkey', 'keydb', 'rabbitmq', 'rabb
 
 const directoryOption = /\s(?:--data-?dir|--dbpath|--pgdata|-D)[=\s]\s*(\/[\w./@+-]+)(?:\s|$)/;
 
-/** A quick test of the text of a configuration: whether it may have a server whose directory is known. */
-export function namesKnownData(text: string): boolean {
-  return usualDirectories.keys().some((name) => text.includes(name));
-}
-
 /** Undefined: it is not known to keep data. */
 export function knownData(primitive: PrimitiveConfig): KnownData | undefined {
   const { agent, parameters } = primitive;

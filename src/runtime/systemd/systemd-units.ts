@@ -242,9 +242,9 @@ export class SystemdUnits {
     return family === undefined ? [] : [...unitsOf(family), ...family.sockets].map(({ id }) => id);
   }
 
-  /** The units that make up an instance, as systemd has last described them. */
-  unitsOf(instance: InstanceId): readonly Unit[] {
-    const family = this.#familyOf(instance);
+  /** The units that make up a unit of the configuration, as systemd has last described them. */
+  unitsOf(unit: string): readonly Unit[] {
+    const family = this.#parts.table.last(unitName(unit));
     return family === undefined ? [] : unitsOf(family);
   }
 

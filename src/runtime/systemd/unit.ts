@@ -75,6 +75,8 @@ export interface UnitSettings {
   readonly pidFile: string;
   /** `StateDirectory=`, below /var/lib. */
   readonly stateDirectories?: readonly string[];
+  /** `User=` */
+  readonly user?: string;
   /** `ReadWritePaths=` */
   readonly writablePaths?: readonly string[];
   /** A socket that starts one instance of a template for each connection (`Accept=`). */
@@ -141,6 +143,7 @@ export function settingsIn(all: Properties): UnitSettings {
     workingDirectory: text('WorkingDirectory').replace(/^!/, '') || '/',
     pidFile: text('PIDFile'),
     ...(state.length > 0 && { stateDirectories: state.map((name) => `/var/lib/${name}`) }),
+    ...(text('User') !== '' && { user: text('User') }),
     ...(writable.length > 0 && { writablePaths: writable }),
     accepts: all.Accept === true,
   };

@@ -4,6 +4,7 @@ import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
+import { mirroredDirectories } from '../../../model/feature-model.ts';
 import { instanceId, type ResourceId } from '../../../model/ids.ts';
 import { fullUnitOf } from '../../../model/kinds/kinds.ts';
 import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
@@ -15,6 +16,7 @@ import { listText } from '../../../model/reason-text.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { primitiveById } from '../../../model/resources/resources.ts';
 import { bytesText } from '../../../model/text/amount.ts';
+import type { UnitCopy, UnitWish } from '../model.ts';
 
 /**
  * Throws if a unit would get its first node by a guess. The scheduler cannot wait for the user in its place, because it would have
@@ -26,21 +28,41 @@ export async function checkFirstStarts(client: ControlClient, text: string): Pro
   const { config } = read;
   const status = await client.status();
   if ((status.facts.level ?? 1) < SAFE_DEFAULTS_LEVEL) return;
-  for (const user of dataUsers(config, status.facts).values()) {
-    const { id, copies, tied, written } = user;
-    const isFirst =
-      isWanted(config, id) &&
-      !isWanted(status, id) &&
-      dataTieOf(config, status.facts, instanceId(id)) === undefined;
-    if (!isFirst || copies > 1 || tied.length === 0 || written.length === 0) continue;
-    const doubt = doubtAbout(await copiesOf(client, status, config, user));
+  const fresh = [...dataUsers(config, status.facts).values()].flatMap(
+    (user) => firstStartOf(user, config, status) ?? [],
+  );
+  if (fresh.length === 0) return;
+  const all = await copiesOf(client, status, config, fresh);
+  for (const [id, copies] of Map.groupBy(all, ({ resource }) => resource)) {
+    const doubt = doubtAbout(copies);
     if (doubt === undefined) continue;
+    const directories = listText([...new Set(copies.flatMap((it) => it.directories))]);
     throw new UserError(
       'conflict',
-      `it is not clear which node has the right data of ${id} in ${listText(written)}: ${copyText(doubt.chosen)}, and ${copyText(doubt.larger)}`,
+      `it is not clear which node has the right data of ${id} in ${directories}: ${copyText(doubt.chosen)}, and ${copyText(doubt.larger)}`,
       `add it with "stopped: true", name the node with holdfast resource data ${id} --on NODE, and then start it`,
     );
   }
+}
+
+type FirstStart = UnitWish & { readonly resource: ResourceId };
+
+function firstStartOf(
+  { id, copies, said, tied, written }: DataUser,
+  config: ClusterConfig,
+  status: StatusReport,
+): FirstStart | undefined {
+  const primitive = primitiveById(config, id);
+  const unit = primitive && fullUnitOf(primitive.agent);
+  const mayStay = tied.length > 0 || (said === undefined && written.length === 0);
+  const isFirst =
+    isWanted(config, id) &&
+    !isWanted(status, id) &&
+    mirroredDirectories(config, status.facts, id).length === 0 &&
+    dataTieOf(config, status.facts, instanceId(id)) === undefined;
+  return unit !== undefined && copies === 1 && mayStay && isFirst
+    ? { resource: id, unit, directory: written[0] }
+    : undefined;
 }
 
 function isWanted(config: Pick<ClusterConfig, 'resources' | 'defaults'>, id: ResourceId): boolean {
@@ -51,17 +73,18 @@ async function copiesOf(
   client: ControlClient,
   { facts }: StatusReport,
   config: ClusterConfig,
-  { id: resource, written: directories }: DataUser,
-): Promise<readonly DataCopy[]> {
-  const primitive = primitiveById(config, resource);
-  const unit = primitive && fullUnitOf(primitive.agent);
-  if (unit === undefined) return [];
+  fresh: readonly FirstStart[],
+): Promise<readonly (DataCopy & UnitCopy)[]> {
+  const units = fresh.map(({ unit, directory }) => ({ unit, directory }));
   const asked = facts.members
     .filter(({ node, presence }) => presence === 'joined' && config.nodes[node]?.role !== 'witness')
-    .map(async ({ node }): Promise<readonly DataCopy[]> => {
+    .map(async ({ node }) => {
       const { answer } =
-        (await client.ask('data-check', { node, directories, unit }).catch(withoutAnswer)) ?? {};
-      return answer?.kind === 'data-check' ? [{ ...answer.copy, resource, node }] : [];
+        (await client.ask('data-check', { node, units }).catch(withoutAnswer)) ?? {};
+      return fresh.flatMap(({ resource }, at) => {
+        const copy = answer?.kind === 'data-check' ? answer.copies[at] : undefined;
+        return copy === undefined ? [] : { ...copy, resource, node };
+      });
     });
   return (await Promise.all(asked)).flat();
 }

@@ -1,5 +1,4 @@
 import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
-import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { directoryOf, isCommon, mayHoldData, merged } from '../model/data-paths.ts';
 import {
   homePatterns,
@@ -9,20 +8,15 @@ import {
   writesForUsers,
 } from '../model/servers.ts';
 import { sampleOf, type Writes, writesOf } from './open-files.ts';
-import type { Storage } from './storage.ts';
+import { type Description, namesPlaces, presentFiles } from './present-data.ts';
+import { existing, type Storage } from './storage.ts';
 import { changedFiles, mappedFiles, oneFileOfEach, ownedDirectories } from './written-files.ts';
 
 /** What is known about a running service before a look. */
-export interface Service {
+export interface Service extends Description {
   readonly pids: readonly number[];
-  /** As in `serverNames`. */
-  readonly names: readonly string[];
   /** Present for a server that is known to keep data, with the directory that its package uses. */
   readonly known: { readonly directory: string | undefined } | undefined;
-  /** `StateDirectory=` of its units. They count without further evidence. */
-  readonly stateDirectories: readonly string[];
-  /** Paths that its units or parameters name. They count only if it writes there. */
-  readonly hints: readonly string[];
   /** The directories that the log has, from any node. */
   readonly logged: readonly string[];
   /** The directories that follow it to other nodes. They are reported, because they are local again once that ends. */
@@ -65,7 +59,10 @@ export class DataFinder {
     const { pids, known, stateDirectories, logged, mirrored } = service;
     const writes = writesOf(sampleOf(pids), storage);
     this.#writes = pids.length === 0 ? undefined : writes;
-    if (!this.#hasSearched && servesMailboxes(service.names)) this.#searchedCounter = undefined;
+    const mayHaveOldData =
+      servesMailboxes(service.names) ||
+      (known === undefined && logged.length === 0 && namesPlaces(service));
+    if (!this.#hasSearched && mayHaveOldData) this.#searchedCounter = undefined;
     const state = await existing(stateDirectories.filter(mayHoldData), storage);
     const usual = await existing(known?.directory === undefined ? [] : [known.directory], storage);
     // Redis has no file open, and changes into the directory of its data.
@@ -94,13 +91,11 @@ export class DataFinder {
   async search(service: Service, storage: Storage): Promise<boolean> {
     const writes = this.#writes;
     if (writes === undefined) return false;
+    const isFirst = !this.#hasSearched && service.known === undefined;
     [this.#searchedCounter, this.#hasSearched] = [writes.counter, true];
-    const { names, hints, mirrored, logged } = service;
+    const { names, hints, writablePaths, mirrored, logged } = service;
     if (isFront(names)) return false;
-    const others = storage.mounts
-      .map(({ path }) => path)
-      .filter((it) => !storage.isLocal(it) && mayHoldData(it));
-    const skipped = [...others, ...mirrored, ...logged, ...this.#seen];
+    const skipped = [...storage.otherMounts, ...mirrored, ...logged, ...this.#seen];
     const isOpen = (path: string): boolean =>
       !isWithinAny(path, [...logged, ...mirrored]) && storage.isLocal(path);
     const users = writes.users.filter((uid) => !commonUsers.includes(uid));
@@ -108,7 +103,9 @@ export class DataFinder {
       { directories: tops.filter(isOpen), skipped, users },
       homePatterns(names),
     );
-    const named = [...hints, ...writes.workingDirectories].filter((it) => !isCommon(it));
+    const named = [...writablePaths, ...hints, ...writes.workingDirectories].filter(
+      (it) => !isCommon(it),
+    );
     const likely = await existing(
       [...named, ...likelyDirectories(names)].filter(mayHoldData).filter(isOpen),
       storage,
@@ -123,8 +120,9 @@ export class DataFinder {
     const mailboxes = [...likely.filter((it) => it.endsWith('mail')), ...owned];
     const mail = servesMailboxes(names) ? await oneFileOfEach(mailboxes.filter(isOpen)) : [];
     const mapped = await mappedFiles(sampleOf(service.pids));
+    const present = isFirst ? (await presentFiles(service, storage)).filter(isOpen) : [];
     const before = this.#seen.join();
-    this.#note([...files, ...mail, ...mapped], [...logged, ...mirrored], storage);
+    this.#note([...files, ...mail, ...mapped, ...present], [...logged, ...mirrored], storage);
     return this.#seen.join() !== before;
   }
 
@@ -136,16 +134,4 @@ export class DataFinder {
     );
     this.#seen = [...(local ?? []), ...(other ?? [])];
   }
-}
-
-/** The real paths of those that exist. A path on other storage is not touched, and stays as it is. */
-async function existing(paths: readonly string[], storage: Storage): Promise<readonly string[]> {
-  const real: string[] = [];
-  for (const path of paths) {
-    const found = storage.isLocal(path)
-      ? await new UserPaths().realPath(path).catch(() => undefined)
-      : path;
-    if (found !== undefined) real.push(found);
-  }
-  return real;
 }

@@ -1,8 +1,10 @@
-/** Which file systems stay behind on this node. Only /proc and /sys are read, which never hang on a mount. */
+/** Which file systems stay behind on this node. The class reads only /proc and /sys, which never hang on a mount. */
 
 import { readdirSync, readlinkSync, statSync } from 'node:fs';
 import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
+import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
+import { mayHoldData } from '../model/data-paths.ts';
 
 /** A line of mountinfo (proc_pid_mountinfo(5)). */
 export interface Mount {
@@ -56,6 +58,11 @@ export class Storage {
     this.mounts = mounts;
     this.#clusterMounts = clusterMounts;
     this.#blockDirectory = blockDirectory;
+  }
+
+  /** The mount points that a search for data leaves out. */
+  get otherMounts(): readonly string[] {
+    return this.mounts.map(({ path }) => path).filter((it) => !this.isLocal(it) && mayHoldData(it));
   }
 
   /** Links are not followed. A later mount hides an earlier one at the same place. */
@@ -121,4 +128,19 @@ function deviceOf(source: string): string {
     : undefined;
   const number = facts?.rdev ?? 0;
   return `${(number >>> 8) & 0xfff}:${(number & 0xff) | ((number >>> 12) & 0xfff00)}`;
+}
+
+/** The real paths of those that exist. A path on other storage is not touched, and stays as it is. */
+export async function existing(
+  paths: readonly string[],
+  storage: Storage,
+): Promise<readonly string[]> {
+  const real: string[] = [];
+  for (const path of paths) {
+    const found = storage.isLocal(path)
+      ? await new UserPaths().realPath(path).catch(() => undefined)
+      : path;
+    if (found !== undefined) real.push(found);
+  }
+  return real;
 }

@@ -3,6 +3,7 @@
 import type { DataSize } from '../../../model/local-data/data-status.ts';
 import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { isDataFile, passingDirectories, passingNames } from '../model/data-paths.ts';
+import type { Storage } from './storage.ts';
 
 const SEARCH_SECONDS = 3;
 const SEARCH_DEPTH = 8;
@@ -16,7 +17,7 @@ export interface Search {
   /** Directories and mounts that are left out. */
   readonly skipped: readonly string[];
   /** The owners of the files; undefined: any user but root. */
-  readonly users: readonly number[] | undefined;
+  readonly users: readonly (number | string)[] | undefined;
   readonly sinceMs: number;
 }
 
@@ -53,7 +54,7 @@ export function ownedDirectories(
   patterns: readonly string[],
 ): Promise<readonly string[]> {
   const tests = [
-    ...users.map((uid) => ['-uid', String(uid)]),
+    ...users.map((user) => ['-user', String(user)]),
     ...patterns.map((it) => ['-path', it]),
   ];
   if (tests.length === 0 || tops.length === 0) return Promise.resolve([]);
@@ -74,6 +75,17 @@ export async function mappedFiles(pids: readonly number[]): Promise<readonly str
   if (pids.length === 0) return [];
   const lines = await linesOf(['grep', '-h', ' rw.s ', ...pids.map((pid) => `/proc/${pid}/maps`)]);
   return lines.flatMap((line) => / (\/.*)$/.exec(line)?.[1] ?? []).filter(isDataFile);
+}
+
+/** Of those on local disks. Undefined: none of them exists. */
+export async function totalOf(
+  directories: readonly string[],
+  storage: Storage,
+): Promise<DataSize | undefined> {
+  const local = directories.filter((it) => it.startsWith('/') && storage.isLocal(it));
+  const sizes = (await Promise.all(local.map(sizeOf))).filter((it) => it !== undefined);
+  const sum = (key: keyof DataSize): number => sizes.reduce((all, it) => all + it[key], 0);
+  return sizes.length === 0 ? undefined : { files: sum('files'), bytes: sum('bytes') };
 }
 
 /** The content of a data directory, without the files that only a running server has. Undefined: it does not exist. */
@@ -105,8 +117,8 @@ export async function sizeOf(directory: string): Promise<DataSize | undefined> {
   }
 }
 
-function ownedBy(users: readonly number[]): readonly string[] {
-  return anyOf(users.map((uid) => ['-uid', String(uid)]));
+function ownedBy(users: readonly (number | string)[]): readonly string[] {
+  return anyOf(users.map((user) => ['-user', String(user)]));
 }
 
 function anyOf(tests: readonly (readonly string[])[]): readonly string[] {

@@ -18,6 +18,8 @@ export const passingNames: readonly string[] =
 
 const passingFile =
   /(?:[._-]log(?:[.-][\d.-]+)?(?:\.gz)?|\.(?:pid|lock|lck|sock|tmp|out|err|cache)| \(deleted\))$|\/(?:log|lock|pid|core)$/i;
+/** What a login leaves in a home directory. */
+const shellFile = /^\/home\/[^/]+\/\.(?:[^/]+|ssh\/.*)$/;
 /** The directory of a domain controller lies among the passing files of Samba. */
 const domainDirectory = /^\/var\/lib\/samba\/(?:private\/sam\.ldb\.d|sysvol)(?=\/|$)/;
 /** The layers of a container end with it. Its volumes do not. */
@@ -54,7 +56,8 @@ export function mayHoldData(directory: string): boolean {
 }
 
 export function isDataFile(path: string): boolean {
-  return path.startsWith('/') && !passingFile.test(path) && mayHoldData(parentOf(path));
+  const isPassing = passingFile.test(path) || shellFile.test(path);
+  return path.startsWith('/') && !isPassing && mayHoldData(parentOf(path));
 }
 
 export function isCommon(directory: string): boolean {

@@ -20,7 +20,7 @@ export function likelyDirectories(names: readonly string[]): readonly string[] {
   return names.flatMap((name) => [
     ...['/var/lib', '/var/spool', '/var/opt', '/srv', '/opt'].map((top) => `${top}/${name}`),
     ...(webApplications.test(name) ? ['/var/www', '/srv'] : []),
-    ...(fileServers.test(name) ? ['/srv'] : []),
+    ...(fileServers.test(name) ? ['/srv', '/home'] : []),
     ...(mailServers.test(name) ? ['/var/mail', '/var/vmail', '/srv/mail', '/srv/vmail'] : []),
   ]);
 }

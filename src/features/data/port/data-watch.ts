@@ -1,5 +1,4 @@
 import type { PortAround } from '../../../daemon/port.ts';
-import { serverNames } from '../../../model/agents/known-server.ts';
 import { mirroredDirectories } from '../../../model/feature-model.ts';
 import { type InstanceId, primitiveOf } from '../../../model/ids.ts';
 import { kindOf } from '../../../model/kinds/kinds.ts';
@@ -10,6 +9,7 @@ import { journal } from '../../../runtime/journal.ts';
 import { DataFinder, type Service } from '../host/data-finder.ts';
 import { Storage } from '../host/storage.ts';
 import { dataProtocol } from '../model.ts';
+import { descriptionOf } from './description.ts';
 
 /** The time between two looks at an instance doubles from the first to the second value. */
 const LOOK_MS = { first: 1000, last: 20_000 } as const;
@@ -129,26 +129,14 @@ export class DataWatch {
     if (config === undefined || !primitive || !kindOf(primitive.agent).writesOnHost)
       return undefined;
     const id = primitiveOf(instance);
-    const units = resources.units.unitsOf(instance);
-    const words = [
-      ...Object.values(primitive.parameters),
-      ...units.flatMap(({ execStart }) => execStart.flatMap((argv) => argv.slice(1))),
-    ];
     return {
+      ...descriptionOf(this.#around, primitive),
       pids: resources.processesOf(instance),
-      names: serverNames(primitive),
       known: knownData(primitive),
-      stateDirectories: units.flatMap((unit) => unit.stateDirectories ?? []),
-      hints: [...units.flatMap((unit) => unit.writablePaths ?? []), ...words.flatMap(pathsIn)],
       logged: facts.data?.found.find(({ resource }) => resource === id)?.paths ?? [],
       mirrored: mirroredDirectories(config, facts, id),
     };
   }
-}
-
-/** The absolute paths in a command line or a parameter. */
-function pathsIn(text: string): readonly string[] {
-  return text.match(/(?<=^|[\s='">])(?:\/[\w.@+-]+)+/g) ?? [];
 }
 
 function complain(error: unknown): void {

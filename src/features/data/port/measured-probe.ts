@@ -1,43 +1,59 @@
+import type { ClusterState } from '../../../core/store/cluster-state.ts';
 import type { PortAround } from '../../../daemon/port.ts';
+import type { PrimitiveConfig } from '../../../model/config.ts';
 import { primitiveOf } from '../../../model/ids.ts';
-import type { DataSize } from '../../../model/local-data/data-status.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { dataTieOf } from '../../../model/local-data/data-ties.ts';
-import { clusterMounts, dataUsers } from '../../../model/local-data/data-users.ts';
+import { clusterMounts, type DataUser, dataUsers } from '../../../model/local-data/data-users.ts';
+import { knownData } from '../../../model/local-data/known-data.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
-import { runProgram } from '../../../runtime/run-program.ts';
+import { namesPlaces, presentDirectories } from '../host/present-data.ts';
 import { Storage } from '../host/storage.ts';
-import { sizeOf } from '../host/written-files.ts';
-import type { CopyFacts, CopyWish } from '../requests.ts';
+import { totalOf } from '../host/written-files.ts';
+import { descriptionOf } from './description.ts';
 
-/** Adds the size of its directories to the probe of a resource that stays with its data, and has no node yet. Undefined for any other operation. */
+/**
+ * Adds to the probe of a resource that has no node yet how much data this node has. Unless the server is a known one, it first has
+ * to find that data. Undefined for any other operation.
+ */
 export function measuredProbe(
-  { state }: PortAround,
+  around: PortAround,
   { action, meta, instance }: Operation,
   perform: () => Promise<OperationResult>,
 ): Promise<OperationResult> | undefined {
-  const { config, dataFacts: facts } = state();
+  const state = around.state();
+  const { config, dataFacts: facts } = state;
   if (action !== 'monitor' || meta.interval !== '0' || config === undefined) return undefined;
   const user = dataUsers(config, facts).get(primitiveOf(instance));
-  if (!user?.isOnHost || user.tied.length === 0) return undefined;
-  if (dataTieOf(config, facts, instance) !== undefined) return undefined;
-  const storage = new Storage(clusterMounts(config));
-  const directories = user.written.filter((it) => storage.isLocal(it));
-  if (directories.length === 0) return undefined;
-  return Promise.all([perform(), totalOf(directories)]).then(([result, size]) =>
+  if (!user?.isOnHost || dataTieOf(config, facts, instance) !== undefined) return undefined;
+  const storage = (): Storage => new Storage(clusterMounts(config));
+  const primitive = state.definition(instance, around.self);
+  if (primitive !== undefined && isUnknown(user, primitive, state)) {
+    return perform().then(async (result) => {
+      const service = descriptionOf(around, primitive);
+      const present = namesPlaces(service) ? await presentDirectories(service, storage()) : [];
+      const size = await totalOf(present, storage());
+      return size === undefined ? result : { ...result, data: { size, present } };
+    });
+  }
+  if (user.tied.length === 0 || user.written.length === 0) return undefined;
+  return Promise.all([perform(), totalOf(user.written, storage())]).then(([result, size]) =>
     size === undefined ? result : { ...result, data: { size } },
   );
 }
 
-/** What that probe would find of a unit that is no resource yet. */
-export async function copyFacts({ directories, unit }: CopyWish): Promise<CopyFacts> {
-  const storage = new Storage([]);
-  const size = await totalOf(directories.filter((it) => it.startsWith('/') && storage.isLocal(it)));
-  const { exitCode } = await runProgram(['systemctl', '--quiet', 'is-active', '--', unit]);
-  return { files: 0, bytes: 0, ...size, wasRunning: exitCode === 0 };
-}
-
-async function totalOf(directories: readonly string[]): Promise<DataSize | undefined> {
-  const sizes = (await Promise.all(directories.map(sizeOf))).filter((it) => it !== undefined);
-  const sum = (key: keyof DataSize): number => sizes.reduce((all, it) => all + it[key], 0);
-  return sizes.length === 0 ? undefined : { files: sum('files'), bytes: sum('bytes') };
+/** Whether it may have data from before the cluster knew it. Once it has run there, its node does the search. */
+function isUnknown(user: DataUser, primitive: PrimitiveConfig, state: ClusterState): boolean {
+  const hasRun = state
+    .facts()
+    .instances.some((it) => primitiveOf(it.instance) === user.id && (it.assignment ?? it.lastStop));
+  return (
+    state.level >= SAFE_DEFAULTS_LEVEL &&
+    (user.said ?? 'local') === 'local' &&
+    user.copies === 1 &&
+    !user.isUnique &&
+    knownData(primitive) === undefined &&
+    user.written.length === 0 &&
+    !hasRun
+  );
 }
