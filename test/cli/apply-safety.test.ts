@@ -246,12 +246,8 @@ describe('an older file', () => {
   });
 });
 
-test('resource create refuses a setting in the place of a parameter of a unit', async () => {
-  await begin(site);
-  expect(await run('resource create queue systemd:queue data=local')).toMatchObject({
-    exitCode: 64,
-    error: expect.stringContaining('holdfast resource set queue data=local'),
-  });
-  for (const line of ['create queue systemd:queue --stopped', 'set queue data=local'])
-    expect((await run(`resource ${line}`)).error).toBe('');
+test('resource create gives a unit the setting that is typed in the place of a parameter', async () => {
+  const line = 'resource create queue systemd:queue data=local';
+  await begin(site, line, line);
+  expect((await resources()).queue).toEqual({ agent: 'systemd:queue', data: 'local' });
 });

@@ -110,7 +110,7 @@ Host *
     );
     await sh(
       beta,
-      `cp --remove-destination /usr/lib/os-release /etc/os-release; sed -i 's/^VERSION_ID=.*/VERSION_ID=11/' /etc/os-release
+      `cp --remove-destination /usr/lib/os-release /etc/os-release; sed -i 's/^VERSION_ID=.*/VERSION_ID=10/' /etc/os-release
       systemd-run --unit pacemaker sleep 600
       nft add table inet t; nft add chain inet t in '{ type filter hook input priority 0; }'
       nft add rule inet t in iifname net0 tcp dport 7400 drop`,
@@ -129,7 +129,7 @@ Host *
       expect.stringMatching(/^alpha: resolves the name beta to 192\.0\.2\.9/),
       expect.stringMatching(/^alpha: has the log of a former node/),
       expect.stringMatching(/^alpha: does not reach TCP port 7400 of beta on net0/),
-      expect.stringMatching(/^beta: runs Debian 11/),
+      expect.stringMatching(/^beta: runs Debian 10/),
       expect.stringMatching(/^beta: pacemaker is running/),
       expect.stringMatching(/^gamma: port 7400 is in use by perl/),
       expect.stringMatching(/^gamma: net1 \(net1\) has MTU 1400/),

@@ -55,7 +55,8 @@ export async function clusterWithEnabledUnits(): Promise<{ cluster: MachineClust
   await holdfast(host, 'node', 'standby', 'gamma', '--wait');
   for (const unit of [...sleepers, 'rsyslog', 'srv-scratch.mount']) {
     const name = unit.split('.')[0];
-    await holdfast(host, 'resource', 'create', name, `systemd:${unit}`, 'data=disposable');
+    const settings = ['data=disposable', ...(unit.endsWith('.mount') ? ['needs=fencing'] : [])];
+    await holdfast(host, 'resource', 'create', name, `systemd:${unit}`, ...settings);
   }
   await until('the list is complete', async () =>
     (await host.readFile(list)).includes('srv-scratch'),

@@ -2,6 +2,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { ControlClient } from '../../client/control-client.ts';
 import type { ClusterConfig } from '../../model/config.ts';
 import type { NewResource } from '../../model/config-file/edits/edit-config.ts';
+import type { Setting } from '../../model/config-file/edits/edit-parts.ts';
 import { resourceId } from '../../model/ids.ts';
 import { resourceById } from '../../model/resources/resources.ts';
 import { resourceNames } from '../known-names.ts';
@@ -31,7 +32,9 @@ export async function createResource(
   client: ControlClient,
   resource: NewResource,
   options: ChangeOptions,
+  settings: readonly Setting[] = [],
 ): Promise<ChangeResult> {
+  const { changeSettings } = await import('../../model/config-file/edits/edit-parts.ts');
   const editing = await import('../../model/config-file/edits/edit-config.ts');
   const { readConfig } = await import('../../model/config-file/read-config.ts');
   const { checkedText } = await import('./checked-text.ts');
@@ -40,9 +43,15 @@ export async function createResource(
     ...it,
     resources: writtenResources(it),
   });
+  const withResource = (text: string): string => {
+    const created = editing.createResource(text, resource);
+    return settings.length === 0
+      ? created
+      : changeSettings(created, ['resources', resource.name], settings);
+  };
   const edit = (text: string, config: ClusterConfig): string => {
     if (resourceNames(config.resources).includes(resource.name)) {
-      const alone = editing.createResource(`cluster: ${config.name}\n`, resource);
+      const alone = withResource(`cluster: ${config.name}\n`);
       const read = readConfig(alone);
       const wanted = read.kind === 'valid' ? read.config : undefined;
       if (wanted !== undefined && sameResource(written(config), written(wanted), resource))
@@ -54,7 +63,7 @@ export async function createResource(
       );
     }
     const trouble = `resource '${resource.name}' cannot be created`;
-    return checkedText(editing.createResource(text, resource), trouble, config);
+    return checkedText(withResource(text), trouble, config);
   };
   const what = `resource create ${resource.name}`;
   return changeConfig(client, what, edit, { ...options, mustRun: resource.name });

@@ -9,11 +9,11 @@ import { absentNodeWarnings } from '../../apply/absent-nodes.ts';
 import { dataWarnings } from '../../apply/data-warnings.ts';
 import { unstoppableWarnings } from '../../apply/unstoppable-warnings.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
+import { parseSettings } from '../../changes/change-settings.ts';
 import { createResource, parseParameters } from '../../changes/create-resource.ts';
 import { fullAgentName } from '../../changes/full-agent-name.ts';
 import { confirm, isAtTerminal } from '../../confirm.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
-import { UserError } from '../../user-error.ts';
 
 interface CreateFlags {
   group: string | undefined;
@@ -71,10 +71,15 @@ export default class ResourceCreate extends ChangeCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags, argv } = await this.parse(ResourceCreate);
-    const parameters = parseParameters(argv.map(String).slice(2));
+    const words = argv.map(String).slice(2);
     const isTemplate = args.agent.startsWith('@');
     const agent = isTemplate ? args.agent : await fullAgentName(this.client, args.agent);
-    refuseSettings(args.name, agent, parameters);
+    // A unit has no parameters, so the user means the setting.
+    const isSetting = (word: string): boolean =>
+      /^(?:systemd|lsb):/.test(agent) &&
+      /^(?:data|replicate|files|needs|accept-split-brain)[.=]/.test(word);
+    const parameters = parseParameters(words.filter((it) => !isSetting(it)));
+    const settings = await parseSettings(words.filter(isSetting), 'data=local');
     let hasWarned = false;
     // Called only for a valid configuration, and again if that has changed in the meantime.
     const check = async (text: string, before?: ClusterConfig): Promise<void> => {
@@ -111,6 +116,7 @@ export default class ResourceCreate extends ChangeCommand {
         health: flags.health,
       },
       { ...changeOptions(flags), check },
+      settings,
     );
     return this.report(result, `resource ${args.name} is created`, `resource ${args.name} exists`);
   }
@@ -130,22 +136,4 @@ export default class ResourceCreate extends ChangeCommand {
       await confirm(`create ${safeText(name)} anyway?`, name, false);
     }
   }
-}
-
-/** A unit has no parameters, so the user has meant a setting, which may be the one that keeps its data safe. */
-function refuseSettings(
-  name: string,
-  agent: string,
-  parameters: Readonly<Record<string, string>>,
-): void {
-  const keys = Object.keys(parameters);
-  const key = keys.find((it) =>
-    ['data', 'replicate', 'files', 'needs'].includes(it.split('.')[0] ?? ''),
-  );
-  if (key === undefined || !/^(?:systemd|lsb):/.test(agent)) return;
-  throw new UserError(
-    'bad-request',
-    `${key} is a setting of the resource, not a parameter of ${agent}`,
-    `create it with --stopped and without that, and start it after holdfast resource set ${name} ${key}=${parameters[key]}`,
-  );
 }
