@@ -1,3 +1,4 @@
+import { awaitingProof } from '../model/fencing/awaiting-proof.ts';
 import type { NodeId } from '../model/ids.ts';
 import { evictionText } from '../model/nodes/eviction.ts';
 import { loadIn } from '../model/nodes/load.ts';
@@ -41,7 +42,9 @@ function fullDiskProblem(
 function memberProblem(status: StatusReport, member: MemberStatus): readonly StatusProblem[] {
   const { node, presence } = member;
   if (node === missingPartner(status)) return [];
-  if (isStillBooting(status, member)) {
+  const isAwaited =
+    presence === 'down' && awaitingProof(member, status.facts, status, false).length > 0;
+  if (isStillBooting(status, member) && !isAwaited) {
     const text = `${node} has not joined since the cluster started: it may still be booting`;
     return [problem('warning', 'node-lost', node, text, `on ${node}: systemctl status holdfast`)];
   }

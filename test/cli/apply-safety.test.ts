@@ -251,3 +251,14 @@ test('resource create gives a unit the setting that is typed in the place of a p
   await begin(site, line, line);
   expect((await resources()).queue).toEqual({ agent: 'systemd:queue', data: 'local' });
 });
+
+test('a move or restart says that a mount waits for a confirmation', async () => {
+  const mount = 'device: /dev/sdb, directory: /srv, fstype: ext4';
+  await begin(`${head}  disk: { agent: "ocf:heartbeat:Filesystem", with: { ${mount} } }\n`);
+  await run('resource move disk bravo --wait');
+  served.cluster.host(1).powerOff();
+  const advice = 'holdfast fence confirm bravo';
+  await expect.poll(async () => (await run('status')).out, { timeout: 30_000 }).toContain(advice);
+  for (const line of ['move disk alpha', 'restart disk'])
+    expect((await run(`resource ${line}`)).out).toContain(`once bravo is off: ${advice}`);
+});

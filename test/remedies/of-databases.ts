@@ -46,7 +46,7 @@ export const ofDatabases: readonly RemedyCase[] = [
       await scene.type('node online alpha');
     },
     proposes:
-      'start pg on charlie; or, to accept their loss: holdfast resource force-promote pg alpha',
+      'bring charlie back; or, to accept their loss: holdfast resource force-promote pg alpha',
     answer: 'pg',
   },
   { status: 'no-replica', cause: withoutReplicas, proposes: 'holdfast node online alpha' },

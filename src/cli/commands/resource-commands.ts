@@ -27,6 +27,7 @@ import { CleanupCommand } from '../resources/cleanup-command.ts';
 import { ResourceCommand } from '../resources/resource-command.ts';
 import { heldParts, startHeld } from '../resources/start-held.ts';
 import { switchManagement, switchResource } from '../resources/switch-resource.ts';
+import { unconfirmedText } from '../resources/unconfirmed.ts';
 import { UserError } from '../user-error.ts';
 
 class ResourceStart extends ResourceCommand {
@@ -111,7 +112,7 @@ class ResourceRestart extends ResourceCommand {
         `${resource} is not restarted while it is in maintenance or unmanaged`,
       );
     if (flags.together) this.doubt([`no copy of ${resource} works during this restart`]);
-    return this.report(result, `${resource} is restarted`);
+    return this.report(result, unconfirmedText(status, resource) ?? `${resource} is restarted`);
   }
 }
 
@@ -160,7 +161,8 @@ class ResourceMove extends ChangeCommand {
     const result = await askResource(this.client, resource, ask, options, wanted);
     const place = node ?? 'another node';
     const [does, is] = copies ? ['switches over', 'is promoted'] : ['moves', 'runs'];
-    return this.report(result, `${resource} ${does} to ${place}`, `${resource} ${is} on ${place}`);
+    const text = unconfirmedText(status, resource) ?? `${resource} ${does} to ${place}`;
+    return this.report(result, text, `${resource} ${is} on ${place}`);
   }
 
   /** Like the cluster, it takes the first node that is not refused, and otherwise reports the first refusal. */

@@ -4,6 +4,7 @@ import { viewOf } from '../../../api/view/cluster-view.ts';
 import type { InstanceView } from '../../../api/view/instance-view.ts';
 import { isOutdated } from '../../../api/view/seen-status.ts';
 import { instanceId, isExclusive, primitiveOf } from '../../../model/ids.ts';
+import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { partId } from '../model/database.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
@@ -31,7 +32,7 @@ export function databaseProblems(
       return problem('warning', 'copy-blocked', name, text, reinitOf(name, node));
     }),
     ...database.copies.flatMap((copy) => riskProblems(database, copy)),
-    ...differenceProblems(database),
+    ...differenceProblems(database, status.facts.level ?? 1),
     restartProblem(database) ?? [],
   ].flat();
 }
@@ -111,7 +112,10 @@ function riskProblems({ name }: DatabaseReport, copy: CopyRow): readonly StatusP
 }
 
 /** While new settings go from copy to copy, the copies differ on purpose. */
-function differenceProblems({ name, primary, copies }: DatabaseReport): readonly StatusProblem[] {
+function differenceProblems(
+  { name, primary, copies }: DatabaseReport,
+  level: number,
+): readonly StatusProblem[] {
   if (copies.some((it) => it.isOutdated)) return [];
   // Equal values would not help for a setting that is a trouble in itself.
   const isNamed = (setting: string): boolean =>
@@ -120,7 +124,11 @@ function differenceProblems({ name, primary, copies }: DatabaseReport): readonly
     .map((copy) => ({ ...copy, differences: copy.differences.filter((it) => !isNamed(it)) }))
     .filter(({ differences }) => differences.length > 0)
     .map(({ node, differences }) => {
-      const text = `${name} on ${node} differs from the primary on ${primary} in ${listText(differences)}, so clients may fail after a failover. Make them equal on both nodes`;
+      const isCopied = level >= SAFE_DEFAULTS_LEVEL && differences.join() === 'pg_hba.conf';
+      const remedy = isCopied
+        ? 'It gets that file as soon as the primary has read it without an error'
+        : 'Make them equal on both nodes';
+      const text = `${name} on ${node} differs from the primary on ${primary} in ${listText(differences)}, so clients may fail after a failover. ${remedy}`;
       return problem('warning', 'replica-differs', name, text);
     });
 }

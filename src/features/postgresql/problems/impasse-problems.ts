@@ -41,7 +41,9 @@ export function impasseProblem(
     (it) => status.nodes[it]?.standby && isJoined(it, { status: status.facts }),
   );
   const online = resting && `holdfast node online ${resting}`;
-  const start = `start ${name} on ${nodes.join(kind === 'away' ? ' or ' : ' and ')}`;
+  const places = nodes.join(kind === 'away' ? ' or ' : ' and ');
+  const areAway = !nodes.some((it) => isJoined(it, { status: status.facts }));
+  const start = areAway ? `bring ${places} back` : `start ${name} on ${places}`;
   const isComing = (it: NodeId): boolean =>
     status.assignments.some(
       (own) => own.node === it && own.resource === partId(database, 'server'),
