@@ -7,8 +7,8 @@ import {
   whyNotEmptied,
   whyNotMoved,
 } from '../../model/local-data/data-refusals.ts';
-import { activeNodes } from '../../model/local-data/data-ties.ts';
 import { chainTo } from '../../model/resources/resource-settings.ts';
+import { activeNodes } from '../../model/runs/active-nodes.ts';
 import { switchFlag } from '../flags.ts';
 import { UserError } from '../user-error.ts';
 

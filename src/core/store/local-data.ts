@@ -10,7 +10,7 @@ import {
   type DataStatus,
   noData,
 } from '../../model/local-data/data-status.ts';
-import { activeNodes, allowsNode, dataTieOf, ownerOf } from '../../model/local-data/data-ties.ts';
+import { allowsNode, dataTieOf, ownerOf } from '../../model/local-data/data-ties.ts';
 import {
   type DataUser,
   dataUsers,
@@ -18,6 +18,7 @@ import {
   placeNames,
 } from '../../model/local-data/data-users.ts';
 import { tieText } from '../../model/reason-text.ts';
+import { activeNodes } from '../../model/runs/active-nodes.ts';
 import type { Order } from '../../model/status.ts';
 import { instanceKey } from './instance-key.ts';
 import { neverBegan, type StampedAnswer } from './order-result.ts';

@@ -3,10 +3,11 @@
 import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
 import { chainTo } from '../resources/resource-settings.ts';
 import { primitivesOf } from '../resources/resources.ts';
+import { activeNodes } from '../runs/active-nodes.ts';
 import type { ClusterStatus } from '../status.ts';
 import type { DataConfig, DataFacts } from './data-facts.ts';
 import type { DataPlace } from './data-status.ts';
-import { activeNodes, dataTies } from './data-ties.ts';
+import { dataTies } from './data-ties.ts';
 import { type DataUser, dataUsers, hasData, placeNames } from './data-users.ts';
 
 type Facts = DataFacts & Pick<ClusterStatus, 'instances' | 'orders' | 'members'>;

@@ -3,10 +3,11 @@
 import type { ResourceId } from '../ids.ts';
 import { tieText } from '../reason-text.ts';
 import { chainTo } from '../resources/resource-settings.ts';
+import { activeNodes } from '../runs/active-nodes.ts';
 import type { ClusterStatus } from '../status.ts';
 import { commandsText, dataAdvice } from './data-advice.ts';
 import type { DataConfig } from './data-facts.ts';
-import { activeNodes, allowsNode, type DataTie, dataTies, tiesTo } from './data-ties.ts';
+import { allowsNode, type DataTie, dataTies, tiesTo } from './data-ties.ts';
 import { dataUsers } from './data-users.ts';
 import { replicableOf } from './replicable.ts';
 

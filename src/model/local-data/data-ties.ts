@@ -1,6 +1,5 @@
 import type { TieTest } from '../feature-model.ts';
 import { type InstanceId, instanceId, type NodeId, primitiveOf, type ResourceId } from '../ids.ts';
-import type { ClusterStatus } from '../status.ts';
 import type { DataConfig, DataFacts } from './data-facts.ts';
 import { type DataPlace, MARK } from './data-status.ts';
 import { type DataUser, dataUsers } from './data-users.ts';
@@ -97,20 +96,6 @@ function narrowed(place: DataPlace, wanted: readonly string[]): readonly DataPla
   return names.length === 0
     ? []
     : [{ ...place, names: names.filter((it) => !it.startsWith(MARK)) }];
-}
-
-/** The working members on which the owner runs, or is being started. */
-export function activeNodes(
-  { instances, orders, members }: Pick<ClusterStatus, 'instances' | 'orders' | 'members'>,
-  owner: InstanceId,
-): readonly NodeId[] {
-  const active = [
-    ...instances.filter(({ role }) => role !== 'stopped'),
-    ...orders.filter(({ action }) => action === 'start'),
-  ].filter(({ instance }) => instance === owner || String(primitiveOf(instance)) === owner);
-  return members
-    .filter(({ node, presence }) => presence === 'joined' && active.some((it) => it.node === node))
-    .map(({ node }) => node);
 }
 
 /** The ties of resources that could run on no other node. Of a clone, other copies remain. */

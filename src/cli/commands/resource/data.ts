@@ -12,10 +12,11 @@ import {
 } from '../../../model/ids.ts';
 import { dataChange, usersWith } from '../../../model/local-data/data-change.ts';
 import { MARK } from '../../../model/local-data/data-status.ts';
-import { activeNodes, dataTies } from '../../../model/local-data/data-ties.ts';
+import { dataTies } from '../../../model/local-data/data-ties.ts';
 import { type DataUser, hasData } from '../../../model/local-data/data-users.ts';
 import type { Remedy } from '../../../model/quorum/survival.ts';
 import { dataNamesText, listText } from '../../../model/reason-text.ts';
+import { activeNodes } from '../../../model/runs/active-nodes.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { remedyLines } from '../../../screen/survival-lines.ts';
 import { makeChange } from '../../changes/change.ts';
