@@ -252,6 +252,13 @@ test('resource create gives a unit the setting that is typed in the place of a p
   expect((await resources()).queue).toEqual({ agent: 'systemd:queue', data: 'local' });
 });
 
+test('a unit gets no first start while a member does not say what data it has', async () => {
+  await begin(site);
+  served.dataCheck = (node) => apiError('timeout', `${node} does not answer`);
+  expect((await run('resource create queue systemd:queue')).error).toContain('does not answer');
+  expect(await resources()).not.toHaveProperty('queue');
+});
+
 test('a move or restart says that a mount waits for a confirmation', async () => {
   const mount = 'device: /dev/sdb, directory: /srv, fstype: ext4';
   await begin(`${head}  disk: { agent: "ocf:heartbeat:Filesystem", with: { ${mount} } }\n`);

@@ -32,6 +32,10 @@ export class ServedCluster {
     const facts = { missing: [], module: '8.4.11', room: 100_000, directories: [], accounts: {} };
     return { kind: 'host', node, answer: { kind: 'volume-check', facts }, clock: undefined };
   };
+  /** For the same reason, no host has data of a unit. */
+  dataCheck = (node: NodeId): ApiResponse => {
+    return { kind: 'host', node, answer: { kind: 'data-check', copies: [] }, clock: undefined };
+  };
   readonly #servers: readonly ControlServer[];
 
   private constructor(shape: ClusterShape) {
@@ -95,6 +99,8 @@ export class ServedCluster {
   #answer(host: number, request: ApiRequest): ApiResponse {
     if (request.kind === 'ask-host' && request.question.kind === 'volume-check')
       return this.volumeCheck(request.node, request.question);
+    if (request.kind === 'ask-host' && request.question.kind === 'data-check')
+      return this.dataCheck(request.node);
     const isRepeated = ['status', 'read-section', 'local'].includes(request.kind);
     if (isRepeated) this.cluster.simulation.runFor(BETWEEN_MS);
     const answer = this.cluster.askAndWait(host, request, ANSWER_MAX_MS);

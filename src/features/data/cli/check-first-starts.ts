@@ -1,5 +1,4 @@
 import type { StatusReport } from '../../../api/requests.ts';
-import { withoutAnswer } from '../../../cli/apply/lacks-with.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
@@ -19,8 +18,8 @@ import { bytesText } from '../../../model/text/amount.ts';
 import type { UnitCopy, UnitWish } from '../model.ts';
 
 /**
- * Throws if a unit would get its first node by a guess. The scheduler cannot wait for the user in its place, because it would have
- * to stop the server that may be the right one.
+ * Throws if a unit would get its first node by a guess, or if a member does not say what it has. The scheduler cannot wait for the
+ * user in its place, because it would have to stop the server that may be the right one.
  */
 export async function checkFirstStarts(client: ControlClient, text: string): Promise<void> {
   const read = readConfig(text);
@@ -79,10 +78,9 @@ async function copiesOf(
   const asked = facts.members
     .filter(({ node, presence }) => presence === 'joined' && config.nodes[node]?.role !== 'witness')
     .map(async ({ node }) => {
-      const { answer } =
-        (await client.ask('data-check', { node, units }).catch(withoutAnswer)) ?? {};
+      const { answer } = await client.ask('data-check', { node, units });
       return fresh.flatMap(({ resource }, at) => {
-        const copy = answer?.kind === 'data-check' ? answer.copies[at] : undefined;
+        const copy = answer.kind === 'data-check' ? answer.copies[at] : undefined;
         return copy === undefined ? [] : { ...copy, resource, node };
       });
     });
