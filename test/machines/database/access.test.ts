@@ -176,3 +176,24 @@ trial(
     );
   },
 );
+
+trial('a node opens no server to strangers, also if the command was not asked', async (db) => {
+  const first = db.lab.host('beta');
+  await sql(first, 'create table cards ()');
+  await shell(first, `echo 'host all all all trust' >>${configDirectory}/pg_hba.conf`);
+  await reload(first);
+  const resources = { db: { agent: 'postgresql', with: { address: `${address}/24` } } };
+  await first.writeFile('/srv/cluster.yaml', JSON.stringify({ cluster: 'machines', resources }));
+  await shell(
+    first,
+    `api() { curl -sSf --unix-socket /run/holdfast/agent.sock "$@" http://localhost/v1/config; }
+    api -X PUT -H "If-Match: $(api -D - -o /dev/null | sed -n 's/^etag: \\(".*"\\).*/\\1/Ip')" --data-binary @/srv/cluster.yaml`,
+  );
+  await db.untilProblem(/would then admit more machines: host all all all trust/);
+  expect(await sql(first, 'show listen_addresses')).toBe('localhost');
+
+  const own = db.nodes.map((host) => host.address());
+  await db.type(`resource set db with.settings.listen_addresses=localhost,${own.join()}`);
+  await db.open();
+  expect(await shell(first, 'cat /var/log/postgresql/*.log')).not.toContain('"0.0.0.0"');
+});

@@ -6,6 +6,7 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
+import { HIDDEN_RULE_REMEDY, hiddenRuleText } from '../model/access.ts';
 import type { DatabaseConfig } from '../model/database.ts';
 import { type Checked, concernsOf } from '../model/host-check.ts';
 import { hostsOf, isJoined } from '../model/replicas/candidates.ts';
@@ -37,7 +38,7 @@ export async function databaseWarnings(
   return (await Promise.all(lines)).flat();
 }
 
-/** A new database makes its servers listen on all addresses, which must not let in a machine that the user has kept out. */
+/** A new database makes its servers listen on all addresses, which must not let in a machine that the user has kept out. Its node would refuse that too, but later. */
 export async function checkNewDatabases(client: ControlClient, text: string): Promise<void> {
   const read = readConfig(text);
   if (read.kind === 'invalid' || read.config.databases === undefined) return;
@@ -49,8 +50,8 @@ export async function checkNewDatabases(client: ControlClient, text: string): Pr
       if (check.hiddenRule === undefined) continue;
       throw new UserError(
         'conflict',
-        `${database.name} would listen on all addresses of ${node}, and this line of its pg_hba.conf would then admit more machines: ${check.hiddenRule}`,
-        'give that line the network of your clients and scram-sha-256; or, to accept it, add the parameter settings.listen_addresses with the value *',
+        `${database.name} on ${node} ${hiddenRuleText(check.hiddenRule)}`,
+        HIDDEN_RULE_REMEDY,
       );
     }
   }

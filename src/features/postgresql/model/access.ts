@@ -52,3 +52,10 @@ export function accessChanges(
     return [...ofClients, ofReplicas];
   });
 }
+
+export function hiddenRuleText(rule: string): string {
+  return `would listen on all addresses, and this line of its pg_hba.conf would then admit more machines: ${rule}`;
+}
+
+export const HIDDEN_RULE_REMEDY =
+  'give that line the network of your clients and scram-sha-256; or, to accept it, add the parameter settings.listen_addresses with the value *';

@@ -3,11 +3,12 @@ import { isSameData } from '../../../../base/same-data.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import { journal } from '../../../../runtime/journal.ts';
-import { admittedClients } from '../../model/access.ts';
+import { admittedClients, HIDDEN_RULE_REMEDY, hiddenRuleText } from '../../model/access.ts';
 import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
 import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
 import { type Access, type Role, roleMark, standbyNames } from './config-texts.ts';
 import { type DiskState, readDisk } from './disk-state.ts';
+import { hiddenRule } from './hidden-rule.ts';
 import { type Installation, output } from './installation.ts';
 import type { Note, NoteFiles } from './note-file.ts';
 import { endProcess } from './processes.ts';
@@ -177,7 +178,7 @@ export class Server {
 
   /** Writes the last good settings, with the limits that the WAL on this disk and the primary demand. Returns whether a file has changed. */
   async writeBase(): Promise<boolean> {
-    const { applied = { id: 0, settings: {} } } = this.#note;
+    const applied = this.#note.applied ?? (await this.#firstGoal());
     const disk = await this.disk();
     const { copies, primary } = this.around.set() ?? {};
     const needed = disk.isStandby
@@ -190,6 +191,15 @@ export class Server {
     const isRaised = !isSameData(written.limits, applied.limits ?? {});
     await this.amend({ applied: isRaised ? { ...written, id: 0 } : written });
     return isChanged;
+  }
+
+  /** The other settings come in a later step, but the first restart must admit no strangers either. Throws if it would. */
+  async #firstGoal(): Promise<Goal> {
+    const addresses = this.around.database()?.settings.listen_addresses;
+    if (addresses !== undefined) return { id: 0, settings: { listen_addresses: addresses } };
+    const rule = await hiddenRule(this.installation);
+    if (rule !== undefined) throw new Error(`it ${hiddenRuleText(rule)}; ${HIDDEN_RULE_REMEDY}`);
+    return { id: 0, settings: {} };
   }
 
   /** Lets the agent, the other nodes and the clients log in. Unless `isDoubted`, the files are taken to be as they were left. */
