@@ -138,7 +138,7 @@ agents (${withAgents.join(', ')}): ${webAgents.join(', ')}
 --set-up NAME,NAME and --event NAME[:SECONDS],NAME: for hiccups
 --set-up holdfast,patroni and --event switchover,kill,replica,power-off,power-off-no-patience: for postgresql
 --set-up floor,plain,health, --event apply,idle,hiccup,standby,power-off,boot, --count N,N and --journals DIR: for many
---event takeover,commits,power-off,secondary,hiccup: for volumes
+--event takeover,commits,uploads,power-off,secondary,hiccup: for volumes
 --profile fastest: only for pair, and for the pair in phases
 --machines: on hosts booted by systemd, the same as --agent systemd:nginx`;
 

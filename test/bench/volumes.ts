@@ -5,10 +5,18 @@ import { Site } from '../kernels/volumes/site.ts';
 import { measurement, type Target } from './measurement.ts';
 import { type BenchOptions, chosen } from './options.ts';
 import { baselines, handDisk } from './volumes/baselines.ts';
-import { commitRates } from './volumes/commits.ts';
 import { outages, PATIENCE_MS, takeOver } from './volumes/outages.ts';
+import { addStacks, compareStacks } from './volumes/stacks.ts';
+import { commitWriter, uploaders } from './volumes/writers.ts';
 
-const events: readonly string[] = ['takeover', 'commits', 'power-off', 'secondary', 'hiccup'];
+const events: readonly string[] = [
+  'takeover',
+  'commits',
+  'uploads',
+  'power-off',
+  'secondary',
+  'hiccup',
+];
 
 export async function volumes(options: BenchOptions): Promise<void> {
   const wanted = chosen(options.events, events);
@@ -43,9 +51,17 @@ export async function volumes(options: BenchOptions): Promise<void> {
       while (gaps.length < options.runs) gaps.push(await outage(site));
       report(`${name}: holdfast`, 'ms', gaps, targets[name]);
     }
-    for (const { storage, own, byHand } of wanted.includes('commits')
-      ? await commitRates(site, options.runs)
-      : []) {
+    if (!wanted.includes('commits') && !wanted.includes('uploads')) return;
+    const host = await addStacks(site);
+    const compared = (event: string, program: string) =>
+      wanted.includes(event) ? compareStacks(host, program, options.runs) : [];
+    for (const [what, program] of Object.entries(uploaders)) {
+      for (const { storage, own, byHand } of await compared('uploads', program)) {
+        report(`${what} on a ${storage}: holdfast`, 'ms', own);
+        report(`${what} on a ${storage}: by hand`, 'ms', byHand);
+      }
+    }
+    for (const { storage, own, byHand } of await compared('commits', commitWriter)) {
       const ratio =
         report(`commits on a ${storage}: holdfast`, '1/s', own) /
         report(`commits on a ${storage}: by hand`, '1/s', byHand);

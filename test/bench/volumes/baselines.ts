@@ -10,7 +10,7 @@ import { corosyncConfig, enable } from '../../machines/former-managers.ts';
 import type { BenchOptions } from '../options.ts';
 import { makeByHand } from './by-hand.ts';
 
-export const handDisk = { name: 'hand', sizeMb: 128 } as const;
+export const handDisk = { name: 'hand', sizeMb: 160 } as const;
 
 export interface Baselines {
   readonly stepsMs: number[];

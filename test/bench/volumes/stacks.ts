@@ -1,23 +1,18 @@
 import { script } from '../../kernels/script.ts';
 import { recordsDirectory } from '../../kernels/volumes/services.ts';
 import type { Site } from '../../kernels/volumes/site.ts';
+import type { Host } from '../../lab/host.ts';
 import { handDisk } from './baselines.ts';
 import { makeByHand } from './by-hand.ts';
 
-export interface Rates {
+export interface Samples {
   readonly storage: 'device' | 'file';
   readonly own: number[];
   readonly byHand: number[];
 }
 
-/** Appends 4 KiB and syncs, for three seconds, and prints how often it did that in a second. */
-const writer = `use IO::Handle; sub now { open my $f, "<", "/proc/uptime"; <$f> + 0 }
-open my $file, ">", $ARGV[0] or die $!; my ($n, $start) = (0, now());
-while (now() - $start < 3) { for (1 .. 10) { syswrite($file, "x" x 4096) && $file->sync or die $! } $n += 10 }
-print $n / (now() - $start); unlink $ARGV[0]`;
-
-/** The four stacks take turns on one host. The group `site` has a volume on a device. */
-export async function commitRates(site: Site, runs: number): Promise<readonly Rates[]> {
+/** Adds three stacks on the primary, and returns it. The group `site` has a volume on a device. */
+export async function addStacks(site: Site): Promise<Host> {
   const { primary, secondary } = await site.whole();
   const pair = [primary, secondary];
   const size = `${handDisk.sizeMb}M`;
@@ -35,15 +30,24 @@ export async function commitRates(site: Site, runs: number): Promise<readonly Ra
   await site.type(`resource move idle ${primary.name} --wait=10min`);
   // The client's writes would count against holdfast alone.
   await site.type('resource stop records --yes --wait=10min');
-  const rate = async (directory: string): Promise<number> =>
-    Number(await script(primary, `perl -e '${writer}' ${directory}/commits`));
-  const device: Rates = { storage: 'device', own: [], byHand: [] };
-  const file: Rates = { storage: 'file', own: [], byHand: [] };
+  return primary;
+}
+
+/** The four stacks take turns. `program` gets the name of a new file, and prints one number. */
+export async function compareStacks(
+  host: Host,
+  program: string,
+  runs: number,
+): Promise<readonly Samples[]> {
+  const sample = async (directory: string): Promise<number> =>
+    Number(await script(host, `perl -e '${program}' ${directory}/bench`));
+  const device: Samples = { storage: 'device', own: [], byHand: [] };
+  const file: Samples = { storage: 'file', own: [], byHand: [] };
   while (device.own.length < runs) {
-    device.own.push(await rate(recordsDirectory));
-    device.byHand.push(await rate('/srv/r0'));
-    file.own.push(await rate('/srv/file'));
-    file.byHand.push(await rate('/srv/r1'));
+    device.own.push(await sample(recordsDirectory));
+    device.byHand.push(await sample('/srv/r0'));
+    file.own.push(await sample('/srv/file'));
+    file.byHand.push(await sample('/srv/r1'));
   }
   return [device, file];
 }
