@@ -141,6 +141,11 @@ describe('floors', () => {
     expect(found.map(({ path }) => path).toSorted()).toEqual(renaming.toSorted());
   });
 
+  test('the table of mounts is read by one module', () => {
+    const found = product.filter(({ statements }) => /\/mountinfo['`]/.test(statements));
+    expect(found.map(({ path }) => path)).toEqual(['src/runtime/mount-table.ts']);
+  });
+
   test('heart and agent touch the paths of users only through UserPaths', () => {
     const added = Object.entries(fileCalls(product)).filter(
       ([path, count]) => count > (ownFileCalls[path] ?? 0),

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readMounts } from '../mount-table.ts';
 import { readText, signalProcess } from './proc.ts';
 
 /*
@@ -141,10 +142,7 @@ export function findControlGroupRoot(
  * machines).
  */
 export function findUnifiedMount(): string | undefined {
-  return readText('/proc/self/mountinfo')
-    ?.split('\n')
-    .find((line) => line.includes(' - cgroup2 '))
-    ?.split(' ')[4];
+  return readMounts().find(({ type }) => type === 'cgroup2')?.path;
 }
 
 function ownGroupRoot(): string | undefined {

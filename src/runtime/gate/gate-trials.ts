@@ -8,6 +8,7 @@ import type { InstanceId } from '../../model/ids.ts';
 import { quoted } from '../../model/text/shell-words.ts';
 import { KernelError } from '../kernel/libc.ts';
 import { PacketSocket } from '../kernel/packet-socket.ts';
+import { readMounts } from '../mount-table.ts';
 import { standInEnvironment } from '../resources/stand-in-environment.ts';
 import { programPath, runProgram } from '../run-program.ts';
 import { makeGroup, removeGroup, writeControl } from './control-group.ts';
@@ -29,9 +30,9 @@ const OTHER_USER = 65_534;
 
 /** Whether systemd has writable control groups, and this process does not. An unprivileged container has none for either. */
 function areGroupsHidden(): boolean {
-  const has = (pid: string): boolean =>
-    /^(\S+ ){5}rw\b.* - cgroup2 /m.test(readText(`/proc/${pid}/mountinfo`) ?? '');
-  return has('1') && !has('self');
+  const has = (pid: number | 'self'): boolean =>
+    readMounts(pid).some(({ type, options }) => type === 'cgroup2' && options.startsWith('rw'));
+  return has(1) && !has('self');
 }
 
 /** Undefined without control groups, which is reported by itself. No resource has a name with a dot at its start. */

@@ -1,11 +1,6 @@
-import { readText } from '../gate/proc.ts';
+import { type Mount, readMounts } from '../mount-table.ts';
 
-/** A line of /proc/self/mountinfo (proc(5)). */
-export interface Mount {
-  /** `major:minor` */
-  readonly device: string;
-  readonly path: string;
-  readonly type: string;
+export interface HostMount extends Pick<Mount, 'device' | 'path' | 'type'> {
   /** Another host may see its files and locks at the same time. */
   readonly isShared: boolean;
 }
@@ -16,28 +11,17 @@ const localTypes =
 const kernelPaths = /^\/(?:proc|sys|dev)(?:\/|$)/;
 const kernelTypes = ['nsfs', 'autofs', 'rpc_pipefs'];
 
-export function hostMounts(
-  text: string = readText('/proc/self/mountinfo') ?? '',
-): readonly Mount[] {
-  const lines = text.split('\n').flatMap((line) => {
-    const [, , device = '', root, path = ''] = line.split(' ');
-    const type = / - (\S+)/.exec(line)?.[1];
-    if (type === undefined || kernelPaths.test(path) || kernelTypes.includes(type)) return [];
-    return { device, root, type, path: path.replaceAll('\\040', ' ') };
-  });
+export function hostMounts(all: readonly Mount[] = readMounts()): readonly HostMount[] {
+  const lines = all.filter(
+    ({ path, type }) => !kernelPaths.test(path) && !kernelTypes.includes(type),
+  );
   // A container that has only a directory of a file system got it from its host, which may give it to other nodes too.
   const whole = lines.filter((it) => it.root === '/' || it.path === '/' || it.type === 'btrfs');
   const own = new Set(whole.map(({ device }) => device));
-  return lines.map(({ root: _, ...mount }) => ({
-    ...mount,
-    isShared: !localTypes.test(mount.type) || !own.has(mount.device),
+  return lines.map(({ device, path, type }) => ({
+    device,
+    path,
+    type,
+    isShared: !localTypes.test(type) || !own.has(device),
   }));
-}
-
-/** The mount that has a path. Links are not followed, because that could hang. */
-export function mountOf(path: string, mounts: readonly Mount[]): Mount | undefined {
-  return mounts
-    .filter((mount) => `${path}/`.startsWith(mount.path.replace(/\/?$/, '/')))
-    .toSorted((a, b) => a.path.length - b.path.length)
-    .at(-1);
 }

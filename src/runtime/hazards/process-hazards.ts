@@ -3,8 +3,9 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { ageMs, processStat, readText } from '../gate/proc.ts';
+import { mountOf } from '../mount-table.ts';
 import { type CommandLine, mayBeClient } from './handed-work.ts';
-import { hostMounts, type Mount, mountOf } from './mounts.ts';
+import { type HostMount, hostMounts } from './mounts.ts';
 
 /** Servers open their lock file and /dev/fuse early. The locks of later processes and descriptors are found in /proc/locks. */
 const PROCESSES_MAX = 8;
@@ -13,7 +14,7 @@ const CLIENTS_MAX = 200;
 
 /** One look at the host, for any number of instances. */
 export class ProcessSurvey {
-  readonly mounts: readonly Mount[] = hostMounts();
+  readonly mounts: readonly HostMount[] = hostMounts();
   #locks: Promise<string> | undefined;
 
   /** Why these processes must not be frozen; undefined: nothing was found. */

@@ -14,7 +14,7 @@ import type { Hazards } from '../../model/lease/hazards.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { processesBelow } from '../gate/control-group.ts';
 import type { Gate } from '../gate/gate.ts';
-import type { Mount } from '../hazards/mounts.ts';
+import type { HostMount } from '../hazards/mounts.ts';
 import { type AgentPlaces, agentPlaces } from '../resources/find-agents.ts';
 import { ocf, result } from '../resources/result.ts';
 import { type Footprint, Footprints } from './footprints.ts';
@@ -222,7 +222,7 @@ export class SystemdUnits {
   }
 
   /** Undefined: the instance does not work at present or is being reloaded, so the host says nothing about what it consists of. */
-  hazardsOf(instance: InstanceId, mounts: readonly Mount[]): Hazards | undefined {
+  hazardsOf(instance: InstanceId, mounts: readonly HostMount[]): Hazards | undefined {
     const family = this.#familyOf(instance);
     if (family === undefined) return undefined;
     const footprint = this.#changed(family, true);

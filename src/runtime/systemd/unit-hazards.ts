@@ -2,7 +2,8 @@
 
 import { basename } from 'node:path';
 import { type Hazards, joinedHazards } from '../../model/lease/hazards.ts';
-import { type Mount, mountOf } from '../hazards/mounts.ts';
+import type { HostMount } from '../hazards/mounts.ts';
+import { mountOf } from '../mount-table.ts';
 import { type Footprint, hasProcesses } from './footprints.ts';
 import { hasStopCommands, isDown, isTrigger, isWorking, typeOf, type Unit } from './unit.ts';
 import { isWrapper, unitsOf } from './unit-family.ts';
@@ -10,7 +11,7 @@ import { isWrapper, unitsOf } from './unit-family.ts';
 /** File systems that several hosts may mount. */
 const networkTypes = /^(?:nfs4?|cifs|smb3|ceph|(?:fuse\.)?glusterfs|lustre|gfs2|ocfs2)$/;
 
-export function unitHazards(footprint: Footprint, mounts: readonly Mount[]): Hazards {
+export function unitHazards(footprint: Footprint, mounts: readonly HostMount[]): Hazards {
   const { family, handed, containers } = footprint;
   const units = family.members.flatMap(({ unit, role }) =>
     role === 'companion' && isDown(unit) ? [] : unit,
@@ -66,7 +67,7 @@ function keptByKernel({ id, type }: Unit): string | undefined {
 function whyStopped(
   unit: Unit,
   footprint: Footprint,
-  mounts: readonly Mount[],
+  mounts: readonly HostMount[],
 ): string | undefined {
   const { id, pidFile } = unit;
   const late = 'which must not run after a successor has started';

@@ -1,14 +1,6 @@
 import { lstatSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { readText } from '../gate/proc.ts';
-
-/** A line of `/proc/self/mountinfo` (proc_pid_mountinfo(5)). */
-export interface Mount {
-  readonly id: string;
-  readonly device: string;
-  readonly directory: string;
-  readonly type: string;
-}
+import { type Mount, readMounts } from '../mount-table.ts';
 
 /** A node cannot work without the file systems of these paths anyway. */
 const vitalPaths: readonly string[] = ['/', '/etc', '/usr', '/run', process.execPath];
@@ -53,13 +45,8 @@ export function foreignMount(path: string): Mount | undefined {
 }
 
 /** The mounts of a table that may hang while the node works, by their directories. */
-export function foreignMountsIn(table: string): ReadonlyMap<string, Mount> {
-  const mounts = new Map(
-    table
-      .split('\n')
-      .flatMap(readMount)
-      .map((it) => [it.directory, it]),
-  );
+export function foreignMountsIn(table: readonly Mount[]): ReadonlyMap<string, Mount> {
+  const mounts = new Map(table.map((it) => [it.path, it]));
   const vital = vitalPaths.map((path) => mounts.get(deepest(mounts.keys(), path))?.device);
   const isForeign = ({ device, type }: Mount): boolean =>
     !memoryTypes.includes(type) && !vital.includes(device);
@@ -69,20 +56,9 @@ export function foreignMountsIn(table: string): ReadonlyMap<string, Mount> {
 function foreignMounts(): ReadonlyMap<string, Mount> {
   const atMs = performance.now();
   if (known === undefined || atMs - known.atMs > FRESH_MS) {
-    const table = Buffer.from(readText('/proc/self/mountinfo') ?? '', 'latin1').toString();
-    known = { atMs, foreign: foreignMountsIn(table) };
+    known = { atMs, foreign: foreignMountsIn(readMounts()) };
   }
   return known.foreign;
-}
-
-function readMount(line: string): readonly Mount[] {
-  const fields = line.split(' ');
-  const [id = '', , device = '', , escaped] = fields;
-  if (escaped === undefined) return [];
-  const directory = escaped.replace(/\\([0-7]{3})/g, (_, code: string) =>
-    String.fromCharCode(Number.parseInt(code, 8)),
-  );
-  return [{ id, device, directory, type: fields[fields.indexOf('-') + 1] ?? '' }];
 }
 
 /** The longest of the directories that contains the path. */

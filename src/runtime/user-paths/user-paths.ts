@@ -12,8 +12,9 @@ import {
 } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
+import type { Mount } from '../mount-table.ts';
 import { checkDirectoryFacts, checkFileFacts, readBytesSecurely } from '../pki/secure-files.ts';
-import { foreignMount, type Mount } from './mounts.ts';
+import { foreignMount } from './mounts.ts';
 import { pathCommand } from './path-command.ts';
 
 /** The fields of stat(2). */
@@ -39,7 +40,7 @@ export class HangingPathError extends Error {
   override readonly name = 'HangingPathError';
 
   constructor(path: string, mount: Mount | undefined) {
-    const where = mount === undefined ? '' : `: check the mount ${mount.directory} (${mount.type})`;
+    const where = mount === undefined ? '' : `: check the mount ${mount.path} (${mount.type})`;
     super(`${path} does not answer${where}`);
   }
 }

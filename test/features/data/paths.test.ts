@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { mountsIn, Storage } from '../../../src/features/data/host/storage.ts';
+import { Storage } from '../../../src/features/data/host/storage.ts';
 import { directoryOf, isDataFile, merged } from '../../../src/features/data/model/data-paths.ts';
+import { mountsIn } from '../../../src/runtime/mount-table.ts';
 
 test.each([
   '/var/log/mysql/error.log',

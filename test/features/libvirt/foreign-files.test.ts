@@ -14,7 +14,7 @@ import { removeScratch } from '../../remove-scratch.ts';
 // A unit test cannot mount: each directory of this name counts as NFS. The programs that read it are the real ones.
 vi.mock('../../../src/runtime/user-paths/mounts.ts', () => ({
   foreignMount: (path: string) =>
-    path.includes('/share/') ? { id: '9', device: '0:9', directory: '', type: 'nfs4' } : undefined,
+    path.includes('/share/') ? { id: '9', device: '0:9', path: '', type: 'nfs4' } : undefined,
 }));
 
 const self = nodeId('alpha');

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { mountsIn } from '../../../src/runtime/mount-table.ts';
 import { foreignMountsIn } from '../../../src/runtime/user-paths/mounts.ts';
 import { UserPaths } from '../../../src/runtime/user-paths/user-paths.ts';
 
@@ -23,7 +24,7 @@ it('every mount may hang, except those of the system and those in memory', () =>
 28 27 0:41 / /usr/local rw - nfs4 files:/local rw
 29 25 0:42 / /tmp/my\\040share rw - fuse.sshfs files: rw
 `;
-  const found = [...foreignMountsIn(table).values()].map((it) => `${it.directory} ${it.type}`);
+  const found = [...foreignMountsIn(mountsIn(table)).values()].map((it) => `${it.path} ${it.type}`);
   expect(found).toEqual(['/srv/data xfs', '/usr/local nfs4', '/tmp/my share fuse.sshfs']);
 });
 

@@ -2,8 +2,9 @@
 
 import { constants, type Dir, opendirSync, readlinkSync } from 'node:fs';
 import { ageMs, processStat, readText } from '../../../runtime/gate/proc.ts';
+import { type Mount, readMounts } from '../../../runtime/mount-table.ts';
 import { isDataFile } from '../model/data-paths.ts';
-import { type Mount, readMounts, type Storage } from './storage.ts';
+import type { Storage } from './storage.ts';
 
 /** Workers are alike, so of many processes only the oldest and the newest are read. */
 const PROCESSES_MAX = 16;

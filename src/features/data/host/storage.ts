@@ -3,44 +3,14 @@
 import { readdirSync, readlinkSync, statSync } from 'node:fs';
 import { isWithin, isWithinAny } from '../../../model/local-data/directories.ts';
 import { readText } from '../../../runtime/gate/proc.ts';
+import { type Mount, mountOf, readMounts } from '../../../runtime/mount-table.ts';
 import { UserPaths } from '../../../runtime/user-paths/user-paths.ts';
 import { mayHoldData } from '../model/data-paths.ts';
-
-/** A line of mountinfo (proc_pid_mountinfo(5)). */
-export interface Mount {
-  readonly id: string;
-  /** `major:minor` */
-  readonly device: string;
-  /** The directory of the file system that is mounted. */
-  readonly root: string;
-  readonly path: string;
-  readonly type: string;
-  readonly source: string;
-}
 
 /** All others are in memory, on a server, shared by a cluster, or read-only. */
 const diskTypes =
   /^(?:ext[234]|xfs|btrfs|zfs|f2fs|jfs|bcachefs|reiserfs|vfat|exfat|ntfs3|fuseblk|overlay)$/;
 const DRBD_MAJOR = '147';
-
-export function readMounts(pid: number | 'self'): readonly Mount[] {
-  return mountsIn(Buffer.from(readText(`/proc/${pid}/mountinfo`) ?? '', 'latin1').toString());
-}
-
-export function mountsIn(table: string): readonly Mount[] {
-  const plain = (text: string): string =>
-    text.replace(/\\([0-7]{3})/g, (_, code: string) =>
-      String.fromCharCode(Number.parseInt(code, 8)),
-    );
-  return table.split('\n').flatMap((line) => {
-    const fields = line.split(' ');
-    const [id = '', , device = '', root = '', path] = fields;
-    const [type = '', source = ''] = fields.slice(fields.indexOf('-') + 1);
-    return path === undefined
-      ? []
-      : { id, device, root: plain(root), path: plain(path), type, source };
-  });
-}
 
 /** The mounts of this host at one moment. */
 export class Storage {
@@ -52,7 +22,7 @@ export class Storage {
   /** @param clusterMounts the mount points that resources make, which move with them */
   constructor(
     clusterMounts: readonly string[],
-    mounts: readonly Mount[] = readMounts('self'),
+    mounts: readonly Mount[] = readMounts(),
     blockDirectory: string = '/sys/dev/block',
   ) {
     this.mounts = mounts;
@@ -65,12 +35,8 @@ export class Storage {
     return this.mounts.map(({ path }) => path).filter((it) => !this.isLocal(it) && mayHoldData(it));
   }
 
-  /** Links are not followed. A later mount hides an earlier one at the same place. */
   mountOf(path: string): Mount | undefined {
-    return this.mounts
-      .filter((mount) => isWithin(path, mount.path))
-      .toSorted((a, b) => a.path.length - b.path.length)
-      .at(-1);
+    return mountOf(path, this.mounts);
   }
 
   /** Whether no other node gets what is written to a path. */

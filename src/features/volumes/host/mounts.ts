@@ -1,4 +1,4 @@
-import { readText } from '../../../runtime/gate/proc.ts';
+import { readMounts } from '../../../runtime/mount-table.ts';
 import { volumeDirectory } from '../model/storage.ts';
 import { deviceIn, readDevices } from './drbd-state.ts';
 
@@ -11,17 +11,12 @@ export interface Mount {
 }
 
 export function mountsOf(minor: number): readonly Mount[] {
-  return (readText('/proc/self/mountinfo') ?? '').split('\n').flatMap((line) => {
-    const fields = line.split(' ');
-    if (fields[2] !== `${DRBD_MAJOR}:${minor}`) return [];
-    const target = (fields[4] ?? '').replaceAll(/\\(\d{3})/g, (_, code: string) =>
-      String.fromCharCode(Number.parseInt(code, 8)),
-    );
-    return {
-      target,
-      isBroken: /(?:^|,)(?:emergency_)?ro(?:,|$)|shutdown/.test(fields.at(-1) ?? ''),
-    };
-  });
+  return readMounts()
+    .filter(({ device }) => device === `${DRBD_MAJOR}:${minor}`)
+    .map(({ path, fileSystemOptions }) => ({
+      target: path,
+      isBroken: /(?:^|,)(?:emergency_)?ro(?:,|$)|shutdown/.test(fileSystemOptions),
+    }));
 }
 
 /** Why a service cannot use these directories of a volume; undefined: it can. */

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { readText } from '../../../../runtime/gate/proc.ts';
+import { readMounts } from '../../../../runtime/mount-table.ts';
 
 /**
  * The inodes of those of these files that are the source of a mount in any namespace, as in a container. Such a mount keeps its inode, and
@@ -10,9 +10,8 @@ export function mountedFiles(places: readonly string[]): ReadonlyMap<string, str
   const names = new Set(places.map((place) => basename(place)));
   const mounted = new Set<string | undefined>();
   for (const pid of places.length === 0 ? [] : onePerNamespace()) {
-    for (const line of readText(`/proc/${pid}/mountinfo`)?.split('\n') ?? []) {
-      const [, , , source = '', point = ''] = line.split(' ').map(unescaped);
-      if (names.has(basename(source))) mounted.add(identityAt(`/proc/${pid}/root${point}`));
+    for (const { root, path } of readMounts(Number(pid))) {
+      if (names.has(basename(root))) mounted.add(identityAt(`/proc/${pid}/root${path}`));
     }
   }
   mounted.delete(undefined);
@@ -39,10 +38,4 @@ function identityAt(path: string): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function unescaped(field: string): string {
-  return field.replaceAll(/\\([0-7]{3})/g, (_, code: string) =>
-    String.fromCodePoint(Number.parseInt(code, 8)),
-  );
 }
