@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { quotedWord } from '../src/import/quoted-word.ts';
+import { shellWord } from '../src/model/text/shell-words.ts';
 import { runProgram } from '../src/programs/run-program.ts';
 import { makeDeb, makeTarball } from './package/archives.ts';
 import { type Architecture, architectures, ownArchitecture } from './package/node-files.ts';
@@ -121,8 +121,8 @@ function nextSteps(files: readonly string[]): string {
   if (deb === undefined) return `${where} How to install them: docs/start/install.md`;
   return `${where} What to do next:
 
-  apt-get install ${quotedWord(deb)}
-  holdfast cluster create -f examples/web-site.yaml --nodes root@SERVER,root@SERVER,root@SERVER --package ${quotedWord(deb)}
+  apt-get install ${shellWord(deb)}
+  holdfast cluster create -f examples/web-site.yaml --nodes root@SERVER,root@SERVER,root@SERVER --package ${shellWord(deb)}
 
 The first command is for this machine, the second makes a cluster of three servers over SSH: docs/start/install.md`;
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { bundle } from '../../build/bundle.ts';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
 import { benchCluster, untilSteady } from './bench-cluster.ts';
@@ -39,7 +39,7 @@ export async function commands(options: BenchOptions): Promise<void> {
 
 /** Measured by a shell on the host, which is not itself a part of the time. */
 async function timesOf(host: Host, line: string, runs: number): Promise<readonly number[]> {
-  const script = `PATH=${quotedWord(join(projectRoot, 'bin'))}:$PATH
+  const script = `PATH=${shellWord(join(projectRoot, 'bin'))}:$PATH
     ${line} >/dev/null
     for run in $(seq ${runs}); do
       began=$EPOCHREALTIME

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import { floatingIp } from '../e2e/cluster.ts';
 import { type ConfigPart, exampleHosts, examplePart } from '../e2e/services/example.ts';
 import { filesAddress, sharedDiskPart } from '../e2e/services/shared-disk.ts';
@@ -140,7 +140,7 @@ export function chaosConfig(load: Load): string {
 function ownPart(load: Load): ConfigPart {
   const many = manyAddresses(load);
   const script = join(projectRoot, 'test/chaos/ledger.pl');
-  const writer = ['perl', script, ledgerPath(load.directory)].map(quotedWord).join(' ');
+  const writer = ['perl', script, ledgerPath(load.directory)].map(shellWord).join(' ');
   const program = (command: string): unknown => ({ agent: 'process', with: { command } });
   return {
     resources: {

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { apiError } from '../../src/api/api-error.ts';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import { FakeAgent } from './support/fake-agent.ts';
 import type { CommandEnd } from './support/run-command.ts';
 
@@ -77,7 +77,7 @@ describe('holdfast as a process', () => {
     [20, 'dumb'],
   ])('both draw for a terminal of %i columns that is %s', async (columns, terminal) => {
     const onTerminal = async (words: string): Promise<string> => {
-      const line = `stty cols ${columns}; ${quotedWord(program)} ${words}`;
+      const line = `stty cols ${columns}; ${shellWord(program)} ${words}`;
       const { out } = await run('script', ['-qec', line, '/dev/null'], {
         TERM: terminal,
         NO_COLOR: '',

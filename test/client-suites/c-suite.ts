@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import { runIn, type Suite, serverScript } from './suite.ts';
 
 /** The groups of tests that talk to a server, by their files. The others use mocks, `reconfig`, or a JAAS file. */
@@ -46,7 +46,7 @@ export const cSuite: Suite = {
       // One of the files lacks it.
       ...['-include', 'time.h'],
       // A shell reads it.
-      `-DZKSERVER_CMD=${JSON.stringify(quotedWord(serverScript))}`,
+      `-DZKSERVER_CMD=${JSON.stringify(shellWord(serverScript))}`,
       ...['.', 'include', 'generated', 'built/include'].map((path) => `-I${path}`),
       ...[...helpers, ...Object.keys(groups)].map((name) => `tests/${name}.cc`),
       ...[

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import type { CommandResult } from '../lab/command.ts';
 import type { Host } from '../lab/host.ts';
 import { Lab } from '../lab/lab.ts';
@@ -123,7 +123,7 @@ describe('an agent that cannot work here says why in one line, and ends for good
     ],
     [
       'its log is of a newer version',
-      `${quotedWord(nodePath)} -e 'new (require("node:sqlite").DatabaseSync)("/var/lib/holdfast/log/log.db").exec("PRAGMA user_version = 99")'`,
+      `${shellWord(nodePath)} -e 'new (require("node:sqlite").DatabaseSync)("/var/lib/holdfast/log/log.db").exec("PRAGMA user_version = 99")'`,
       /agent: .*log.db: it has format 99, but this version reads only formats up to 2; install the version/,
     ],
     [

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import type { Host } from '../lab/host.ts';
 import { nodePath } from '../lab/project.ts';
 import { holdfast, TestCluster } from './cluster.ts';
@@ -40,7 +40,7 @@ beforeAll(async () => {
     await host.writeFile(`${directory}/data`, content);
   }
   const command = [
-    quotedWord(nodePath),
+    shellWord(nodePath),
     '/etc/store.cjs',
     directory,
     port,

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import type { Host } from '../lab/host.ts';
 import type { Lab } from '../lab/lab.ts';
 import { labFile, nodePath } from '../lab/project.ts';
@@ -11,7 +11,7 @@ import type { ClientReport } from './farm-client.ts';
 export const farmAddresses = ['10.77.0.101', '10.77.0.102'] as const;
 
 const program = (name: string): string => labFile(`../e2e/${name}`);
-const backEnd = [nodePath, program('farm-back-ends.ts'), '8080'].map(quotedWord).join(' ');
+const backEnd = [nodePath, program('farm-back-ends.ts'), '8080'].map(shellWord).join(' ');
 
 /** Three hosts with a back end each, two of them with a balancer. */
 export function farmConfig(more = ''): string {

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import { RemoteCluster } from '../../src/provision/remote/cluster-side.ts';
 import type { Host } from '../lab/host.ts';
 import { projectRoot } from '../lab/project.ts';
@@ -22,7 +22,7 @@ describe('a machine that leaves and comes back under another name', { timeout: 3
 
   /** The command line of a host, as somebody sees it who has come by SSH. */
   function through(host: Host): RemoteCluster {
-    const path = `PATH=${quotedWord(join(projectRoot, 'bin'))}:$PATH\n`;
+    const path = `PATH=${shellWord(join(projectRoot, 'bin'))}:$PATH\n`;
     return new RemoteCluster({
       host: host.name,
       sh: async (script) => {

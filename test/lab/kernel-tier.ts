@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { quotedWord } from '../../src/import/quoted-word.ts';
+import { shellWord } from '../../src/model/text/shell-words.ts';
 import { ensureCgroup } from './cgroup.ts';
 import { run, runOrThrow } from './command.ts';
 import type { HostTier, MachineCommand } from './host-tier.ts';
@@ -133,7 +133,7 @@ export class KernelTier implements HostTier {
     const { host, context } = this.#options;
     if (!existsSync(this.#files.ssh)) throw new LabError(`${host} is booting or shutting down`);
     const pidFile = `/run/lab/exec/${crypto.randomUUID()}`;
-    const words = [...rootEnvironment(env), ...argv].map(quotedWord).join(' ');
+    const words = [...rootEnvironment(env), ...argv].map(shellWord).join(' ');
     return {
       argv: this.#ssh(`echo $$ >${pidFile}; exec ${words}`),
       env: { ...process.env, [markVariable]: mark(context.directory, `exec:${host}`) },

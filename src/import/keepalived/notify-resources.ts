@@ -1,6 +1,6 @@
 import { isLinkLocal, plainAddress } from '../../model/network/address-identity.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { Names } from '../names.ts';
-import { quotedWord } from '../quoted-word.ts';
 import type { Script, Track, Tracking } from './node-settings.ts';
 import { type OfNode, type Parameters, withSameKeys, withVariants } from './per-node.ts';
 import { counterpartOf } from './shared-instances.ts';
@@ -86,7 +86,7 @@ function scriptParameters({ scripts }: Tracking): Parameters {
 
 function asUser({ command, user, group }: Script): string {
   if (user === undefined) return command;
-  const identity = ['-u', user, ...(group === undefined ? [] : ['-g', group])].map(quotedWord);
+  const identity = ['-u', user, ...(group === undefined ? [] : ['-g', group])].map(shellWord);
   return `runuser ${identity.join(' ')} -- ${command}`;
 }
 

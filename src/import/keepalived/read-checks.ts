@@ -1,4 +1,4 @@
-import { quotedWord } from '../quoted-word.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { Check, Weight } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import type { Remarks } from './remarks.ts';
@@ -103,7 +103,7 @@ const shellSigns = /[|&;<>()$`*?~]/;
 function commandOf(command: string): Pick<Check, 'command' | 'needsShell'> {
   // Only bash knows these files, and /bin/sh is another shell on Debian.
   if (/\/dev\/(?:tcp|udp)\//.test(command) && !/^\S*bash\s/.test(command)) {
-    return { command: `bash -c ${quotedWord(command)}`, needsShell: false };
+    return { command: `bash -c ${shellWord(command)}`, needsShell: false };
   }
   return { command, needsShell: shellSigns.test(command.replaceAll(/'[^']*'/g, '')) };
 }
@@ -122,7 +122,7 @@ function processCheck(block: Statement, remarks: Remarks): Check {
   const pattern = isWhole ? words.join(' ') : (words[0]?.slice(0, 15) ?? '');
   const isStart = isWhole && match !== undefined;
   const options = isStart ? '-f' : isWhole ? '-xf' : '-x';
-  const search = `${options} ${quotedWord(isStart ? `^${pattern}` : pattern)}`;
+  const search = `${options} ${shellWord(isStart ? `^${pattern}` : pattern)}`;
   const least = Number(find('quorum')[0] ?? 1);
   const most = find('quorum_max')[0];
   const needsShell = least !== 1 || most !== undefined;
@@ -159,7 +159,7 @@ function fileCheck(block: Statement, remarks: Remarks): Check {
     remarks.last(block, name);
     const invalid = (): void => remarks.without([block.name, check.id], statement, invalidReason);
     if (name === 'file') {
-      check = { ...check, command: `! grep -qs '[1-9]' ${quotedWord(values[0] ?? '')}` };
+      check = { ...check, command: `! grep -qs '[1-9]' ${shellWord(values[0] ?? '')}` };
     } else if (name === 'weight')
       check = { ...check, weight: readWeight(values, check.weight, invalid) };
     else

@@ -1,5 +1,5 @@
 import { isAddress, isIpv6 } from '../../model/network/ip-address.ts';
-import { quotedWord } from '../quoted-word.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { NetworkEntry } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import type { Remarks } from './remarks.ts';
@@ -49,7 +49,7 @@ export class NetworkReader {
       kind === 'rule'
         ? 'add'
         : (all.find((word) => word === 'add' || word === 'append') ?? 'prepend');
-    const text = [...words, ...preference].map(quotedWord).join(' ');
+    const text = [...words, ...preference].map(shellWord).join(' ');
     return [{ object, verb, words: text, isTracked: !all.includes('no_track'), at }];
   }
 

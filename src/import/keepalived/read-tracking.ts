@@ -1,4 +1,4 @@
-import { quotedWord } from '../quoted-word.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { Check, Script, Track, Tracking } from './node-settings.ts';
 import type { Statement } from './parse.ts';
 import { invalidReason, readWeight } from './read-checks.ts';
@@ -107,7 +107,7 @@ export class TrackingReader {
     const { name } = this;
     const scripts = Object.fromEntries(this.#scripts);
     if (scripts.any !== undefined) {
-      const command = `${scripts.any.command} ${kind} ${quotedWord(name)} $STATE ${priority}`;
+      const command = `${scripts.any.command} ${kind} ${shellWord(name)} $STATE ${priority}`;
       scripts.any = { ...scripts.any, command };
     }
     return {
@@ -131,7 +131,7 @@ function linkCheck({ name, at, order }: Statement): Check {
   return {
     id: `link-${name}`,
     origin: `track_interface ${name}`,
-    command: `grep -qsx 1 ${quotedWord(`/sys/class/net/${name}/carrier`)}`,
+    command: `grep -qsx 1 ${shellWord(`/sys/class/net/${name}/carrier`)}`,
     needsShell: false,
     user: undefined,
     everyMs: 1000,

@@ -1,7 +1,7 @@
 import { type AgentSpec, parseAgent } from '../../model/agents/agent-spec.ts';
 import { isTextKey } from '../../model/config-file/texts.ts';
+import { shellWord } from '../../model/text/shell-words.ts';
 import type { Place } from '../notes.ts';
-import { quotedWord } from '../quoted-word.ts';
 import { agentClass } from './agent-class.ts';
 import type { Element } from './element.ts';
 import type { PairSets, Texts } from './pairs.ts';
@@ -62,5 +62,5 @@ export function parametersFrom(
 function pluginArguments(pairs: readonly (readonly [string, string])[]): Texts {
   if (pairs.length === 0) return {};
   const words = pairs.flatMap(([name, value]) => [`--${name}`, value]);
-  return { arguments: words.map(quotedWord).join(' ') };
+  return { arguments: words.map(shellWord).join(' ') };
 }

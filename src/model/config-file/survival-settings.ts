@@ -1,3 +1,4 @@
+import { quoted } from '../text/shell-words.ts';
 import { serviceKeys } from './feature-config.ts';
 import { isRecord } from './fields.ts';
 import { settingsOfThing, thingSettings } from './kept/thing-settings.ts';
@@ -154,9 +155,7 @@ function ofOptions(file: FilePart): readonly KeptSetting[] {
 function ofDefaults(section: DefaultsSection, entry: FilePart): readonly KeptSetting[] {
   const when = typeof entry.when === 'string' ? entry.when : undefined;
   const [where, flag] =
-    when === undefined
-      ? ['', '']
-      : [` where ${when}`, ` --when='${when.replaceAll("'", `'\\''`)}'`];
+    when === undefined ? ['', ''] : [` where ${when}`, ` --when=${quoted(when)}`];
   const head = section === 'operations' ? 'operations.' : '';
   return Object.keys(entry)
     .filter((key) => key !== 'when')

@@ -1,4 +1,4 @@
-/** One word of sh(1), whatever is in it. */
+/** One word for sh(1) and `splitWords`, whatever is in it. */
 export function quoted(word: string): string {
   return `'${word.replaceAll("'", "'\\''")}'`;
 }

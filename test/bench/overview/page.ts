@@ -1,4 +1,4 @@
-import { quotedWord } from '../../../src/import/quoted-word.ts';
+import { shellWord } from '../../../src/model/text/shell-words.ts';
 import type { Measurement } from '../measurement.ts';
 import { figure, targetText } from '../table.ts';
 import type { Step } from './rows.ts';
@@ -20,7 +20,7 @@ export function linesOf(
     const others = Object.entries(beside).map(([label, it]) => `${label}: ${valueText(named(it))}`);
     return `| ${what} | ${valueText(named(metric))} | ${goal} | ${others.join('; ')} |`;
   });
-  return [`| **${title}**: \`${argv.map(quotedWord).join(' ')}\` | | | |`, ...lines];
+  return [`| **${title}**: \`${argv.map(shellWord).join(' ')}\` | | | |`, ...lines];
 }
 
 function valueText({ median, min, max, n, unit }: Measurement): string {

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { servingNodes } from '../../../src/features/coordination/problems.ts';
-import { quotedWord } from '../../../src/import/quoted-word.ts';
+import { shellWord } from '../../../src/model/text/shell-words.ts';
 import type { Host, HostProcess } from '../../lab/host.ts';
 import { nodePath } from '../../lab/project.ts';
 import { agentUnit, TestCluster } from '../cluster.ts';
@@ -20,7 +20,7 @@ let bravo: Host;
 
 beforeAll(async () => {
   const config = exampleConfig('coordination');
-  const program = [nodePath, join(await builtPrograms(), 'cli.js')].map(quotedWord).join(' ');
+  const program = [nodePath, join(await builtPrograms(), 'cli.js')].map(shellWord).join(' ');
   const prepare = async (host: Host): Promise<void> => {
     await host.writeFile(holdfast, `#!/bin/sh\nexec ${program} "$@"\n`);
     await host.execOrThrow(['chmod', '755', holdfast]);

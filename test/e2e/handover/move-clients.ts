@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { quotedWord } from '../../../src/import/quoted-word.ts';
+import { shellWord } from '../../../src/model/text/shell-words.ts';
 import type { Host } from '../../lab/host.ts';
 import type { Lab } from '../../lab/lab.ts';
 import { nodePath } from '../../lab/project.ts';
@@ -9,7 +9,7 @@ import type { MoveLoad, MoveReport } from './move-client.ts';
 export const serverFile: string = join(import.meta.dirname, 'move-server.ts');
 
 export function serverCommand(port: number): string {
-  return [nodePath, serverFile, String(port)].map(quotedWord).join(' ');
+  return [nodePath, serverFile, String(port)].map(shellWord).join(' ');
 }
 
 export const noLoad: MoveLoad = {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { quotedWord } from '../../../src/import/quoted-word.ts';
+import { shellWord } from '../../../src/model/text/shell-words.ts';
 import type { Host } from '../../lab/host.ts';
 import { nodePath } from '../../lab/project.ts';
 import { holdfast, TestCluster } from '../cluster.ts';
@@ -12,7 +12,7 @@ const address = '10.77.0.101';
 const COMMAND_MS = 300_000;
 
 function commandOf(version: string): string {
-  return [nodePath, join(import.meta.dirname, 'back-end.ts'), version].map(quotedWord).join(' ');
+  return [nodePath, join(import.meta.dirname, 'back-end.ts'), version].map(shellWord).join(' ');
 }
 
 const config = `cluster: lab

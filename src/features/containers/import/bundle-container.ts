@@ -1,10 +1,10 @@
 import type { Place } from '../../../import/notes.ts';
-import { quotedWord } from '../../../import/quoted-word.ts';
 import { agentName } from '../../../model/agents/agent-spec.ts';
 import type { BundleConfig, PrimitiveConfig } from '../../../model/config.ts';
 import { isName } from '../../../model/ids.ts';
 import { isIpv4 } from '../../../model/network/ip-address.ts';
 import { isSecretName, SECRET_MASK } from '../../../model/security/mask-secrets.ts';
+import { shellWord } from '../../../model/text/shell-words.ts';
 import { splitWords } from '../../../model/text/words.ts';
 import { isStrayWord, isVolume, optionRefusal, readPort } from '../model/container.ts';
 
@@ -70,7 +70,7 @@ export function containerParameters(
     ...(network === undefined ? {} : { network }),
     ...Object.fromEntries(
       Object.entries(lists).flatMap(([key, items]) =>
-        items.length === 0 ? [] : [[key, items.map(quotedWord).join(' ')]],
+        items.length === 0 ? [] : [[key, items.map(shellWord).join(' ')]],
       ),
     ),
   };
@@ -162,7 +162,7 @@ export function noteDifferences(bundle: BundleConfig, place: Place): void {
 
 function primitiveText({ id, agent, parameters }: PrimitiveConfig): string {
   const pairs = Object.entries(parameters).map(
-    ([name, value]) => `${name}=${isSecretName(name) ? SECRET_MASK : quotedWord(value)}`,
+    ([name, value]) => `${name}=${isSecretName(name) ? SECRET_MASK : shellWord(value)}`,
   );
   return `${id} (${[agentName(agent), ...pairs].join(' ')})`;
 }

@@ -3,6 +3,7 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { readAddressPort } from '../../../model/network/address-port.ts';
+import { quoted } from '../../../model/text/shell-words.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { replaceFile } from '../../../runtime/replace-file.ts';
 import { type UdpPlan, type UdpServer, udpPlan } from '../core/udp-plan.ts';
@@ -85,7 +86,7 @@ function scriptText(farm: string): string {
   const bundled = join(import.meta.dirname, 'udp-balancer.js');
   const program = existsSync(bundled) ? bundled : join(import.meta.dirname, 'udp/main.ts');
   const words = [process.execPath, '--max-semi-space-size=1', program, farm];
-  return `exec ${words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' ')}\n`;
+  return `exec ${words.map(quoted).join(' ')}\n`;
 }
 
 function writeIfChanged(path: string, text: string): void {

@@ -1,6 +1,6 @@
 import type { Place } from '../../../import/notes.ts';
-import { quotedWord } from '../../../import/quoted-word.ts';
 import { isBourneShell, ShellLine } from '../../../model/text/shell-line.ts';
+import { quoted, shellWord } from '../../../model/text/shell-words.ts';
 
 /** Programs that leave their work to a background process. */
 const detaching =
@@ -13,9 +13,9 @@ export function jobCommand(written: string, shell: string, place: Place): string
   if (!isBourne) place.adapted(`the line is passed to ${shell}, as SHELL says`);
   const line = isBourne
     ? inForeground(command.trim(), shell, place)
-    : `${quotedWord(shell)} -c ${quotedWord(command.trim())}`;
+    : `${shellWord(shell)} -c ${shellWord(command.trim())}`;
   if (input.length === 0) return line;
-  const lines = input.map((text) => `'${text.replaceAll("'", `'\\''`)}'`).join(' ');
+  const lines = input.map(quoted).join(' ');
   return `printf '%s\\n' ${lines} | { ${new ShellLine(line, shell).code}; }`;
 }
 

@@ -1,6 +1,6 @@
 import type { Place } from '../../../../import/notes.ts';
-import { quotedWord } from '../../../../import/quoted-word.ts';
 import { durationText } from '../../../../model/text/duration.ts';
+import { shellWord } from '../../../../model/text/shell-words.ts';
 import type { Value } from './value.ts';
 
 export interface Health {
@@ -68,8 +68,8 @@ function commandOf(test: Value | undefined): string | undefined {
   if (test === undefined) return 'image';
   const [kind, ...words] = test.kind === 'text' ? ['CMD-SHELL', test.text()] : test.texts();
   if (kind === 'NONE') return undefined;
-  if (kind === 'CMD' && words.length > 0) return words.map(quotedWord).join(' ');
-  if (kind === 'CMD-SHELL') return `/bin/sh -c ${quotedWord(words.join(' '))}`;
+  if (kind === 'CMD' && words.length > 0) return words.map(shellWord).join(' ');
+  if (kind === 'CMD-SHELL') return `/bin/sh -c ${shellWord(words.join(' '))}`;
   throw test.mistake('must be CMD or CMD-SHELL with a command, or NONE');
 }
 

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
-import { quotedWord } from '../../../../import/quoted-word.ts';
 import { settingsText } from '../../../../model/local-data/data-advice.ts';
 import { listText } from '../../../../model/reason-text.ts';
+import { shellWord } from '../../../../model/text/shell-words.ts';
 import { isVolume, secretPrefix } from '../../model/container.ts';
 import { type MountSpec, writtenMounts } from '../../model/mounts.ts';
 import { definitionOf, type Project, sourceOf } from './project.ts';
@@ -63,7 +63,7 @@ export function readMounts(service: Value, project: Project, names: Names, place
     const own = /^\w[\w.-]*$/.test(inside) ? inside : source;
     if (own !== inside) at.adapted(`the secret is /run/secrets/${own}, not ${target}`);
     const secret = names.of(`${project.name}-${source}`);
-    const input = known !== undefined && 'file' in known ? ` < ${quotedWord(known.file)}` : '';
+    const input = known !== undefined && 'file' in known ? ` < ${shellWord(known.file)}` : '';
     mounts.secrets[`${secretPrefix}${own}`] = `secret://${secret}`;
     if (known !== undefined) project.secrets.set(secret, known);
     if (known !== undefined && project.storesSecrets) continue;
@@ -181,7 +181,7 @@ function volumeName(source: string, item: Value, project: Project, place: Place)
     ...(definition.take('driver_opts')?.pairs() ?? []).map(([key, text]) => `--opt=${key}=${text}`),
   ];
   if (words.length > 0) {
-    const command = `podman volume create ${[...words, name].map(quotedWord).join(' ')}`;
+    const command = `podman volume create ${[...words, name].map(shellWord).join(' ')}`;
     place.decide(`create the volume on each node first: ${command}`);
   } else if (isExternal) {
     place.decide(

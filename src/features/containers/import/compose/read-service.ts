@@ -1,7 +1,7 @@
 import type { Names } from '../../../../import/names.ts';
 import type { Place } from '../../../../import/notes.ts';
-import { quotedWord } from '../../../../import/quoted-word.ts';
 import { isImageName } from '../../../../model/text/image-name.ts';
+import { shellWord } from '../../../../model/text/shell-words.ts';
 import type { Project } from './project.ts';
 import { readDeploy } from './read-deploy.ts';
 import { type Variables, variableParameters } from './read-environment.ts';
@@ -40,7 +40,7 @@ export function readService(
   const isServer = ports.length > 0 || health.parameters.health !== undefined;
   const finish = readFinish(service, awaited, isServer, place);
   const list = (words: readonly string[]): string | undefined =>
-    words.map(quotedWord).join(' ') || undefined;
+    words.map(shellWord).join(' ') || undefined;
   const line = (value: Value | undefined): string | undefined =>
     value?.kind === 'list' ? (list(value.texts()) ?? '') : value?.text().trim();
   const parameters = {

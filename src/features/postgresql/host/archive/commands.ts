@@ -1,5 +1,7 @@
 /* The shell commands of the administrator, as PostgreSQL would run them. */
 
+import { quoted } from '../../../../model/text/shell-words.ts';
+
 /** Replaces `%p` and `%f`. */
 export function expanded(command: string, path: string, name: string): string {
   const values: Readonly<Record<string, string>> = { p: path, f: name, r: name, '%': '%' };
@@ -25,8 +27,4 @@ export function exportsIn(text: string): string {
       return `export ${name}=${quoted(value)}\n`;
     })
     .join('');
-}
-
-export function quoted(word: string): string {
-  return `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,8 +1,9 @@
 import { isSameData } from '../../../../base/same-data.ts';
+import { quoted } from '../../../../model/text/shell-words.ts';
 import type { Push } from '../../model/archive/protocol.ts';
 import { placeBeside } from '../server/places.ts';
 import type { Server } from '../server/server.ts';
-import { expanded, exportsIn, quoted, testedWord } from './commands.ts';
+import { expanded, exportsIn, testedWord } from './commands.ts';
 import { dataMark, Outdated, savedPath } from './stock-taking.ts';
 
 /** A command that takes longer for one file is ended, and tried again later. */

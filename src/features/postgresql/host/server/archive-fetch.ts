@@ -3,10 +3,10 @@
  * has, so the replica gets only files of the source's own history which the log knows to be archived, and it is unproven meanwhile (D8).
  */
 
+import { quoted } from '../../../../model/text/shell-words.ts';
 import type { Archive } from '../../model/archive/archive.ts';
 import { common } from '../../model/archive/ranges.ts';
 import { nameOf, numberOf, segmentAt } from '../../model/archive/wal-names.ts';
-import { quoted } from '../archive/commands.ts';
 
 /** `oldest`: the first file that the source still has, without its timeline. Undefined: the archive cannot close the gap. */
 export function guardedRestore(
