@@ -94,6 +94,7 @@ describe('ACLs', () => {
     expect(isInRange('192.0.2.7', '192.0.2.0/24')).toBe(true);
     expect(isInRange('192.0.3.7', '192.0.2.0/24')).toBe(false);
     expect(isInRange('192.0.3.7', '192.0.2.0/23')).toBe(true);
+    expect(isInRange('192.0.2.7', '192.000.02.007')).toBe(true);
     expect(isInRange('10.1.2.3', '0.0.0.0/0')).toBe(true);
     expect(isInRange('2001:db8::1', '2001:db8::/32')).toBe(true);
     expect(isInRange('2001:db8:0:0:0:0:0:1', '2001:db8::1')).toBe(true);
