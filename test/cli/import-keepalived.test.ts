@@ -71,7 +71,7 @@ describe('import keepalived refuses', () => {
       "bad.conf, line 1: the '{' of",
     ],
     ['an empty file', '', 65, 'bad.conf, line 1: the file has no settings'],
-    ['a binary file', '\x7fELF\0', 65, 'bad.conf, line 1: this is not a text file'],
+    ['a binary file', '\x7fELF\0', 65, 'bad.conf, line 1: this is not a text in UTF-8'],
     ['a missing include', '\ninclude gone', 66, 'bad.conf, line 2: there is no file gone'],
   ])('%s', async (_, text, code, words) => {
     const file = join(directory, 'bad.conf');

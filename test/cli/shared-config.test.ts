@@ -49,15 +49,12 @@ describe('a text that was applied', () => {
     });
   }
 
-  test('in UTF-16, as PowerShell writes it: comes back in UTF-8', async () => {
-    const file = join(served.directory, 'wide.yaml');
-    writeFileSync(file, Buffer.from(`\ufeff${text}`, 'utf16le'));
-    expect((await served.run('apply', '--yes', '-f', file)).error).toBe('');
-    expect((await served.run('config', 'show')).out).toBe(text);
-  });
-
   test.each([
-    ['another encoding', Buffer.from(`${text}# Gr\u00fc\u00dfe\n`, 'latin1'), 'is not UTF-8'],
+    [
+      'another encoding',
+      Buffer.from(`${text}# Gr\u00fc\u00dfe\n`, 'latin1'),
+      'not a text in UTF-8',
+    ],
     ['tabs for spaces', Buffer.from(text.replace('    db', '\tdb')), 'tab'],
     ['a program', Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0]), ''],
   ])('%s is refused in words', async (_, bytes, words) => {

@@ -1,6 +1,5 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, matchesGlob, relative, resolve } from 'node:path';
-import { utf16Of } from '../../model/text/utf16-of.ts';
 import { FILE_CHARS_MIN, grownText, TextBudget } from '../limits.ts';
 import type { KeepalivedFile } from './keepalived-file.ts';
 import { KeepalivedMistake, type Origin } from './mistake.ts';
@@ -23,6 +22,7 @@ export interface ReadLines {
   readonly skipped: readonly SkippedLine[];
 }
 
+const notUtf8 = 'this is not a text in UTF-8; convert the file with iconv';
 const DEPTH_MAX = 30;
 /** A parameter counts as at least this much, because it may become a line of its own. */
 const LINE_CHARS_MIN = 100;
@@ -59,9 +59,8 @@ class LineReader implements ReadLines {
   readFile(path: string, bytes: Buffer, depth: number): void {
     const name = path === this.#root ? path : relative(dirname(this.#root), path);
     const file = `${this.#prefix}${name}`;
-    const text = decoded(bytes);
-    if (text.includes('\0'))
-      throw new KeepalivedMistake({ file, line: 1 }, 'this is not a text file');
+    const text = new TextDecoder().decode(bytes);
+    if (text.includes('\0')) throw new KeepalivedMistake({ file, line: 1 }, notUtf8);
     const texts = text.split(/\r\n|\n|\r/);
     const directory = dirname(resolve(path));
     for (let i = 0; i < texts.length; i += 1) {
@@ -78,6 +77,8 @@ class LineReader implements ReadLines {
         i += 1;
         parts.push(withoutComment(texts[i] ?? ''));
       }
+      // Old files have comments in the encoding of their time, and those do no harm.
+      if (parts.some((part) => part.includes('\ufffd'))) throw new KeepalivedMistake(at, notUtf8);
       this.#add(parts.join('\n'), at, 0);
     }
   }
@@ -157,14 +158,5 @@ class LineReader implements ReadLines {
     if (replaced === text && !text.includes('\n')) this.lines.push({ text, at });
     else if (depth >= DEPTH_MAX) throw new KeepalivedMistake(at, 'a parameter contains itself');
     else for (const line of replaced.split('\n')) this.#add(line, at, depth + 1);
-  }
-}
-
-/** Old files have comments in the encoding of their time, and PowerShell writes UTF-16. */
-function decoded(bytes: Buffer): string {
-  try {
-    return new TextDecoder(utf16Of(bytes) ?? 'utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder('latin1').decode(bytes);
   }
 }

@@ -59,14 +59,12 @@ function insideLeftOut(lines: readonly string[]): ReadonlySet<number> {
 const instance = (settings: string): string =>
   `vrrp_instance VI_1 {\n interface eth0\n virtual_ipaddress {\n 192.0.2.1/24\n }\n${settings}\n}\n`;
 
-test.each([
-  ['with its mark', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-  ['without a mark', (text: string) => Buffer.from(text, 'utf16le')],
-  ['with the high byte first', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-])('a file in UTF-16 %s is read', (_, encoded) => {
+test('only a comment may be in another encoding than UTF-8', () => {
   const file = textFile(instance('priority 150'));
-  const bytes = encoded(instance('priority 150').replaceAll('\n', '\r\n'));
-  expect(importKeepalived([{ ...file, bytes }])).toEqual(importKeepalived([file]));
+  const imported = (lines: string) =>
+    importKeepalived([{ ...file, bytes: Buffer.from(instance(lines), 'latin1') }]);
+  expect(imported('priority 150 # Gr\u00fc\u00dfe')).toEqual(importKeepalived([file]));
+  expect(() => imported('notify_master /opt/gr\u00fc\u00dfe')).toThrow('not a text in UTF-8');
 });
 
 test.each([
@@ -178,7 +176,7 @@ describe('a mistake is named with its file and line', () => {
     ['\n\ninclude gone.conf\n', 'line 3: there is no file gone.conf to include'],
     ['', 'line 1: the file has no settings'],
     ['! nothing but a comment\n', 'line 1: the file has no settings'],
-    ['\x7fELF\0\0', 'line 1: this is not a text file'],
+    ['\x7fELF\0\0', 'line 1: this is not a text in UTF-8'],
     ['cluster: demo\n', "line 1: 'cluster:' is no setting of keepalived"],
     [`$A=\${A}x\nglobal_defs {\n router_id $A\n}`, 'line 3: a parameter contains itself'],
     ['~SEQ(A, 1, 3) vrrp_instance x', 'line 1: ~SEQ is not supported'],
