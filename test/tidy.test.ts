@@ -146,6 +146,11 @@ describe('floors', () => {
     expect(found.map(({ path }) => path)).toEqual(['src/runtime/mount-table.ts']);
   });
 
+  test('work takes turns in a WorkQueue, not in a chain of promises', () => {
+    const found = product.filter(({ code }) => /([#\w.]+) = \1\s*\.then\(/.test(code));
+    expect(found.map(({ path }) => path)).toEqual([]);
+  });
+
   test('heart and agent touch the paths of users only through UserPaths', () => {
     const added = Object.entries(fileCalls(product)).filter(
       ([path, count]) => count > (ownFileCalls[path] ?? 0),

@@ -1,6 +1,7 @@
 import { appendFile, mkdir, readFile, rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AuditRecord } from '../model/security/audit.ts';
+import { WorkQueue } from '../runtime/work-queue.ts';
 
 /** A longer file is renamed and replaces the previous one. */
 const FILE_MAX_BYTES = 1_000_000;
@@ -13,7 +14,7 @@ export class AuditBook {
   readonly #directory: string;
   readonly #onTrouble: (reason: string) => void;
   /** Writes come one after the other, in the background. */
-  #last: Promise<void> = Promise.resolve();
+  readonly #writes = new WorkQueue();
   #isInTrouble = false;
 
   constructor(directory: string, onTrouble: (reason: string) => void) {
@@ -22,7 +23,7 @@ export class AuditBook {
   }
 
   write(record: AuditRecord): void {
-    this.#last = this.#last.then(async () => {
+    void this.#writes.run(async () => {
       try {
         await this.#append(record);
         this.#isInTrouble = false;
@@ -35,14 +36,14 @@ export class AuditBook {
 
   /** The newest ones, oldest first. */
   async newest(limit: number): Promise<readonly AuditRecord[]> {
-    await this.#last;
+    await this.#writes.settled();
     const files = [...outcomes].flatMap((name) => [this.#path(name, '.old'), this.#path(name)]);
     const found = (await Promise.all(files.map(readRecords))).flat();
     return found.toSorted((a, b) => a.atMs - b.atMs).slice(-limit);
   }
 
   settled(): Promise<void> {
-    return this.#last;
+    return this.#writes.settled();
   }
 
   async #append(record: AuditRecord): Promise<void> {

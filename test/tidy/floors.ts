@@ -100,7 +100,7 @@ export const floors: readonly Floor[] = [
   { folder: 'driver', imports: [...ground, 'core/node', 'api'], isPure: true },
   {
     folder: 'runtime/kernel',
-    imports: [...ground, 'runtime/routes/route.ts'],
+    imports: [...ground, 'runtime/routes/route.ts', 'runtime/work-queue.ts'],
     types: ['runtime/gate/devices.ts'],
     packages: ['koffi'],
     isPure: false,
@@ -230,7 +230,7 @@ export const floors: readonly Floor[] = [
       'explain',
       ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
       ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
-      ...['runtime/service/recent-uses.ts', 'runtime/replace-file.ts'],
+      ...['runtime/service/recent-uses.ts', 'runtime/replace-file.ts', 'runtime/work-queue.ts'],
     ],
     loads: [
       ...[

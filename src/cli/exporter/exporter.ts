@@ -10,6 +10,7 @@ import { acceptedKinds, type LegacyUse } from '../../model/security/legacy-http.
 import { limitMonitoringPort } from '../../runtime/service/monitoring-port.ts';
 import { RareJournal } from '../../runtime/service/rare-journal.ts';
 import { RecentUses } from '../../runtime/service/recent-uses.ts';
+import { WorkQueue } from '../../runtime/work-queue.ts';
 import { metricsText } from '../../screen/metrics-text.ts';
 import { hasCurrentView } from '../has-current-view.ts';
 import { UserError } from '../user-error.ts';
@@ -52,7 +53,7 @@ export function startExporter(
   names: NameSource,
 ): Promise<Server> {
   const refusalOf = guard(names);
-  const present = sharedAnswer(() => ask().catch(() => undefined));
+  const present = new WorkQueue().shared(() => ask().catch(() => undefined));
   const server = createServer(async (request, response) => {
     const status = await present();
     const refusal = await refusalOf(request, status);
@@ -68,20 +69,6 @@ export function startExporter(
     });
     server.listen(port, host, () => resolve(server));
   });
-}
-
-/** Asks one question at a time. Callers that come meanwhile share the next one, so that each gets an answer from after its call. */
-function sharedAnswer<T>(ask: () => Promise<T>): () => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
-  let next: Promise<T> | undefined;
-  return () => {
-    next ??= last.then(() => {
-      next = undefined;
-      return ask();
-    });
-    last = next;
-    return next;
-  };
 }
 
 /** Says why a request is refused. It remembers the names, because metrics matter most while the agent does not answer. */

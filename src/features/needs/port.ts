@@ -7,6 +7,7 @@ import type { Operation } from '../../model/operation.ts';
 import type { UnmetNeed } from '../../model/readiness/host-needs.ts';
 import { type NodeFacts, pauseScale } from '../../model/readiness/node-needs.ts';
 import { journal } from '../../runtime/journal.ts';
+import { WorkQueue } from '../../runtime/work-queue.ts';
 import { HostKeeper } from './host/host-keeper.ts';
 import { type Declared, declaredOn } from './model/declared-needs.ts';
 import { needsProtocol } from './model.ts';
@@ -33,8 +34,12 @@ class NeedsWatch implements Port {
   #lost: readonly UnmetNeed[] = [];
   #reported: string | undefined;
   readonly #dueMs = { needs: 0, files: 0 };
-  #looking: Promise<void> = Promise.resolve();
-  #next: Promise<void> | undefined;
+  /** Resolves after a look that begins later than this call. */
+  readonly #lookAgain = new WorkQueue().shared(() =>
+    this.#examine().catch((error: unknown) =>
+      journal('warning', `agent: the needs of the host could not be examined: ${error}`),
+    ),
+  );
 
   constructor(around: PortAround) {
     this.#around = around;
@@ -72,18 +77,6 @@ class NeedsWatch implements Port {
 
   close(): void {
     this.#keeper.close();
-  }
-
-  /** Resolves after a look that begins later than this call. */
-  #lookAgain(): Promise<void> {
-    this.#next ??= this.#looking.then(() => {
-      this.#next = undefined;
-      this.#looking = this.#examine().catch((error: unknown) =>
-        journal('warning', `agent: the needs of the host could not be examined: ${error}`),
-      );
-      return this.#looking;
-    });
-    return this.#next;
   }
 
   async #examine(): Promise<void> {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoted } from '../../model/text/shell-words.ts';
 import { runProgram } from '../../programs/run-program.ts';
+import { WorkQueue } from '../../runtime/work-queue.ts';
 import { opensshError } from './openssh-error.ts';
 import { SshError } from './ssh-error.ts';
 import type { RemoteCommand, SshOptions, SshSession } from './ssh-session.ts';
@@ -35,7 +36,7 @@ const plain = asOptions([
 ]);
 
 /** A hardware key signs for one program at a time, so each login waits for the previous one. */
-let previousLogin: Promise<unknown> = Promise.resolve();
+const logins = new WorkQueue();
 
 /**
  * A login by ssh(1). One process logs in and holds the connection (its option -M), and all commands use
@@ -54,9 +55,7 @@ export class OpenSshSession implements SshSession {
 
   /** Throws a `SshError`. */
   static open(login: OpenSshLogin): Promise<OpenSshSession> {
-    const opened = previousLogin.then(() => OpenSshSession.#logIn(login));
-    previousLogin = opened.catch(() => undefined);
-    return opened;
+    return logins.run(() => OpenSshSession.#logIn(login));
   }
 
   static #logIn(login: OpenSshLogin): Promise<OpenSshSession> {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { ByteReader, ByteWriter } from '../bytes.ts';
 import { replaceFileAsync } from '../replace-file.ts';
+import { WorkQueue } from '../work-queue.ts';
 import { diskError } from './disk-error.ts';
 import { syncDirectory } from './sync-directory.ts';
 
@@ -50,7 +51,7 @@ export class EndFile {
   readonly #onError: (error: unknown) => void;
   #unwritten: KnownEnd | undefined;
   #writing: Promise<void> | undefined;
-  #syncing: Promise<void> = Promise.resolve();
+  readonly #syncs = new WorkQueue();
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(file: FileHandle, onError: (error: unknown) => void) {
@@ -72,7 +73,7 @@ export class EndFile {
   async close(): Promise<void> {
     await this.#writing;
     if (this.#timer !== undefined) this.#sync();
-    await this.#syncing;
+    await this.#syncs.settled();
     await this.#file.close();
   }
 
@@ -88,7 +89,7 @@ export class EndFile {
   #sync(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    this.#syncing = this.#syncing.then(() => this.#file.datasync()).catch(this.#onError);
+    void this.#syncs.run(() => this.#file.datasync().catch(this.#onError));
   }
 }
 

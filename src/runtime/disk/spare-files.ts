@@ -1,5 +1,6 @@
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { WorkQueue } from '../work-queue.ts';
 import { syncDirectory } from './sync-directory.ts';
 
 /** Files of removed segments that are kept: about as many as are removed after a snapshot. */
@@ -18,7 +19,7 @@ export class SpareFiles {
   readonly #obsolete: string[] = [];
   #created = 0;
   /** One change after the other. */
-  #working: Promise<void> = Promise.resolve();
+  readonly #changes = new WorkQueue();
 
   constructor(directory: string, bytes: number) {
     this.#directory = directory;
@@ -27,13 +28,13 @@ export class SpareFiles {
 
   /** The path of a file that the caller owns from now on. Rejects if there is no space for one. */
   async take(): Promise<string> {
-    if (this.#ready.length === 0) await this.#working;
+    if (this.#ready.length === 0) await this.#changes.settled();
     return this.#ready.pop() ?? (await this.#create());
   }
 
   /** Creates a file in the background if there is none. A failure shows when it is needed. */
   prepare(): void {
-    this.#then(async () => {
+    void this.#changes.run(async () => {
       if (this.#ready.length === 0) this.#ready.push(await this.#create());
     });
   }
@@ -44,7 +45,7 @@ export class SpareFiles {
    */
   recycle(paths: readonly string[]): void {
     this.#obsolete.push(...paths);
-    this.#then(async () => {
+    void this.#changes.run(async () => {
       for (let path = this.#obsolete[0]; path !== undefined; path = this.#obsolete[0]) {
         const spare = await this.#takeName(path);
         await syncDirectory(this.#directory);
@@ -55,11 +56,7 @@ export class SpareFiles {
   }
 
   async close(): Promise<void> {
-    await this.#working;
-  }
-
-  #then(work: () => Promise<void>): void {
-    this.#working = this.#working.then(work).catch(() => undefined);
+    await this.#changes.settled();
   }
 
   /** Returns the new path of the file, or undefined if it is removed. May be repeated. */

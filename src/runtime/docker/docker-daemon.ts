@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { findUnifiedMount } from '../gate/control-group.ts';
 import { readText } from '../gate/proc.ts';
+import { WorkQueue } from '../work-queue.ts';
 import type { DockerContainer } from './claimed-containers.ts';
 
 const SOCKET = '/run/docker.sock';
@@ -19,7 +20,7 @@ export class DockerDaemon {
   readonly #containers = new Map<string, DockerContainer>();
   readonly #end = new AbortController();
   /** Questions are asked one after the other, so that an old answer never replaces a newer one. */
-  #asking: Promise<void> = Promise.resolve();
+  readonly #questions = new WorkQueue();
 
   constructor(onChange: () => void) {
     this.#onChange = onChange;
@@ -81,8 +82,7 @@ export class DockerDaemon {
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
-    this.#asking = this.#asking.then(work).catch(() => {});
-    return this.#asking;
+    return this.#questions.run(work).catch(() => {});
   }
 
   async #inspect(id: string): Promise<void> {

@@ -4,6 +4,7 @@ import { macSettings } from '../../model/readiness/kernel-settings.ts';
 import type { Network, NetworkChange } from '../kernel/network.ts';
 import { ensureSetting } from '../kernel-settings.ts';
 import type { RouteFiles } from '../routes/route-files.ts';
+import { WorkQueue } from '../work-queue.ts';
 import {
   type AddressDone,
   Addresses,
@@ -26,7 +27,7 @@ export class MacAddresses extends Addresses {
   readonly #users = new Map<string, HeldAddress>();
   /** The devices that are being made, by name and family: hundreds of addresses may wait for one. */
   readonly #making = new Map<string, Promise<string | undefined>>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new WorkQueue();
 
   constructor(network: Network, routeFiles?: RouteFiles) {
     super(network, routeFiles);
@@ -40,7 +41,7 @@ export class MacAddresses extends Addresses {
       if (error === undefined) return done(undefined);
       if (this.#users.get(addressIdentity(held)) === held)
         this.#users.delete(addressIdentity(held));
-      void this.#inTurn(() => this.#deleteUnused([held])).then(() => done(error));
+      void this.#queue.run(() => this.#deleteUnused([held])).then(() => done(error));
     };
     void this.#made(held).then((error) => {
       if (!this.#users.has(addressIdentity(held))) done('it was taken away again');
@@ -59,7 +60,9 @@ export class MacAddresses extends Addresses {
     if (virtual.length === 0) return super.removeAll(held, done);
     for (const item of virtual) this.#users.delete(addressIdentity(item));
     super.removeAll(held, (left) => {
-      void this.#inTurn(() => this.#deleteUnused(virtual)).then((more) => done([...left, ...more]));
+      void this.#queue
+        .run(() => this.#deleteUnused(virtual))
+        .then((more) => done([...left, ...more]));
     });
   }
 
@@ -67,7 +70,7 @@ export class MacAddresses extends Addresses {
     const key = `${held.device} ${isIPv6(held.address)}`;
     const making =
       this.#making.get(key) ??
-      this.#inTurn(() => {
+      this.#queue.run(() => {
         this.#making.delete(key);
         return this.#make(held);
       });
@@ -121,11 +124,5 @@ export class MacAddresses extends Addresses {
 
   #errorOf(changes: readonly NetworkChange[]): Promise<string | undefined> {
     return this.#network.change(changes).then((errors) => [...errors.values()][0], reasonOf);
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#last.then(work);
-    this.#last = turn;
-    return turn;
   }
 }

@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import type { Route, RouteChange } from '../routes/route.ts';
+import { WorkQueue } from '../work-queue.ts';
 import { DeviceCopy, QUESTION_COST } from './device-copy.ts';
 import {
   type DeviceChange,
@@ -65,7 +66,7 @@ export class Network {
   #addressSocket: NetlinkSocket | undefined;
   /** The questions that have not begun, and that no change follows. */
   readonly #waiting = new Map<string, Promise<unknown>>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new WorkQueue();
   /** The index of each name of a device, as of the last answer. */
   #indexes = new Map<string, number>();
   /** The number of devices in the last list. */
@@ -184,8 +185,7 @@ export class Network {
 
   /** Settles when all earlier requests are done. A later one opens the socket again. */
   async close(): Promise<void> {
-    this.#last = this.#last.then(() => this.#disconnect());
-    await this.#last;
+    await this.#queue.run(() => this.#disconnect());
   }
 
   /** Returns the changes whose device the kernel did not know. */
@@ -288,23 +288,27 @@ export class Network {
   #ask<T>(question: string, work: (socket: NetlinkSocket) => Promise<T>): Promise<T> {
     const waiting = this.#waiting.get(question) as Promise<T> | undefined;
     if (waiting !== undefined) return waiting;
-    // This runs just before the work, even if no socket can be opened.
-    void this.#last.then(() => {
+    const answer: Promise<T> = this.#queue.run(() => {
       if (this.#waiting.get(question) === answer) this.#waiting.delete(question);
+      return this.#onSocket(work);
     });
-    const answer = this.#inTurn(work);
     this.#waiting.set(question, answer);
     return answer;
   }
 
   #inTurn<T>(work: (socket: NetlinkSocket) => Promise<T>): Promise<T> {
-    const turn = this.#last.then(() => {
+    return this.#queue.run(() => this.#onSocket(work));
+  }
+
+  async #onSocket<T>(work: (socket: NetlinkSocket) => Promise<T>): Promise<T> {
+    try {
       this.#socket ??= new NetlinkSocket('route', this.namespace);
-      return work(this.#socket);
-    });
-    // After a failure the socket may still hold a part of an answer.
-    this.#last = turn.catch(() => this.#disconnect());
-    return turn;
+      return await work(this.#socket);
+    } catch (error) {
+      // The socket may still hold a part of an answer.
+      this.#disconnect();
+      throw error;
+    }
   }
 
   #disconnect(): void {

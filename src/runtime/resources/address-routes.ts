@@ -5,6 +5,7 @@ import type { Route } from '../routes/route.ts';
 import type { RouteFiles } from '../routes/route-files.ts';
 import { RouteLedger } from '../routes/route-ledger.ts';
 import { RareJournal } from '../service/rare-journal.ts';
+import { WorkQueue } from '../work-queue.ts';
 import type { HostDevices } from './host-devices.ts';
 import type { KernelEvent } from './kernel-events.ts';
 
@@ -21,9 +22,10 @@ export class AddressRoutes {
   readonly #files: RouteFiles | undefined;
   readonly #ledger: RouteLedger;
   readonly #journal = new RareJournal();
-  #last: Promise<void> = Promise.resolve();
-  /** The repair that has not begun yet. All who ask meanwhile share it. */
-  #next: Promise<void> | undefined;
+  /** Never rejects: trouble with routes must not fail the stop of an address. */
+  readonly #repair = new WorkQueue().shared(() =>
+    this.#compareAndChange().catch((error: unknown) => this.#repairFailed(error)),
+  );
   #timer: NodeJS.Timeout | undefined;
   #reports = 0;
   #changes = 0;
@@ -98,21 +100,11 @@ export class AddressRoutes {
     this.#timer ??= setTimeout(repair, Math.max(minMs, 10 * this.#listMs)).unref();
   }
 
-  /** Never rejects: trouble with routes must not fail the stop of an address. */
-  #repair(): Promise<void> {
-    this.#next ??= this.#last
-      .then(() => {
-        this.#next = undefined;
-        return this.#compareAndChange();
-      })
-      .catch((error: unknown) => {
-        if (this.#isClosed) return;
-        const text = `agent: cannot protect the routes that use floating addresses: ${error}`;
-        this.#journal.warn('routes', text);
-        if (this.isInUse) this.#repairLater(RETRY_MS);
-      });
-    this.#last = this.#next;
-    return this.#last;
+  #repairFailed(error: unknown): void {
+    if (this.#isClosed) return;
+    const text = `agent: cannot protect the routes that use floating addresses: ${error}`;
+    this.#journal.warn('routes', text);
+    if (this.isInUse) this.#repairLater(RETRY_MS);
   }
 
   async #compareAndChange(): Promise<void> {

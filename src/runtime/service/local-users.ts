@@ -4,6 +4,7 @@ import { NetlinkSocket } from '../kernel/netlink-socket.ts';
 import { ownerOfSocket } from '../kernel/sockets.ts';
 import { fileMark } from '../pki/secure-files.ts';
 import { runProgram } from '../run-program.ts';
+import { WorkQueue } from '../work-queue.ts';
 import { SocketOwners } from './socket-owners.ts';
 import { unixPeerOf } from './unix-peer.ts';
 
@@ -23,7 +24,7 @@ export class LocalUsers {
   readonly #table = new SocketOwners();
   #netlink: NetlinkSocket | undefined;
   /** The kernel is asked one question at a time. */
-  #asked: Promise<unknown> = Promise.resolve();
+  readonly #questions = new WorkQueue();
   readonly #groups = new Map<number, { readonly age: string; readonly names: Promise<Groups> }>();
 
   /** Changes when `groupsOf` may give other answers. */
@@ -50,11 +51,10 @@ export class LocalUsers {
     if (!remoteAddress || !localAddress || !port || !peerPort) return unixPeerOf(socket);
     const plain = (text: string): string => text.replace(/^::ffff:/, '');
     const ends = { address: plain(remoteAddress), port, peer: plain(localAddress), peerPort };
-    const answer = this.#asked.then(() => {
+    const answer = this.#questions.run(() => {
       this.#netlink ??= new NetlinkSocket('sockets');
       return ownerOfSocket(this.#netlink, ends);
     });
-    this.#asked = answer.catch(() => {});
     // A kernel without sock_diag(7) still has the table of all sockets, which takes much longer to read.
     return await answer.catch(() => this.#table.of(socket));
   }

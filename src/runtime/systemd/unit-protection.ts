@@ -3,6 +3,7 @@ import type { GateNumber } from '../../model/lease/gate-number.ts';
 import type { Lack } from '../../model/readiness/lacks.ts';
 import { journal } from '../journal.ts';
 import { pause } from '../resources/command.ts';
+import { WorkQueue } from '../work-queue.ts';
 import { EarlyTies } from './early-ties.ts';
 import { type Patience, patienceOf } from './patience.ts';
 import { NoAnswer, withPatience } from './systemd-connection.ts';
@@ -55,7 +56,7 @@ export class UnitProtection {
   readonly #untied = new Set<string>();
   #reloading: Promise<void> | undefined;
   /** A reload can take seconds, and all changes of that time share the next one. */
-  #lastReload: Promise<void> = Promise.resolve();
+  readonly #reloads = new WorkQueue();
 
   /** systemd has not read all additions yet. */
   #isStale = false;
@@ -376,21 +377,19 @@ export class UnitProtection {
    * them is cancelled or has no time left.
    */
   #reload(patience: Patience): Promise<void> {
-    this.#reloading ??= this.#lastReload
-      .then(() => pause(0))
-      .then(async () => {
-        this.#reloading = undefined;
-        this.#isStale = false;
-        try {
-          const untied = [...this.#untied];
-          await this.#options.reload(patienceOf(reloadMs));
-          for (const unit of untied) if (this.#untied.delete(unit)) this.#options.ties.tidy(unit);
-        } catch (error) {
-          this.#isStale = true;
-          throw error;
-        }
-      });
-    this.#lastReload = this.#reloading.catch(() => {});
+    this.#reloading ??= this.#reloads.run(async () => {
+      await pause(0);
+      this.#reloading = undefined;
+      this.#isStale = false;
+      try {
+        const untied = [...this.#untied];
+        await this.#options.reload(patienceOf(reloadMs));
+        for (const unit of untied) if (this.#untied.delete(unit)) this.#options.ties.tidy(unit);
+      } catch (error) {
+        this.#isStale = true;
+        throw error;
+      }
+    });
     return withPatience(this.#reloading, patience);
   }
 }

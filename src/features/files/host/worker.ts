@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { howEnded } from '../../../base/program-end.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { threadProgram } from '../../../runtime/thread-program.ts';
+import { WorkQueue } from '../../../runtime/work-queue.ts';
 import type { Jobs } from './process/jobs.ts';
 
 export interface JobOrder {
@@ -24,7 +25,7 @@ const writing: readonly (keyof Jobs)[] = ['install', 'keep', 'recover'];
 export class Worker {
   readonly #directory: string;
   /** Those that only read take turns, so that many resources do not need many processes simultaneously. */
-  #lastReading: Promise<unknown> = Promise.resolve();
+  readonly #readings = new WorkQueue();
 
   constructor(directory: string) {
     this.#directory = directory;
@@ -37,9 +38,7 @@ export class Worker {
   ): Promise<ReturnType<Jobs[Job]>> {
     const order = { directory: this.#directory, job, input };
     if (writing.includes(job)) return perform(order, WRITE_MS);
-    const result = this.#lastReading.then(() => perform<ReturnType<Jobs[Job]>>(order, READ_MS));
-    this.#lastReading = result.catch(() => {});
-    return result;
+    return this.#readings.run(() => perform<ReturnType<Jobs[Job]>>(order, READ_MS));
   }
 }
 

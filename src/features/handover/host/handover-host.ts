@@ -14,6 +14,7 @@ import { Network } from '../../../runtime/kernel/network.ts';
 import { PacketSocket } from '../../../runtime/kernel/packet-socket.ts';
 import { onParent, readAddressParameters } from '../../../runtime/resources/address-parameters.ts';
 import { type Route, type RouteChange, routeText } from '../../../runtime/routes/route.ts';
+import { WorkQueue } from '../../../runtime/work-queue.ts';
 import { endsOf } from '../../wake/model.ts';
 import type { Duty, DutyChanges, HostAnswer } from '../model/protocol.ts';
 import { drainRoutes } from './drain-routes.ts';
@@ -64,8 +65,8 @@ export class HandoverHost {
   #isExpecting = false;
   readonly #network = new Network();
   #rules: DutyRules | undefined;
-  #last: Promise<void> = Promise.resolve();
-  #next: Promise<void> | undefined;
+  readonly #queue = new WorkQueue();
+  readonly #changeSoon = this.#queue.shared(() => this.#reported(this.#change()));
 
   constructor(options: HandoverHostOptions) {
     this.#options = options;
@@ -78,11 +79,7 @@ export class HandoverHost {
     for (const id of ended) this.#duties.delete(id);
     for (const id of resets) this.#resets.add(id);
     this.#isExpecting = isExpecting;
-    this.#next ??= this.#inTurn(() => {
-      this.#next = undefined;
-      return this.#change();
-    });
-    return this.#next;
+    return this.#changeSoon();
   }
 
   endAll(): Promise<void> {
@@ -90,8 +87,11 @@ export class HandoverHost {
   }
 
   #inTurn(work: () => Promise<void>): Promise<void> {
-    this.#last = this.#last.then(work).catch(({ message }: Error) => this.#fail(message));
-    return this.#last;
+    return this.#queue.run(() => this.#reported(work()));
+  }
+
+  #reported(work: Promise<void>): Promise<void> {
+    return work.catch(({ message }: Error) => this.#fail(message));
   }
 
   async #change(): Promise<void> {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { readText } from '../../../runtime/gate/proc.ts';
 import { journal } from '../../../runtime/journal.ts';
 import type { Trouble } from '../../../runtime/readiness/find-lacks.ts';
+import { WorkQueue } from '../../../runtime/work-queue.ts';
 import type { Firewalld } from './firewalld.ts';
 
 /** Keeps each device of holdfast in the zone of its parent, unless the administrator has bound it to a zone. */
@@ -12,7 +13,7 @@ export class Zones {
   /** Lines `DEVICE ZONE`, by which the next agent knows the bindings of this one from those of the administrator. */
   readonly #file: string;
   readonly #bound: Map<string, string>;
-  #saving: Promise<void> = Promise.resolve();
+  readonly #saves = new WorkQueue();
 
   constructor(firewalld: Firewalld, stateDirectory: string) {
     this.#firewalld = firewalld;
@@ -64,8 +65,8 @@ export class Zones {
     if (zone === undefined) this.#bound.delete(device);
     else this.#bound.set(device, zone);
     const text = [...this.#bound].map((line) => `${line.join(' ')}\n`).join('');
-    this.#saving = this.#saving
-      .then(() => (text === '' ? rm(this.#file, { force: true }) : writeFile(this.#file, text)))
+    this.#saves
+      .run(() => (text === '' ? rm(this.#file, { force: true }) : writeFile(this.#file, text)))
       .catch((error: unknown) => journal('warning', `agent: ${this.#file} is not saved: ${error}`));
   }
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import type { ResourceId } from '../../../model/ids.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { replaceFile, replaceFileAsync } from '../../../runtime/replace-file.ts';
+import { WorkQueue } from '../../../runtime/work-queue.ts';
 import type { LocalRun } from '../model/local-run.ts';
 import type { LocalCall, TaskAnswer } from '../model/protocol.ts';
 import { LOCAL_FOLDER } from './task-places.ts';
@@ -18,7 +19,7 @@ export class LocalRunner {
   readonly #answer: (answer: TaskAnswer) => void;
   readonly #inMemory: string;
   readonly #onDisk: string;
-  #writing: Promise<void> = Promise.resolve();
+  readonly #writes = new WorkQueue();
 
   constructor(options: Omit<TaskRunnerOptions, 'onEnd'>, answer: (answer: TaskAnswer) => void) {
     const runDirectory = join(options.runDirectory, LOCAL_FOLDER);
@@ -71,7 +72,7 @@ export class LocalRunner {
     } catch (error) {
       unsaved(error);
     }
-    this.#writing = this.#writing.then(() => this.#write(text)).catch(unsaved);
+    this.#writes.run(() => this.#write(text)).catch(unsaved);
   }
 
   async #write(text: string): Promise<void> {

@@ -7,6 +7,7 @@ import { isLargeCluster } from '../../../model/quorum/cluster-size.ts';
 import { WriteCheck } from '../../../runtime/disk/write-check.ts';
 import { journal } from '../../../runtime/journal.ts';
 import { everySecond } from '../../../runtime/time/every-second.ts';
+import { WorkQueue } from '../../../runtime/work-queue.ts';
 import { ClusterVoter, type VoterEnd } from './cluster-voter.ts';
 import { withFreePorts } from './free-ports.ts';
 import { OwnRole } from './own-role.ts';
@@ -50,7 +51,7 @@ export class Witness {
   readonly #places = new Map<string, Place>();
   readonly #writeCheck: WriteCheck;
   #joins = 0;
-  #joined: Promise<unknown> = Promise.resolve();
+  readonly #joining = new WorkQueue();
   #isEnding = false;
   #endLooks: (() => void) | undefined;
 
@@ -109,9 +110,7 @@ export class Witness {
   /** Joins one more cluster. Whatever fails leaves the others and this machine as they were. */
   join(wish: JoinWish): Promise<ClusterReport> {
     // One after the other: each must see the ports of the ones before.
-    const joined = this.#joined.then(() => this.#join(wish));
-    this.#joined = joined.catch(() => {});
-    return joined;
+    return this.#joining.run(() => this.#join(wish));
   }
 
   async #join(wish: JoinWish): Promise<ClusterReport> {

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { isIpv4 } from '../../../../model/network/ip-address.ts';
 import { forgetUdpFlows } from '../../../../runtime/conntrack.ts';
 import { NftSession } from '../../../../runtime/nft-session.ts';
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import { readRefusals, refusalsCommand } from '../../core/nft-table.ts';
 import { serverAddress, type UdpPlan } from '../../core/udp-plan.ts';
 import { farmPlace } from '../../model.ts';
@@ -11,7 +12,7 @@ export class KernelRules {
   readonly #farm: string;
   readonly #fail: (reason: string) => void;
   readonly #nft: NftSession;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new WorkQueue();
 
   constructor(farm: string, fail: (reason: string) => void) {
     this.#farm = farm;
@@ -21,7 +22,7 @@ export class KernelRules {
 
   replace(text: string): void {
     const { table } = farmPlace(this.#farm);
-    void this.#inTurn(() => {
+    this.#change(() => {
       writeFileSync(table, text, { mode: 0o600 });
       return this.#nft.run(`include "${table}"`);
     });
@@ -32,7 +33,7 @@ export class KernelRules {
     const backEnd = server === undefined ? undefined : serverAddress(server);
     for (const { address, port } of listeners) {
       if (backEnd !== undefined && isIpv4(backEnd.address) !== isIpv4(address)) continue;
-      void this.#inTurn(async () => {
+      this.#change(async () => {
         const trouble = await forgetUdpFlows({
           'orig-dst': { address, port },
           'reply-src': backEnd,
@@ -44,12 +45,10 @@ export class KernelRules {
 
   /** The back ends that have refused a datagram of a client lately. */
   async refusals(): Promise<readonly string[]> {
-    return readRefusals(await this.#inTurn(() => this.#nft.run(refusalsCommand(this.#farm))));
+    return readRefusals(await this.#queue.run(() => this.#nft.run(refusalsCommand(this.#farm))));
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(work);
-    this.#last = result;
-    return result;
+  #change(work: () => Promise<unknown>): void {
+    this.#queue.run(work).catch(({ message }: Error) => this.#fail(message));
   }
 }

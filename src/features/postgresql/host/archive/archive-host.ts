@@ -1,12 +1,12 @@
 import { isSameData } from '../../../../base/same-data.ts';
 import { journal } from '../../../../runtime/journal.ts';
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import type { Stall } from '../../model/archive/archive.ts';
 import type { RunningPrimary, Survey, Task } from '../../model/archive/protocol.ts';
 import { includes } from '../../model/archive/ranges.ts';
 import { numberOf } from '../../model/archive/wal-names.ts';
 import { lastTerm } from '../../model/replicas/lineage.ts';
 import type { Server } from '../server/server.ts';
-import { Turns } from '../server/waiting.ts';
 import { type Archiver, archiverQuery, slotQuery } from './archive-queries.ts';
 import { setMarks } from './marks.ts';
 import { Pusher } from './pusher.ts';
@@ -24,7 +24,7 @@ const discardScript = `cd "$PGDATA.unarchived" || exit; xargs rm -f; rmdir [0-9]
 export class ArchiveHost {
   readonly server: Server;
   readonly #pusher: Pusher;
-  readonly #turns = new Turns();
+  readonly #turns = new WorkQueue();
   #handed = new Set<string>();
   /** What the last survey has seen. */
   #seen: { readonly archiver: Archiver | undefined; readonly mark: unknown; readonly end: number } =
@@ -39,7 +39,7 @@ export class ArchiveHost {
   /** Never rejects. Only a survey has a result. */
   take(call: Task | 'survey'): Promise<Survey | undefined> {
     return this.#turns
-      .take(() => (call === 'survey' ? this.#survey() : this.#perform(call)))
+      .run(() => (call === 'survey' ? this.#survey() : this.#perform(call)))
       .catch((error: Error) => {
         if (error instanceof Outdated) return undefined;
         const { message } = error;

@@ -1,6 +1,7 @@
 import type { Operation, OperationResult } from '../../../../model/operation.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import { ocf, result } from '../../../../runtime/resources/result.ts';
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import { lastTerm } from '../../model/replicas/lineage.ts';
 import type { Look, Source, Step } from '../../model/replicas/protocol.ts';
 import { ArchiveHost } from '../archive/archive-host.ts';
@@ -14,7 +15,7 @@ import { Server } from './server.ts';
 import { whileReleasing } from './shutdown.ts';
 import { blamesData, startFailure } from './start-failure.ts';
 import type { Surroundings } from './surroundings.ts';
-import { comesTrue, Turns } from './waiting.ts';
+import { comesTrue } from './waiting.ts';
 
 /** While no server answers, pg_lsclusters is asked again after this time. */
 const LIST_MS = 15_000;
@@ -33,7 +34,7 @@ export class CopyHost {
   readonly #around: Surroundings;
   readonly #server: string | undefined;
   /** Steps, and the operations that change something. */
-  readonly #turns = new Turns();
+  readonly #turns = new WorkQueue();
   #found: { readonly steps: Promise<CopySteps | undefined>; readonly atMs: number } | undefined;
   #steps: CopySteps | undefined;
   /** Undefined while this host has no server. */
@@ -50,7 +51,7 @@ export class CopyHost {
   }
 
   take(step: Step): Promise<Look> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       const isUp = this.#look?.server === 'primary' || this.#look?.server === 'replica';
       const look = await this.#find(isUp ? Infinity : LIST_MS)
         .then((steps) => steps ?? (step.kind === 'copy' ? this.#createFor(step.source) : undefined))
@@ -100,12 +101,12 @@ export class CopyHost {
     if (action === 'stop' || action === 'demote') await steps.interrupt();
     if (action === 'stop') return await stopped(steps, perform);
     if (action !== 'demote') return await perform();
-    await this.#turns.take(() => steps.leading.demote(timeoutMs));
+    await this.#turns.run(() => steps.leading.demote(timeoutMs));
     return done('it takes no more commits');
   }
 
   async #start(perform: Perform): Promise<OperationResult> {
-    const steps = await this.#turns.take(async () => {
+    const steps = await this.#turns.run(async () => {
       // A name may have a typo, and clients must not get an empty database for that. A named server is only created as a copy.
       if ((await this.#find(LIST_MS)) === undefined && this.#server === undefined)
         await createInstallation(undefined);

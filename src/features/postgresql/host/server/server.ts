@@ -3,6 +3,7 @@ import { isSameData } from '../../../../base/same-data.ts';
 import type { NodeId } from '../../../../model/ids.ts';
 import { listText } from '../../../../model/reason-text.ts';
 import { journal } from '../../../../runtime/journal.ts';
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import { admittedClients, HIDDEN_RULE_REMEDY, hiddenRuleText } from '../../model/access.ts';
 import type { Goal, Offer, Source } from '../../model/replicas/protocol.ts';
 import { ConfigFiles, PASSWORD_FILE } from './config-files.ts';
@@ -27,7 +28,7 @@ import type { RuleFiles } from './rule-texts.ts';
 import { type PsqlLimits, psql, REPLICA_ROLE, Session } from './session.ts';
 import { whileReleasing } from './shutdown.ts';
 import type { Surroundings } from './surroundings.ts';
-import { comesTrue, Turns } from './waiting.ts';
+import { comesTrue } from './waiting.ts';
 
 /** The longest time that a timer can have. */
 export const ENDLESS_MS: number = 2 ** 31 - 1;
@@ -51,7 +52,7 @@ export class Server {
   readonly session: Session;
   readonly files: ConfigFiles;
   readonly #notes: NoteFiles;
-  readonly #noting = new Turns();
+  readonly #noting = new WorkQueue();
   #note: Note;
   /** The role in the files, if this agent has written or seen it. */
   #role: Role | undefined;
@@ -90,7 +91,7 @@ export class Server {
   }
 
   amend(change: Partial<Note>): Promise<void> {
-    return this.#noting.take(async () => {
+    return this.#noting.run(async () => {
       const next = { ...this.#note, ...change, resource: this.around.resource };
       if (canonicalJson(next) !== canonicalJson(this.#note)) await this.#notes.write(next);
       this.#note = next;

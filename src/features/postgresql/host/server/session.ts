@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { Client, escapeLiteral } from 'pg';
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import type { Installation } from './installation.ts';
-import { Turns } from './waiting.ts';
 
 /** The superuser as which root logs in over the local socket, and the role of replication. */
 export const AGENT_ROLE = 'holdfast_agent';
@@ -30,7 +30,7 @@ export class Session {
   readonly #installation: Installation;
   #client: Client | undefined;
   #refusedAtMs = -Infinity;
-  readonly #turns = new Turns();
+  readonly #turns = new WorkQueue();
 
   constructor(installation: Installation) {
     this.#installation = installation;
@@ -38,7 +38,7 @@ export class Session {
 
   /** The JSON value that a statement selects. */
   ask<Value = unknown>(sql: string): Promise<Value> {
-    return this.#turns.take(async () => {
+    return this.#turns.run(async () => {
       this.#client ??= await this.#connect(ANSWER_MS);
       try {
         return await this.#query<Value>(this.#client, sql, ANSWER_MS);

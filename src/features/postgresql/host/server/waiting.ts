@@ -1,16 +1,5 @@
 import { setTimeout as after } from 'node:timers/promises';
 
-/** Runs pieces of work one after the other. */
-export class Turns {
-  #last: Promise<unknown> = Promise.resolve();
-
-  take<Value>(work: () => Promise<Value>): Promise<Value> {
-    const result = this.#last.then(work);
-    this.#last = result.catch(() => {});
-    return result;
-  }
-}
-
 /** Whether a condition comes true in time. It is tested often at first, because clients are waiting. */
 export async function comesTrue(
   test: () => boolean | Promise<boolean>,

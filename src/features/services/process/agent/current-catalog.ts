@@ -1,3 +1,4 @@
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import type { AgentLink } from './agent-link.ts';
 import type { CatalogCopy } from './catalog-copy.ts';
 
@@ -8,25 +9,12 @@ const SEEN_MS = 1000;
 export class CurrentCatalog {
   readonly #link: AgentLink;
   readonly #copy: CatalogCopy;
-  #last: Promise<unknown> = Promise.resolve();
-  /** The question that has not begun yet. */
-  #next: Promise<void> | undefined;
+  /** Resolves when the copy has every change that was confirmed before this call; otherwise rejects with the reason. */
+  readonly confirm: () => Promise<void> = new WorkQueue().shared(() => this.#ask());
 
   constructor(link: AgentLink, copy: CatalogCopy) {
     this.#link = link;
     this.#copy = copy;
-  }
-
-  /** Resolves when the copy has every change that was confirmed before this call; otherwise rejects with the reason. */
-  confirm(): Promise<void> {
-    if (this.#next === undefined) {
-      this.#next = this.#last.then(() => {
-        this.#next = undefined;
-        return this.#ask();
-      });
-      this.#last = this.#next.catch(() => undefined);
-    }
-    return this.#next;
   }
 
   async #ask(): Promise<void> {

@@ -1,3 +1,4 @@
+import { WorkQueue } from '../../../../runtime/work-queue.ts';
 import { readTogether, transact } from '../../../coordination/client/transaction.ts';
 import type { TreeClient } from '../../../coordination/client/tree-client.ts';
 import type { TreeEvent } from '../../../coordination/client/tree-connection.ts';
@@ -36,7 +37,7 @@ export class Replica {
   /** A lease may have ended whose keys are still there. */
   #hasEndedLeases = true;
   #isRefreshWaiting = false;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = new WorkQueue();
 
   private constructor(tree: TreeClient, keys: Keyspace) {
     this.tree = tree;
@@ -54,13 +55,13 @@ export class Replica {
   /** Afterwards the copy has all that any node had confirmed before, and no key of a lease that had ended. */
   async refresh(): Promise<void> {
     await this.tree.sync(root);
-    await this.#inTurn(() => this.#update());
+    await this.#queue.run(() => this.#update());
   }
 
   /** `signal`: no further attempt begins after it. */
   async perform(transaction: Transaction, signal: AbortSignal): Promise<Outcome> {
     await this.tree.sync(root);
-    return await this.#inTurn(async () => {
+    return await this.#queue.run(async () => {
       for (;;) {
         signal.throwIfAborted();
         await this.#update();
@@ -74,7 +75,7 @@ export class Replica {
   grant(id: bigint, seconds: number, signal: AbortSignal): Promise<void> {
     const path = leasePath(id);
     const lifetime = { ttlMs: seconds * 1000 };
-    return this.#inTurn(async () => {
+    return this.#queue.run(async () => {
       await this.tree.sync(root);
       for (;;) {
         signal.throwIfAborted();
@@ -92,12 +93,6 @@ export class Replica {
     });
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(work);
-    this.#last = result.catch(() => {});
-    return result;
-  }
-
   #changed({ kind, path }: TreeEvent): void {
     if (path !== place.revision) {
       if (kind !== 'deleted') return;
@@ -105,11 +100,13 @@ export class Replica {
     }
     if (this.#isRefreshWaiting) return;
     this.#isRefreshWaiting = true;
-    this.#inTurn(() => {
-      this.#isRefreshWaiting = false;
-      return this.#update();
-      // Watches must not stay open on a copy that no longer follows.
-    }).catch((error: Error) => this.#discard(error.message));
+    this.#queue
+      .run(() => {
+        this.#isRefreshWaiting = false;
+        return this.#update();
+        // Watches must not stay open on a copy that no longer follows.
+      })
+      .catch((error: Error) => this.#discard(error.message));
   }
 
   /** Every node deletes the keys of ended leases; the first one succeeds. */
