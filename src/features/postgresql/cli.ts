@@ -4,10 +4,10 @@ export const featureCommands: FeatureCommands = {
   noun: 'resource',
   commands: {
     'resource reinit': () => import('./cli/reinit.ts'),
-    'resource force-promote': () => import('./cli/force-promote.ts'),
   },
-  before: 'resource manage',
+  before: 'resource force-promote',
   subject: 'resources',
+  forcePromote: async (...wish) => (await import('./cli/choose-data.ts')).forcePromote(...wish),
   async checkText(client, text) {
     if (text.includes('postgresql'))
       await (await import('./cli/host-concerns.ts')).checkNewDatabases(client, text);

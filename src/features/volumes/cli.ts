@@ -4,6 +4,7 @@ export const featureCommands: FeatureCommands = {
   noun: 'resource',
   commands: {},
   subject: 'resources',
+  forcePromote: async (...wish) => (await import('./cli/choose-copy.ts')).forcePromote(...wish),
   async checkText(client, text) {
     if (text.includes('replicate'))
       await (await import('./cli/check-hosts.ts')).checkHosts(client, text);

@@ -1,6 +1,5 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { confirm } from '../../../cli/confirm.ts';
-import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { waitUntil } from '../../../cli/waiting/wait-until-settled.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
@@ -9,6 +8,7 @@ import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { chainTo } from '../../../model/resources/resource-settings.ts';
 import { promotionAttribute } from '../../../model/status.ts';
+import type { ForcedCopy, ForceWish } from '../../copies/cli.ts';
 import { recordAttribute, recordText } from '../model/commits.ts';
 import { dataStatusAttribute, LATEST, SYNCHRONOUS } from '../model/data-status.ts';
 import { type GuardedDatabase, guardedDatabases, nodesWith } from '../model/promotion-guard.ts';
@@ -19,12 +19,12 @@ const WAIT_MS = 180_000;
 const WINNER_SCORE = '1000';
 
 /** `resource force-promote` for `ocf:heartbeat:pgsql`. */
-export async function forceReplica(
+export async function forcePromote(
   client: ControlClient,
   status: StatusReport,
-  args: { readonly resource: string; readonly node: string | undefined; readonly yes: boolean },
-  log: (line: string) => void,
-): Promise<{ readonly resource: string; readonly node: NodeId }> {
+  args: ForceWish,
+): Promise<ForcedCopy | undefined> {
+  if (guardedNamed(status, args.resource) === undefined) return undefined;
   stranded(status, args.resource);
   if (args.node !== undefined) {
     const message =
@@ -32,14 +32,14 @@ export async function forceReplica(
     throw new UserError('bad-request', message, `holdfast resource force-promote ${args.resource}`);
   }
   await confirm(`confirmed commits of ${args.resource} may be lost`, args.resource, args.yes);
-  return promoteFurthest(client, args.resource, log);
+  return promoteFurthest(client, args.resource, args.log);
 }
 
 async function promoteFurthest(
   client: ControlClient,
   asked: string,
   log: (line: string) => void,
-): Promise<{ readonly resource: string; readonly node: NodeId }> {
+): Promise<ForcedCopy> {
   const database = stranded(await client.status(), asked);
   const { resource, replicas } = database;
   const record = recordText({ ...database, caughtUp: undefined });
@@ -82,14 +82,9 @@ function stranded(
   status: StatusReport,
   name: string,
 ): GuardedDatabase & { readonly replicas: readonly NodeId[] } {
-  checkKnown('resource', name, resourceNames(status.resources));
-  const database = guardedDatabases(status, status.facts).find(({ resource }) =>
-    chainTo(status.resources, resource).some(({ id }) => id === name),
-  );
-  if (database === undefined) {
-    const message = `${name} is not a PostgreSQL database whose replicas are kept from promotion`;
-    throw new UserError('bad-request', message, `holdfast why ${name}`);
-  }
+  const database = guardedNamed(status, name);
+  if (database === undefined)
+    throw new UserError('conflict', `${name} has changed meanwhile`, 'holdfast status');
   if (status.options.maintenance) {
     const message = 'in maintenance the cluster promotes no copy';
     throw new UserError('unsafe', message, 'holdfast maintenance off');
@@ -99,4 +94,10 @@ function stranded(
     throw new UserError('unsafe', message, `holdfast why ${name}`);
   }
   return { ...database, replicas: nodesWith('started', status.facts, database.resource) };
+}
+
+function guardedNamed(status: StatusReport, name: string): GuardedDatabase | undefined {
+  return guardedDatabases(status, status.facts).find(({ resource }) =>
+    chainTo(status.resources, resource).some(({ id }) => id === name),
+  );
 }

@@ -7,12 +7,14 @@ import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import { type Unfinished, waitForCopies } from '../../copies/cli/wait-for-copies.ts';
+import type { ForcedCopy, ForceWish } from '../../copies/cli.ts';
 import { partId } from '../model/database.ts';
 import type { CopyRow, DatabaseReport } from '../model/database-report.ts';
-import { copyState, isServing } from '../problems/copy-views.ts';
+import { copyProgress, copyState, isServing } from '../problems/copy-views.ts';
 import { copyProblem } from '../problems/database-problems.ts';
 import { choicesOf, isTended } from '../problems/impasse-problems.ts';
-import { awaitedCopy, type Unfinished, waitForCopies } from './wait-for-databases.ts';
+import { awaitedCopy } from './wait-for-databases.ts';
 
 const WAIT_MS = 600_000;
 
@@ -23,8 +25,20 @@ export function databaseNamed(
   return databases?.find((it) => it.name === name || partId(it, 'server') === name);
 }
 
+export async function forcePromote(
+  client: ControlClient,
+  status: StatusReport,
+  wish: ForceWish,
+): Promise<ForcedCopy | undefined> {
+  const database = databaseNamed(status, wish.resource);
+  if (database === undefined) return undefined;
+  const node = await forceCopy(client, status, database, wish);
+  wish.log(`${database.name} is promoted on ${node}`);
+  return { resource: database.name, node };
+}
+
 /** Promotes a copy whatever it lacks, and returns its node. */
-export async function forceCopy(
+async function forceCopy(
   client: ControlClient,
   status: StatusReport,
   database: DatabaseReport,
@@ -109,13 +123,14 @@ async function choose(
 ): Promise<void> {
   const { resource, node } = request;
   const { index } = await client.ask('choose-data', request);
-  await waitForCopies(client, WAIT_MS, (status) => {
+  const awaitedIn = (status: StatusReport): readonly Unfinished[] => {
     if (status.raft.appliedIndex < index)
       return [{ text: 'this node has not applied the request' }];
     const database = databaseNamed(status, resource);
     if (database === undefined) throw new UserError('not-found', `${resource} was deleted`);
     return awaitedOf(database, copyNamed(database, node), status);
-  });
+  };
+  await waitForCopies(client, WAIT_MS, awaitedIn, { progress: copyProgress });
 }
 
 function awaitsAddress({ parts }: DatabaseReport, { actions }: StatusReport): boolean {

@@ -6,10 +6,10 @@ import type { ControlClient } from '../../../client/control-client.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { REPLACEMENT_LEVEL } from '../../../model/levels.ts';
+import { hostsOf, isJoined } from '../../copies/model/hosts.ts';
 import { HIDDEN_RULE_REMEDY, hiddenRuleText } from '../model/access.ts';
 import type { DatabaseConfig } from '../model/database.ts';
 import { type Checked, concernsOf } from '../model/host-check.ts';
-import { hostsOf, isJoined } from '../model/replicas/candidates.ts';
 import { riskTexts } from '../model/risks.ts';
 
 /** For `apply`. A setting that the resource has is judged by its configuration. */

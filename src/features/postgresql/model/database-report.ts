@@ -3,16 +3,9 @@ import { textHash } from '../../../base/text-hash.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
+import { type Around, hostsOf, isJoined } from '../../copies/model/hosts.ts';
 import { type DatabaseConfig, databaseOf, partsOfDatabase } from './database.ts';
-import {
-  type Around,
-  copyOn,
-  hostsOf,
-  type Impasse,
-  isJoined,
-  prospectOf,
-  servingNode,
-} from './replicas/candidates.ts';
+import { copyOn, type Impasse, prospectOf, servingNode } from './replicas/candidates.ts';
 import { goalOf } from './replicas/goal.ts';
 import { type CopyState, missingSlots, type ReplicaSet } from './replicas/replica-set.ts';
 import type { Risk } from './risks.ts';

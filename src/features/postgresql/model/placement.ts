@@ -4,8 +4,9 @@ import type { Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf } from '../../../model/ids.ts';
 import type { Snapshot } from '../../../model/plan.ts';
 import { promotionAttribute } from '../../../model/status.ts';
+import { hostsOf } from '../../copies/model/hosts.ts';
 import { databaseName, databaseOf, partId } from './database.ts';
-import { betterThan, copyOn, hostsOf, prospectOf, servingNode } from './replicas/candidates.ts';
+import { betterThan, copyOn, prospectOf, servingNode } from './replicas/candidates.ts';
 import { lastTerm } from './replicas/lineage.ts';
 import { missingSlots, type ReplicaSet } from './replicas/replica-set.ts';
 

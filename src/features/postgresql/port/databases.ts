@@ -8,13 +8,13 @@ import { isLeftAlone } from '../../../model/lease/outside.ts';
 import { SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import type { Operation, OperationResult } from '../../../model/operation.ts';
 import { isIntact } from '../../../model/status.ts';
+import { hostsOf } from '../../copies/model/hosts.ts';
 import type { CopyHost } from '../host/server/copy-host.ts';
 import { type Note, NoteFiles } from '../host/server/note-file.ts';
 import type { Surroundings } from '../host/server/surroundings.ts';
 import { resourceKind } from '../kind.ts';
 import { type ArchiveCall, archiveAnswers } from '../model/archive/protocol.ts';
 import { databaseName, databaseOf, secretName } from '../model/database.ts';
-import { hostsOf } from '../model/replicas/candidates.ts';
 import { copyProtocol, type StepCall } from '../model/replicas/protocol.ts';
 
 /** The copies of the resources with the agent postgresql on this node. Their code is loaded with the first one. */

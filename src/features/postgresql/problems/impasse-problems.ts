@@ -5,9 +5,9 @@ import type { NodeId, ResourceId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
 import { settingsOf } from '../../../model/resources/resource-settings.ts';
 import { resourceById } from '../../../model/resources/resources.ts';
+import { isJoined } from '../../copies/model/hosts.ts';
 import { partId } from '../model/database.ts';
 import type { DatabaseReport } from '../model/database-report.ts';
-import { isJoined } from '../model/replicas/candidates.ts';
 
 /** Whether a database runs, should have a primary, and has none. In maintenance that has another reason than its data. */
 export function needsPrimary({ name }: DatabaseReport, status: StatusReport): boolean {

@@ -5,8 +5,9 @@ import type { State } from '../../../core/store/state.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { REPLACEMENT_LEVEL, SAFE_DEFAULTS_LEVEL } from '../../../model/levels.ts';
 import { applied, type Outcome, refused, unchanged } from '../../../model/outcome.ts';
+import type { Around } from '../../copies/model/hosts.ts';
 import { databaseName, databaseOf } from '../model/database.ts';
-import { type Around, copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
+import { copyOn, prospectOf, servingNode } from '../model/replicas/candidates.ts';
 import { lastTerm, tipOf } from '../model/replicas/lineage.ts';
 import { withTurn } from '../model/replicas/replacement.ts';
 import type {

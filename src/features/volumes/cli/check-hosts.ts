@@ -7,7 +7,7 @@ import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { SAFE_DEFAULTS_LEVEL, VOLUME_LEVEL } from '../../../model/levels.ts';
-import { hostsOf, isJoined } from '../../postgresql/model/replicas/candidates.ts';
+import { hostsOf, isJoined } from '../../copies/model/hosts.ts';
 import { memoryServersOf } from '../model/durability.ts';
 import { type Checked, refusalOf } from '../model/host-facts.ts';
 import { type Around, nodesRunning } from '../model/placement.ts';

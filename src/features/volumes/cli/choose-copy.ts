@@ -4,6 +4,7 @@ import { UserError } from '../../../cli/user-error.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { listText } from '../../../model/reason-text.ts';
+import type { ForcedCopy, ForceWish } from '../../copies/cli.ts';
 import { earlierOn, keepersOf, plainUsers } from '../model/earlier.ts';
 import type { Volume } from '../model/volume.ts';
 import { membersOf } from '../model/wanted.ts';
@@ -11,8 +12,20 @@ import { earlierProblem } from '../problems/earlier-problem.ts';
 import { choicesIn } from '../problems/volume-problems.ts';
 import { copiesOf } from '../problems/volume-views.ts';
 
+export async function forcePromote(
+  client: ControlClient,
+  status: StatusReport,
+  wish: ForceWish,
+): Promise<ForcedCopy | undefined> {
+  const volume = volumeNamed(status, wish.resource);
+  if (volume === undefined) return undefined;
+  const node = await forceVolume(client, status, volume, wish);
+  wish.log(`${volume.owner} continues with the data of ${node}`);
+  return { resource: volume.owner, node };
+}
+
 /** By its own name, that of its owner, or that of a member. */
-export function volumeNamed(status: StatusReport, name: string): Volume | undefined {
+function volumeNamed(status: StatusReport, name: string): Volume | undefined {
   return status.facts.volumes?.find(
     (it) =>
       !it.isEnded && [it.name, it.owner, ...membersOf(it.owner, status)].some((id) => id === name),
@@ -20,7 +33,7 @@ export function volumeNamed(status: StatusReport, name: string): Volume | undefi
 }
 
 /** Gives up the newest data of a volume. Returns the node whose copy counts from now on. */
-export async function forceVolume(
+async function forceVolume(
   client: ControlClient,
   status: StatusReport,
   volume: Volume,

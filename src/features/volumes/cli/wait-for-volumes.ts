@@ -2,7 +2,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import type { SettledChange } from '../../../cli/feature-commands.ts';
 import type { ControlClient } from '../../../client/control-client.ts';
-import { type Unfinished, waitForCopies } from '../../postgresql/cli/wait-for-databases.ts';
+import { type Unfinished, waitForCopies } from '../../copies/cli/wait-for-copies.ts';
 import { nodesRunning } from '../model/placement.ts';
 import type { Volume } from '../model/volume.ts';
 import { membersOf, wantedOf } from '../model/wanted.ts';
@@ -26,7 +26,7 @@ export async function waitForVolumes(
       .flatMap((it) => awaited(it, now));
   if (awaitedIn(status).length === 0) return false;
   const head = status.configVersion === before.configVersion ? '' : 'the change was made, but ';
-  await waitForCopies(client, waitMs, awaitedIn, head);
+  await waitForCopies(client, waitMs, awaitedIn, { head });
   return true;
 }
 

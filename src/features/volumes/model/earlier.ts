@@ -3,7 +3,7 @@
 import type { ClusterConfig } from '../../../model/config.ts';
 import { type NodeId, nodeId, primitiveOf } from '../../../model/ids.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
-import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
+import { hostsOf } from '../../copies/model/hosts.ts';
 import { isSurveyed, nodesRunning } from './placement.ts';
 import type { Found, Volume } from './volume.ts';
 import { membersOf } from './wanted.ts';

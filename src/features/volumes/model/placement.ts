@@ -5,7 +5,7 @@ import type { TieTest, Unpromotable } from '../../../model/feature-model.ts';
 import { type NodeId, primitiveOf, type ResourceId } from '../../../model/ids.ts';
 import type { Reason } from '../../../model/reason.ts';
 import type { ClusterStatus } from '../../../model/status.ts';
-import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
+import { hostsOf } from '../../copies/model/hosts.ts';
 import { isInUse } from './parts.ts';
 import type { Volume } from './volume.ts';
 import { membersOf, needsPlainData, wantedOf } from './wanted.ts';

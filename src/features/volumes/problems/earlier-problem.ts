@@ -1,7 +1,7 @@
 import type { StatusReport } from '../../../api/requests.ts';
 import { problem, type StatusProblem } from '../../../api/status-problem.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { hostsOf } from '../../postgresql/model/replicas/candidates.ts';
+import { hostsOf } from '../../copies/model/hosts.ts';
 import { earlierOn, isHeard, isUndisputed, keepersOf, plainUsers } from '../model/earlier.ts';
 import type { Volume } from '../model/volume.ts';
 

@@ -1,7 +1,7 @@
 /* Which node archives an overdue file, and which files no node can archive. */
 
 import type { NodeId } from '../../../../model/ids.ts';
-import { type Around, hostsOf, isJoined } from '../replicas/candidates.ts';
+import { type Around, hostsOf, isJoined } from '../../../copies/model/hosts.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
 import { type Archive, overdue } from './archive.ts';
 import { common, type Ranges, union, without } from './ranges.ts';

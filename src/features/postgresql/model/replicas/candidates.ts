@@ -1,16 +1,11 @@
 /* Which copies the scheduler may try to promote. Safety does not rest on this file: each candidate must still win its election. */
 
-import type { ClusterConfig } from '../../../../model/config.ts';
 import { type NodeId, primitiveOf } from '../../../../model/ids.ts';
-import { type ClusterStatus, type InstanceStatus, works } from '../../../../model/status.ts';
+import { type InstanceStatus, works } from '../../../../model/status.ts';
+import { type Around, hostsOf, isJoined } from '../../../copies/model/hosts.ts';
 import { compareTips, kinship, type Lineage, type Tip } from './lineage.ts';
 import type { ReplicaSet } from './replica-set.ts';
 import { areEnough } from './rule.ts';
-
-export interface Around {
-  readonly config: Pick<ClusterConfig, 'nodes'>;
-  readonly status: Pick<ClusterStatus, 'members' | 'instances' | 'orders'>;
-}
 
 /** Why no copy can be promoted. */
 export type Impasse = {
@@ -93,19 +88,6 @@ function founders({ copies }: ReplicaSet, around: Around): Prospect {
   if (identities.size > 1) return { kind: 'rivals', nodes: filled };
   if (origins.length === 0) return { kind: 'no-origin', nodes: filled };
   return { kind: origins.length === 1 ? 'open' : 'rivals', nodes: origins };
-}
-
-/** The nodes that may have a copy. */
-export function hostsOf({ config, status }: Around): readonly NodeId[] {
-  return status.members
-    .filter(
-      ({ node, isSharedWitness }) => !isSharedWitness && config.nodes[node]?.role !== 'witness',
-    )
-    .map(({ node }) => node);
-}
-
-export function isJoined(node: NodeId, { status }: Pick<Around, 'status'>): boolean {
-  return status.members.some((it) => it.node === node && it.presence === 'joined');
 }
 
 function statusOn(

@@ -1,8 +1,9 @@
 import { canonicalJson } from '../../../../base/canonical-json.ts';
 import { textHash } from '../../../../base/text-hash.ts';
 import type { NodeId } from '../../../../model/ids.ts';
+import { type Around, hostsOf } from '../../../copies/model/hosts.ts';
 import type { DatabaseConfig } from '../database.ts';
-import { type Around, copyOn, hostsOf } from './candidates.ts';
+import { copyOn } from './candidates.ts';
 import type { Goal } from './protocol.ts';
 import type { ReplicaSet } from './replica-set.ts';
 

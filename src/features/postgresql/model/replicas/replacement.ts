@@ -1,7 +1,8 @@
 /* D9: when the data of a copy may be replaced (docs/dev/model/replicas.md). */
 
 import type { NodeId } from '../../../../model/ids.ts';
-import { type Around, copyOn, servingNode } from './candidates.ts';
+import type { Around } from '../../../copies/model/hosts.ts';
+import { copyOn, servingNode } from './candidates.ts';
 import type { RepairKind, ReplicaSet } from './replica-set.ts';
 
 const repairs: readonly RepairKind[] = ['copy', 'rewind'];

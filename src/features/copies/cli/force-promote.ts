@@ -1,11 +1,11 @@
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
+import { commandFeatures } from '../../../cli/feature-commands.ts';
 import { yesFlag } from '../../../cli/flags.ts';
-import type { NodeId } from '../../../model/ids.ts';
-import { forceReplica } from '../../pgsql/cli/force-replica.ts';
-import { forceVolume, volumeNamed } from '../../volumes/cli/choose-copy.ts';
-import { databaseNamed, forceCopy } from './choose-data.ts';
+import { checkKnown, resourceNames } from '../../../cli/known-names.ts';
+import { UserError } from '../../../cli/user-error.ts';
+import type { ForcedCopy } from '../cli.ts';
 
 export default class ResourceForcePromote extends ClusterCommand {
   static override summary = 'Continue with a copy of the data that may be old.';
@@ -21,27 +21,16 @@ export default class ResourceForcePromote extends ClusterCommand {
   };
   static override flags: FlagInput<{ yes: boolean }> = { yes: yesFlag() };
 
-  async run(): Promise<{ readonly resource: string; readonly node: NodeId }> {
+  async run(): Promise<ForcedCopy> {
     const { args, flags } = await this.parse(ResourceForcePromote);
     const status = await this.client.status();
-    const database = databaseNamed(status, args.resource);
-    if (database !== undefined) {
-      const node = await forceCopy(this.client, status, database, {
-        node: args.node,
-        yes: flags.yes,
-      });
-      this.log(`${database.name} is promoted on ${node}`);
-      return { resource: database.name, node };
+    const wish = { ...args, yes: flags.yes, log: (line: string) => this.log(line) };
+    for (const feature of commandFeatures) {
+      const forced = await feature.forcePromote?.(this.client, status, wish);
+      if (forced !== undefined) return forced;
     }
-    const volume = volumeNamed(status, args.resource);
-    if (volume !== undefined) {
-      const node = await forceVolume(this.client, status, volume, {
-        node: args.node,
-        yes: flags.yes,
-      });
-      this.log(`${volume.owner} continues with the data of ${node}`);
-      return { resource: volume.owner, node };
-    }
-    return forceReplica(this.client, status, { ...args, yes: flags.yes }, (line) => this.log(line));
+    checkKnown('resource', args.resource, resourceNames(status.resources));
+    const message = `${args.resource} has no replicate, and is not a PostgreSQL database whose replicas are kept from promotion`;
+    throw new UserError('bad-request', message, `holdfast why ${args.resource}`);
   }
 }
