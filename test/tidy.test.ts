@@ -129,6 +129,23 @@ describe('floors', () => {
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
+  test('no feature imports one that imports it, also not through a third', () => {
+    const featureOf = (path: string) => /^src\/features\/([^/]+)\//.exec(path)?.[1];
+    const imported = (feature: string) =>
+      product
+        .filter(({ path }) => featureOf(path) === feature)
+        .flatMap(({ imports }) => imports.flatMap(({ target }) => featureOf(target) ?? []))
+        .filter((other) => other !== feature);
+    const features = new Set(product.flatMap(({ path }) => featureOf(path) ?? []));
+    const direct = new Map([...features].map((feature) => [feature, imported(feature)]));
+    const inCircles = [...features].filter((feature) => {
+      const reached = new Set(direct.get(feature));
+      for (const other of reached) for (const next of direct.get(other)) reached.add(next);
+      return reached.has(feature);
+    });
+    expect(inCircles).toEqual([]);
+  });
+
   test('programs are run to their end by one module, and only what lives longer is started elsewhere', () => {
     const found = product.filter(({ imports }) =>
       imports.some(({ target, isType }) => target === 'node:child_process' && !isType),

@@ -21,6 +21,8 @@ export interface FeatureStatus<Code extends ProblemCode = never> extends Ranked 
   replaces?(problem: StatusProblem, status: StatusReport): boolean;
   /** Its table below the resources; undefined: it has none. */
   table?(status: StatusReport): FeatureTable | undefined;
+  /** Its part of the status page; undefined: it has none. */
+  pageSection?(status: StatusReport): PageSection | undefined;
   /** Its work in progress, as lines for a command with `--wait`. */
   progress?(status: StatusReport): readonly string[];
   /** What else a user should know about these steps of a dry run, which has this configuration. */
@@ -58,6 +60,14 @@ export interface FeatureTable {
     | string
     | { readonly text: string; readonly mood: 'good' | 'warn' | 'bad' }
   )[])[];
+}
+
+export interface PageSection {
+  readonly id: string;
+  readonly title: string;
+  /** Names the table for screen readers. */
+  readonly label: string;
+  readonly table: FeatureTable;
 }
 
 export interface Step {

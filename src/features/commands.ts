@@ -10,6 +10,7 @@ export { featureCommands as drbd } from './drbd/cli.ts';
 export { featureCommands as emergency } from './emergency/cli.ts';
 export { featureCommands as farms } from './farms/cli.ts';
 export { featureCommands as files } from './files/cli.ts';
+export { featureCommands as mirrors } from './mirrors/cli.ts';
 export { featureCommands as patch } from './patch/cli.ts';
 export { featureCommands as pgsql } from './pgsql/cli.ts';
 export { featureCommands as positions } from './positions/cli.ts';

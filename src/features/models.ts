@@ -10,6 +10,7 @@ export { featureModel as files } from './files/model.ts';
 export { featureModel as gateways } from './gateways/model.ts';
 export { featureModel as handover } from './handover/model.ts';
 export { featureModel as libvirt } from './libvirt/model.ts';
+export { featureModel as mirrors } from './mirrors/model.ts';
 export { featureModel as needs } from './needs/model.ts';
 export { featureModel as pgsql } from './pgsql/model.ts';
 export { featureModel as pings } from './pings/model.ts';

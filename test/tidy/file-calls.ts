@@ -73,7 +73,7 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/features/needs/host/zones.ts': 4,
   'src/features/notify/host/node-watch.ts': 3,
   'src/features/notify/host/notifiers.ts': 8,
-  'src/features/pgsql/host/postgresql-lag.ts': 1,
+  'src/features/pgsql/host/running-server.ts': 1,
   'src/features/postgresql/host/server/note-file.ts': 6,
   'src/features/postgresql/host/server/restarts.ts': 5,
   'src/features/files/host/bases.ts': 4,

@@ -1,6 +1,7 @@
 import type { ClusterState } from '../../core/store/cluster-state.ts';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
+import { featureModels } from '../../model/feature-model.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
@@ -11,7 +12,6 @@ import { RecentUses } from '../../runtime/service/recent-uses.ts';
 import { UserFiles } from '../../runtime/user-paths/user-files.ts';
 import { UserPaths } from '../../runtime/user-paths/user-paths.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
-import { readOnlyParts } from '../mirrors/model.ts';
 import type { AccessRules } from './model/access.ts';
 import {
   COORDINATION_USER,
@@ -208,7 +208,7 @@ export class CoordinationKeeper implements Port {
       superDigest: this.#secrets.superDigest,
       saslUsers: this.#secrets.saslUsers,
       agentUser: state().config?.mirrors && agentUserIn(this.#place.file),
-      readOnlyParts: readOnlyParts(state().config),
+      readOnlyParts: featureModels.map((it) => it.readOnlyParts?.(state().config)).find(Boolean),
       readOnly: config.readOnly,
       access: this.#access(config),
       dataDirectory,

@@ -1,4 +1,4 @@
-import type { FeatureStatus } from '../../api/feature-status.ts';
+import type { FeatureStatus, FeatureTable, PageSection } from '../../api/feature-status.ts';
 import type { StatusReport } from '../../api/requests.ts';
 import { problem, type StatusProblem } from '../../api/status-problem.ts';
 import { viewOf } from '../../api/view/cluster-view.ts';
@@ -111,9 +111,12 @@ interface SeenBackEnd extends BackEnd {
 
 type FarmProblemCode = 'farm-down' | 'farm-balancer' | 'farm-back-end' | 'farm-drained';
 
+const PAGE_FARMS_MAX = 100;
+
 export const featureStatus: FeatureStatus<FarmProblemCode> = {
   rank: 3,
   problems: farmProblems,
+  pageSection,
   meanings: {
     'farm-down': 'no back end of a load balancer farm works.',
     'farm-balancer': 'a balancer does not follow the configuration of its farm.',
@@ -195,4 +198,35 @@ function seenIn(
     const [first] = same;
     return first === undefined ? [] : [{ ...first, nodes: same.map(({ node }) => node) }];
   });
+}
+
+/** Which node has the addresses of each farm, and how many of its back ends work. */
+function pageSection(status: StatusReport): PageSection | undefined {
+  const rows = seenFarms(status).slice(0, PAGE_FARMS_MAX).map(farmRow);
+  if (rows.length === 0) return undefined;
+  const head = ['FARM', 'ADDRESS', 'BACK ENDS', 'NOT UP'];
+  return { id: 'farms', title: 'Farms', label: 'Load balancer farms', table: { head, rows } };
+}
+
+function farmRow(farm: SeenFarm): FeatureTable['rows'][number] {
+  const { name, addresses, balancers } = farm;
+  const places = addresses.map(addressPlaceText).join(', ');
+  if (hasNoNews(farm)) return [name, places, { text: 'unknown', mood: 'warn' }, '-'];
+  // A back end works for clients if one balancer reaches it.
+  const states = new Map<string, BackEnd>();
+  for (const backEnd of balancers.flatMap(({ backEnds = [], isUnknown }) =>
+    isUnknown ? [] : backEnds,
+  )) {
+    if (states.get(backEnd.address)?.state !== 'up') states.set(backEnd.address, backEnd);
+  }
+  const others = [...states.values()].filter(({ state }) => state !== 'up');
+  const up = states.size - others.length;
+  const mood = up === 0 ? 'bad' : others.length === 0 ? 'good' : 'warn';
+  const texts = others.map(({ address, state }) => `${address} ${state}`);
+  return [
+    name,
+    places,
+    { text: `${up} of ${states.size} up`, mood },
+    texts.length === 0 ? '-' : texts.join(', '),
+  ];
 }

@@ -1,4 +1,5 @@
 import type { ClusterConfig } from '../../model/config.ts';
+import type { FeatureModel } from '../../model/feature-model.ts';
 import type { Complete } from '../../model/settings/setting.ts';
 import type { TreePart } from '../coordination/model/tree-part.ts';
 import type { CopiedKeys } from '../services/model/discovery.ts';
@@ -10,6 +11,8 @@ declare module '../../model/config.ts' {
     readonly mirrors?: readonly MirrorConfig[];
   }
 }
+
+export const featureModel: FeatureModel = { readOnlyParts, copiedKeys };
 
 /** Each one keeps a connection to the other site, which accepts 32 from one address. */
 export const MIRRORS_MAX = 16;
@@ -75,7 +78,7 @@ export function readOnlyParts(config: ClusterConfig | undefined): readonly TreeP
   return parts.length === 0 ? undefined : [...parts, { root: MIRRORS_PATH, except: [] }];
 }
 
-export function copiedKeysIn(config: ClusterConfig | undefined): readonly CopiedKeys[] | undefined {
+function copiedKeys(config: ClusterConfig | undefined): readonly CopiedKeys[] | undefined {
   const copied = copiesIn(config).flatMap((mirror) => {
     const prefix = prefixOf(mirror);
     return prefix === undefined ? [] : [{ prefix, from: mirror.from }];

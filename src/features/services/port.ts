@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { FeaturePort, Port, PortAround } from '../../daemon/port.ts';
 import { ServiceFile } from '../../daemon/service-file.ts';
 import type { ClusterConfig } from '../../model/config.ts';
+import { featureModels } from '../../model/feature-model.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { SAFE_DEFAULTS_LEVEL } from '../../model/levels.ts';
 import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
@@ -9,11 +10,9 @@ import { accessRoles } from '../../model/security/access.ts';
 import type { LegacyKind } from '../../model/security/legacy-http.ts';
 import { storedSecret } from '../../runtime/stored-secrets.ts';
 import { UserFiles } from '../../runtime/user-paths/user-files.ts';
-import { ACCESS_SECRET, accessKey } from '../coordination/model/access.ts';
+import { ACCESS_SECRET, accessKey, DISCOVERY_USER } from '../coordination/model/access.ts';
 import { legacy, legacyHttpOf } from '../legacy/state.ts';
-import { copiedKeysIn } from '../mirrors/model.ts';
 import {
-  DISCOVERY_USER,
   type DiscoveryFile,
   type DiscoveryPlace,
   discoveryFileText,
@@ -132,7 +131,7 @@ export class DiscoveryKeeper implements Port {
       coordinationPort: config()?.coordination?.port,
       coordinationKey: secret && accessKey(secret, 'keys'),
       sites: sitesWithNames(config()),
-      copiedKeys: copiedKeysIn(config()),
+      copiedKeys: featureModels.map((it) => it.copiedKeys?.(config())).find(Boolean),
       runDirectory: directories.run,
       ownDirectory: this.#place.ownDirectory,
     };

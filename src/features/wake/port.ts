@@ -6,6 +6,7 @@ import { type InstanceId, type NodeId, primitiveOf } from '../../model/ids.ts';
 import { kindOf } from '../../model/kinds/kinds.ts';
 import { addressIdentity } from '../../model/network/address-identity.ts';
 import { readAddressList } from '../../model/network/address-list.ts';
+import type { Connection, Connections } from '../../model/network/client-connections.ts';
 import { deviceOfAddresses } from '../../model/network/virtual-mac.ts';
 import type { Operation, OperationResult } from '../../model/operation.ts';
 import { allPrimitives } from '../../model/resources/resources.ts';
@@ -15,7 +16,7 @@ import { ocf } from '../../runtime/resources/result.ts';
 import { drainingNodes } from '../handover/state.ts';
 import { OwnConnections } from './host/own-connections.ts';
 import { wakeClients } from './host/wake-clients.ts';
-import { type Connection, type Connections, wakesClients } from './model.ts';
+import { wakesClients } from './model.ts';
 import { ConnectionShare, type WakeMessage } from './port/connection-share.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new WakePort(around) };

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { isListDue } from '../../../src/features/wake/host/change-signs.ts';
-import { readConnections } from '../../../src/features/wake/host/connection-list.ts';
 import { batchesOf } from '../../../src/features/wake/host/wake-clients.ts';
-import { connectionOf } from '../../../src/features/wake/model.ts';
 import {
   ConnectionShare,
   type WakeMessage,
 } from '../../../src/features/wake/port/connection-share.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import { connectionOf } from '../../../src/model/network/client-connections.ts';
+import { readConnections } from '../../../src/runtime/connection-list.ts';
 
 const ip = '192.0.2.100';
 

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FitChecker } from '../../../src/features/fit/host/fit-checker.ts';
+import { PostgresqlLag } from '../../../src/features/fit/host/postgresql-lag.ts';
 import { noGap, ReplicaGaps } from '../../../src/features/fit/host/replica-gaps.ts';
-import { PostgresqlLag } from '../../../src/features/pgsql/host/postgresql-lag.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 import { Server } from './postgresql-server.ts';
 

@@ -7,6 +7,12 @@ import { isAtOrBelow } from './tree-part.ts';
 /** The parts of the tree in which holdfast keeps data of its own. */
 export const ownRoots = { consul: '/consul', etcd: '/etcd', locks: '/holdfast-locks' } as const;
 
+/** The nodes below it stand for the sessions of Consul's clients, and go by themselves. */
+export const CONSUL_ALIVE_PATH: string = `${ownRoots.consul}/alive`;
+
+/** The user of the discovery service; packages create it. */
+export const DISCOVERY_USER = 'holdfast-discovery';
+
 /**
  * What a client may do, as far as ACLs let it. Each includes those before it. `reads` and `writes` are for the tree of the
  * applications; `locks` adds those of `holdfast lock`, and `keys` those of Consul and etcd.

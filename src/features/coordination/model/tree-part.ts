@@ -1,3 +1,5 @@
+import type { ClusterConfig } from '../../../model/config.ts';
+
 /** A node of the tree with all below it. The root of the whole tree belongs to no part. */
 export interface TreePart {
   readonly root: string;
@@ -11,4 +13,11 @@ export function isAtOrBelow(path: string, root: string): boolean {
 
 export function isInPart(path: string, { root, except }: TreePart): boolean {
   return path !== '/' && isAtOrBelow(path, root) && !except.some((it) => isAtOrBelow(path, it));
+}
+
+declare module '../../../model/feature-model.ts' {
+  interface FeatureModel {
+    /** The parts of the coordination tree that clients cannot change. */
+    readOnlyParts?(config: ClusterConfig | undefined): readonly TreePart[] | undefined;
+  }
 }

@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NodeId } from '../../../model/ids.ts';
 import type { RecordLog } from '../../../runtime/disk/record-log.ts';
 import type { RecordWrite, StoredRecords } from '../../../runtime/disk/record-log-contract.ts';
-import { place as consulPlace } from '../../services/model/key-path.ts';
+import { CONSUL_ALIVE_PATH } from '../model/access.ts';
 import type { CoordinationGroup } from '../model.ts';
 import type { ReplicatedTree, TreeOptions } from '../tree/contract.ts';
 import { Tree } from '../tree/tree.ts';
@@ -24,7 +24,7 @@ export async function beginAgain(
   const options = { server: node, run: 0, outcomes: nothing };
   const tree = path === undefined ? new Tree(options) : await savedTree(path, options);
   // The discovery service releases the locks of Consul's sessions when it connects again.
-  tree.beginAgain(firstZxid, [consulPlace.alive]);
+  tree.beginAgain(firstZxid, [CONSUL_ALIVE_PATH]);
   const writer = await log.createSnapshot();
   for (const piece of tree.snapshot()) {
     await writer.write(piece);

@@ -1,7 +1,6 @@
 import type { Socket } from 'node:net';
 import { LocalUsers, roleOfGroups } from '../../../runtime/service/local-users.ts';
-import { DISCOVERY_USER } from '../../services/model/discovery.ts';
-import { type Clearance, clearanceOfRole } from '../model/access.ts';
+import { type Clearance, clearanceOfRole, DISCOVERY_USER } from '../model/access.ts';
 
 /** Follows what the groups of their users give to the clients on this host, so that `usermod` needs no new connection. */
 export class LocalClients {

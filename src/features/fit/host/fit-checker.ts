@@ -3,10 +3,10 @@ import { howEnded } from '../../../base/program-end.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
-import { PostgresqlLag } from '../../pgsql/host/postgresql-lag.ts';
 import type { CheckEnd, FitSample, Space } from '../model/fit-finding.ts';
 import type { FitCheck } from '../model/protocol.ts';
 import { dataDirectory } from './data-directory.ts';
+import { PostgresqlLag } from './postgresql-lag.ts';
 import { ReplicaGaps } from './replica-gaps.ts';
 
 /** A longer check counts as a bad one. */

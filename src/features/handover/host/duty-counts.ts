@@ -1,7 +1,7 @@
 import { isSameData } from '../../../base/same-data.ts';
+import { endsOf } from '../../../model/network/client-connections.ts';
+import { identityOn } from '../../../runtime/connection-list.ts';
 import type { Socket } from '../../../runtime/kernel/sockets.ts';
-import { identityOn } from '../../wake/host/connection-list.ts';
-import { endsOf } from '../../wake/model.ts';
 import type { Duty, HostAnswer } from '../model/protocol.ts';
 import { isBusy, openConnections } from './open-connections.ts';
 import type { WayCheck } from './way-check.ts';

@@ -5,6 +5,7 @@ import {
   isLinkLocal,
   placeOfIdentity,
 } from '../../../model/network/address-identity.ts';
+import { endsOf } from '../../../model/network/client-connections.ts';
 import { networkOf } from '../../../model/network/networks.ts';
 import { overlappingOwn } from '../../../runtime/gate/address-forms.ts';
 import { type Device, findDevice, isFloating } from '../../../runtime/gate/devices.ts';
@@ -15,7 +16,6 @@ import { PacketSocket } from '../../../runtime/kernel/packet-socket.ts';
 import { onParent, readAddressParameters } from '../../../runtime/resources/address-parameters.ts';
 import { type Route, type RouteChange, routeText } from '../../../runtime/routes/route.ts';
 import { WorkQueue } from '../../../runtime/work-queue.ts';
-import { endsOf } from '../../wake/model.ts';
 import type { Duty, DutyChanges, HostAnswer } from '../model/protocol.ts';
 import { drainRoutes } from './drain-routes.ts';
 import { type Counted, DutyCounts } from './duty-counts.ts';

@@ -1,7 +1,7 @@
 import { placeOfIdentity } from '../../../model/network/address-identity.ts';
+import type { Connections } from '../../../model/network/client-connections.ts';
+import { identityOn, listConnections } from '../../../runtime/connection-list.ts';
 import { resetSockets, type Socket, type SocketState } from '../../../runtime/kernel/sockets.ts';
-import { identityOn, listConnections } from '../../wake/host/connection-list.ts';
-import type { Connections } from '../../wake/model.ts';
 
 /** Beside the usual ones: a connection in these states still needs segments from its client. */
 const moreStates: readonly SocketState[] = ['syn-recv', 'last-ack', 'closing'];

@@ -7,7 +7,7 @@ import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { copiesIn, dataText, sourceOf } from '../model.ts';
 
-export class SiteOverwrite extends ClusterCommand {
+export default class SiteOverwrite extends ClusterCommand {
   static override summary = 'Let a mirror replace the data that this site has in its place.';
   static override examples: string[] = ['site overwrite settings'];
   static override args: ArgInput<{ mirror: string }> = {

@@ -9,7 +9,7 @@ import { endText, type ProgramEnd } from '../../../base/program-end.ts';
 import { asUser, lookUpUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
 import type { PgsqlCopy } from '../model/pgsql-agent.ts';
-import { findServer } from './postgresql-lag.ts';
+import { findServer } from './running-server.ts';
 
 /** `contained`: the primary has everything of the copy. `differs`: that can never be proven. `unknown`: not now. */
 export type Comparison =

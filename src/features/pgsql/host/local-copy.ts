@@ -9,7 +9,7 @@ import type { PgsqlCopy } from '../model/pgsql-agent.ts';
 import { replaceCommand } from '../model/replace-script.ts';
 import type { Standing } from '../model/standing.ts';
 import { compareWithPrimary, divergenceOfReplica, errorOf } from './former-primary.ts';
-import { findServer } from './postgresql-lag.ts';
+import { findServer } from './running-server.ts';
 
 /** The last primary leaves this time to a replica that may be promoted: a promotion would wait for its crash recovery. */
 const SUCCESSOR_MS = 20_000;

@@ -23,9 +23,6 @@ export function listenOf(
   return [...listen, ...(listenFor?.[part] ?? [])];
 }
 
-/** The user of the discovery service; packages create it. */
-export const DISCOVERY_USER = 'holdfast-discovery';
-
 /** Format of the file; another number is another version of the program. */
 const FORMAT = 1;
 
@@ -85,6 +82,13 @@ export type TlsPaths = { readonly [Part in keyof EtcdTls]?: string | undefined }
 export interface CopiedKeys {
   readonly prefix: string;
   readonly from: string;
+}
+
+declare module '../../../model/feature-model.ts' {
+  interface FeatureModel {
+    /** The keys of Consul that it copies into this cluster. */
+    copiedKeys?(config: ClusterConfig | undefined): readonly CopiedKeys[] | undefined;
+  }
 }
 
 /** A token of clients on other machines. */

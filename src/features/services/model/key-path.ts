@@ -1,5 +1,5 @@
 import { textHash } from '../../../base/text-hash.ts';
-import { ownRoots } from '../../coordination/model/access.ts';
+import { CONSUL_ALIVE_PATH, ownRoots } from '../../coordination/model/access.ts';
 
 /** Everything of Consul's API is below this node of the coordination service. */
 export const root: string = ownRoots.consul;
@@ -14,7 +14,7 @@ type Place = 'kv' | 'sessions' | 'alive' | 'delays' | 'deletions';
 export const place: Readonly<Record<Place, string>> = {
   kv: `${root}/kv`,
   sessions: `${root}/sessions`,
-  alive: `${root}/alive`,
+  alive: CONSUL_ALIVE_PATH,
   delays: `${root}/delays`,
   deletions: `${root}/deletions`,
 };

@@ -6,12 +6,11 @@ import { didYouMean } from '../../../base/nearest-word.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { confirm } from '../../../cli/confirm.ts';
+import { commandFeatures } from '../../../cli/feature-commands.ts';
 import { yesFlag } from '../../../cli/flags.ts';
 import { readInput } from '../../../cli/input/config-input.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { safeText } from '../../../screen/safe-text.ts';
-import { mirrorLines } from '../../mirrors/cli/mirror-lines.ts';
-import { SiteOverwrite } from '../../mirrors/cli/overwrite.ts';
 import { hashOf, readSiteToken, siteTokenText } from '../model/trust.ts';
 import { otherSites } from '../model.ts';
 import { isSilent, type SitesReport } from '../problems.ts';
@@ -45,13 +44,16 @@ class SiteStatus extends ClusterCommand {
     SitesReport & Pick<StatusReport, 'mirrors'> & { readonly isCurrent: boolean }
   > {
     await this.parse(SiteStatus);
-    const { otherSites: known, wallMs, raft, mirrors = [] } = await this.client.status();
+    const status = await this.client.status();
+    const { otherSites: known, wallMs, raft, mirrors = [] } = status;
     const report = known ?? (await sitesOf(this.client));
     const outdated =
       'this cluster has no quorum and asks no other site: this is the last known state';
     if (!raft.quorate) this.log(this.paint('warn', `${outdated}\n`));
-    const copies = mirrorLines(mirrors, wallMs, this.screen);
-    this.log([...siteLines(report, wallMs, this.screen), ...copies].join('\n'));
+    const more = await Promise.all(
+      commandFeatures.map((it) => it.siteLines?.(status, this.screen) ?? []),
+    );
+    this.log([...siteLines(report, wallMs, this.screen), ...more.flat()].join('\n'));
     return { ...report, mirrors, isCurrent: raft.quorate };
   }
 }
@@ -176,5 +178,4 @@ export const commands: Readonly<Record<string, CommandClass>> = {
   join: SiteJoin,
   remove: SiteRemove,
   drill: SiteDrill,
-  overwrite: SiteOverwrite,
 };

@@ -1,7 +1,7 @@
+import type { Connections } from '../../../model/network/client-connections.ts';
+import { listConnections } from '../../../runtime/connection-list.ts';
 import { tcpCounters, trackedForwards } from '../../../runtime/tcp-counters.ts';
-import type { Connections } from '../model.ts';
 import { isListDue, type Signs } from './change-signs.ts';
-import { listConnections } from './connection-list.ts';
 
 export interface OwnConnectionsOptions {
   readonly onListed: (connections: Connections) => void;

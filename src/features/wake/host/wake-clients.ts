@@ -1,8 +1,12 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { placeOfIdentity } from '../../../model/network/address-identity.ts';
+import {
+  type Connection,
+  type Connections,
+  endsOf,
+} from '../../../model/network/client-connections.ts';
 import { listeningSockets } from '../../../runtime/kernel/sockets.ts';
 import { fromAddresses, withPortRules } from '../../../runtime/port-rules.ts';
-import { type Connection, type Connections, endsOf } from '../model.ts';
 import { SynThread, sendSyns } from './send-syns.ts';
 
 export interface WakeOptions {

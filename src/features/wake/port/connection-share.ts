@@ -1,6 +1,10 @@
 import type { PortMessage } from '../../../daemon/port.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { CONNECTIONS_MAX, type Connection, type Connections } from '../model.ts';
+import {
+  CONNECTIONS_MAX,
+  type Connection,
+  type Connections,
+} from '../../../model/network/client-connections.ts';
 
 interface ConnectionNews {
   readonly address: string;

@@ -1,3 +1,4 @@
+import { featureStatuses } from '../../../../api/feature-status.ts';
 import { problemsOf } from '../../../../api/problems.ts';
 import type { StatusReport } from '../../../../api/requests.ts';
 import type { StatusProblem } from '../../../../api/status-problem.ts';
@@ -39,6 +40,12 @@ export function noteSection(status: StatusReport): Html | undefined {
 ${problemList(notes)}</details>
 `,
   );
+}
+
+export function featureSections(status: StatusReport): readonly Html[] {
+  return featureStatuses
+    .flatMap((feature) => feature.pageSection?.(status) ?? [])
+    .map(({ id, title, label, table }) => section(id, title, tableHtml(table, label, [])));
 }
 
 function problemList(problems: readonly StatusProblem[]): Html {

@@ -9,10 +9,9 @@ import { coordinationText } from '../../../coordination/problems.ts';
 import type { CatalogView } from '../catalog-view.ts';
 import { nodeSection, pathSection, resourceSection } from './cluster-sections.ts';
 import type { ClusterAnswer, ClusterView } from './cluster-view.ts';
-import { farmSection } from './farm-section.ts';
 import { eventSection, failoverSection } from './history-sections.ts';
 import { Html, html } from './html.ts';
-import { noteSection, notice, problemSection, timeHtml } from './page-parts.ts';
+import { featureSections, noteSection, notice, problemSection, timeHtml } from './page-parts.ts';
 import { pageStyle } from './page-style.ts';
 import { refreshScript } from './refresh-script.ts';
 import { serviceSection } from './service-section.ts';
@@ -51,7 +50,7 @@ export function pageText(view: ClusterView, catalog: CatalogView): string {
     resourceSection(answer.status),
     nodeSection(answer.status),
     serviceSection(catalog),
-    farmSection(answer.status),
+    ...featureSections(answer.status),
     pathSection(answer),
     failoverSection(answer),
     eventSection(answer),

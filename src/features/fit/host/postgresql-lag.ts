@@ -1,12 +1,10 @@
-import { readlink } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { endText } from '../../../base/program-end.ts';
 import { asUser } from '../../../runtime/resources/service-command.ts';
 import { runProgram } from '../../../runtime/run-program.ts';
-import { HangingPathError, UserPaths } from '../../../runtime/user-paths/user-paths.ts';
-import { MissedPrimary } from '../../fit/host/missed-primary.ts';
-import { type Gap, noGap } from '../../fit/host/replica-gaps.ts';
-import { ON_THE_WAY_BYTES, type ReplicaLag } from '../../fit/model/fit-finding.ts';
+import { findServer } from '../../pgsql/host/running-server.ts';
+import { ON_THE_WAY_BYTES, type ReplicaLag } from '../model/fit-finding.ts';
+import { MissedPrimary } from './missed-primary.ts';
+import { type Gap, noGap } from './replica-gaps.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -22,15 +20,6 @@ const question = `select pg_is_in_recovery(),
   coalesce(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000, 0)::bigint
   from (select pg_last_wal_receive_lsn() as received_lsn) as own
   left join pg_stat_wal_receiver on status = 'streaming'`;
-
-/** What a running server has written into its data directory. */
-interface Server {
-  readonly psql: string;
-  readonly user: string;
-  readonly group: string;
-  readonly port: string;
-  readonly socketDirectory: string;
-}
 
 /** How far a database on this host is behind its primary. */
 export class PostgresqlLag {
@@ -86,23 +75,5 @@ export class PostgresqlLag {
     // On an idle primary the last transaction may be hours old.
     const ms = bytes === 0 ? 0 : Math.max(0, ageMs);
     return { bytes, ms, missingBytes: newest - arrived };
-  }
-}
-
-/** The server, from `postmaster.pid`: process, directory, start time, port and directory of the socket, one in each line. */
-export async function findServer(directory: string): Promise<Server | string> {
-  const path = join(directory, 'postmaster.pid');
-  const none = `no PostgreSQL server runs in ${directory}`;
-  try {
-    const paths = new UserPaths(TIMEOUT_MS);
-    const text = String(await paths.read(path));
-    const facts = await paths.stat(path);
-    if (facts === undefined) return none;
-    const [pid = '', , , port = '', socketDirectory = ''] = text.split('\n');
-    const program = await readlink(`/proc/${pid}/exe`);
-    const psql = join(dirname(program), 'psql');
-    return { psql, user: String(facts.uid), group: String(facts.gid), port, socketDirectory };
-  } catch (error) {
-    return error instanceof HangingPathError ? error.message : none;
   }
 }

@@ -2,15 +2,20 @@ import {
   addressIdentity,
   isLinkLocal,
   placeOfIdentity,
-} from '../../../model/network/address-identity.ts';
-import { nameOfDevice } from '../../../runtime/kernel/device-questions.ts';
+} from '../model/network/address-identity.ts';
+import {
+  CONNECTIONS_MAX,
+  type Connection,
+  type Connections,
+  connectionOf,
+} from '../model/network/client-connections.ts';
+import { nameOfDevice } from './kernel/device-questions.ts';
 import {
   type RedirectedConnection,
   redirectedConnections,
-} from '../../../runtime/kernel/redirected-connections.ts';
-import { listSockets, type Socket, type SocketState } from '../../../runtime/kernel/sockets.ts';
-import { trackedForwards, tracksConnections } from '../../../runtime/tcp-counters.ts';
-import { CONNECTIONS_MAX, type Connection, type Connections, connectionOf } from '../model.ts';
+} from './kernel/redirected-connections.ts';
+import { listSockets, type Socket, type SocketState } from './kernel/sockets.ts';
+import { trackedForwards, tracksConnections } from './tcp-counters.ts';
 
 /** The states in which the other end may still wait for data. */
 const waitingStates: readonly SocketState[] = ['established', 'close-wait', 'fin-wait-1'];
