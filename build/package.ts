@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { shellWord } from '../src/model/text/shell-words.ts';
-import { runProgram } from '../src/programs/run-program.ts';
+import { runProgram } from '../src/runtime/for-commands/run-program.ts';
 import { makeDeb, makeTarball } from './package/archives.ts';
 import { type Architecture, architectures, ownArchitecture } from './package/node-files.ts';
 import { makeRpm } from './package/rpm.ts';

@@ -1,7 +1,7 @@
 import { accessSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endText } from '../src/base/program-end.ts';
-import { runProgram } from '../src/programs/run-program.ts';
+import { runProgram } from '../src/runtime/for-commands/run-program.ts';
 
 export type DebianPackage =
   | 'aardvark-dns'

@@ -13,7 +13,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { outputOf } from '../src/base/program-end.ts';
-import { runProgram } from '../src/programs/run-program.ts';
+import { runProgram } from '../src/runtime/for-commands/run-program.ts';
 import { prepare, repositoryPackages } from './prepare.ts';
 
 /*

@@ -1,4 +1,4 @@
-import { runProgram } from '../src/programs/run-program.ts';
+import { runProgram } from '../src/runtime/for-commands/run-program.ts';
 import { projectRoot } from '../test/lab/project.ts';
 import { heading, resultLine, verdict } from './parts.ts';
 import { runCall } from './soak/call.ts';

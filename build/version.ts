@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { VERSION } from '../src/model/version.ts';
-import { runProgram } from '../src/programs/run-program.ts';
+import { runProgram } from '../src/runtime/for-commands/run-program.ts';
 
 const projectRoot: string = join(import.meta.dirname, '..');
 

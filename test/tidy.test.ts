@@ -39,8 +39,8 @@ const startsProcesses: readonly string[] = [
   'src/heart/guard/guard.ts',
   'src/heart/host-reset.ts',
   'src/heart/reset-note-file.ts',
-  'src/host/commands/host-command.ts',
-  'src/host/journal/systemd-lines.ts',
+  'src/host-answers/commands/host-command.ts',
+  'src/host-answers/journal/systemd-lines.ts',
   'src/provision/ssh/openssh-session.ts',
   'src/runtime/fence/disk-worker.ts',
   'src/runtime/gate/container-scope.ts',
@@ -179,7 +179,7 @@ describe('floors', () => {
   });
 
   test('screens read the instances only through the view (api/view/cluster-view.ts)', () => {
-    const screens = /^src\/(api\/(?!view\/)|screen\/|tui\/|cli\/|features\/[^/]+\/problems)/;
+    const screens = /^src\/(api\/(?!view\/)|screen\/|cli\/|features\/[^/]+\/problems)/;
     const raw = /\b(facts|own\??)\.instances\b|\binstances\b[^;={]*\} = (\w+\.)?(facts|own)\b/;
     const found = product.filter(({ path, text }) => screens.test(path) && raw.test(text));
     expect(found.map(({ path }) => path)).toEqual([]);
@@ -278,7 +278,7 @@ describe('registries', () => {
   test('the agent begins without the reader of the configuration and without commands', () => {
     const loaded = loadedWith('src/daemon/main.ts');
     expect(loaded).toContain('src/features/problems.ts');
-    expect(loaded.filter((it) => /^(?:zod|yaml)$|\/cli(?:\/|\.ts$)/.test(it))).toEqual([]);
+    expect(loaded.filter((it) => /^(?:zod|yaml|execa)$|\/cli(?:\/|\.ts$)/.test(it))).toEqual([]);
   });
 
   test('the plain status begins without the code of the replicated state', () => {
@@ -290,7 +290,7 @@ describe('registries', () => {
   test('the command begins without the reader of the configuration and without any command', () => {
     const loaded = loadedWith('src/cli/dispatch.ts');
     expect(loaded).toContain('src/features/commands.ts');
-    const late = /^(?:zod|yaml)$|^src\/cli\/commands\/|^src\/features\/[\w-]+\/cli\//;
+    const late = /^(?:zod|yaml|ink)$|^src\/cli\/commands\/|^src\/features\/[\w-]+\/cli\//;
     expect(loaded.filter((it) => late.test(it))).toEqual([]);
   });
 });

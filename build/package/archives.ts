@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { filesBelow } from './tree.ts';
 
 const scripts: string = join(import.meta.dirname, '../../packaging/debian');

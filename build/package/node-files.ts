@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import type { DebianPackage } from '../prepare.ts';
 
 const root: string = join(import.meta.dirname, '../..');

@@ -9,7 +9,7 @@ import {
 import { dirname, join } from 'node:path';
 import { outputOf } from '../../src/base/program-end.ts';
 import { FEATURE_LEVEL } from '../../src/model/version.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { description, summary } from './archives.ts';
 
 const template: string = join(import.meta.dirname, '../../packaging/rpm/holdfast.spec');

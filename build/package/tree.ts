@@ -13,7 +13,7 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { outputOf } from '../../src/base/program-end.ts';
 import { configJsonSchema } from '../../src/model/config-file/json-schema.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { bundle } from '../bundle.ts';
 import { debianChangelog } from './changelog.ts';
 import { copyrightFile } from './copyright.ts';

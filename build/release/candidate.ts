@@ -1,5 +1,5 @@
 import { endText } from '../../src/base/program-end.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { SoakError } from '../soak/soak-error.ts';
 
 /** These adapt the lab to a machine. Other variables of the tests choose fewer cases, or the package of other sources. */

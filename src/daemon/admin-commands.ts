@@ -2,7 +2,7 @@ import { belowLevel } from '../api/below-level.ts';
 import type { BegunCommand, HostCommandQuestion } from '../api/host-commands.ts';
 import type { HostAnswer, HostQuestion } from '../api/host-questions.ts';
 import type { ApiRequest, ApiResponse } from '../api/requests.ts';
-import type { HostCommands } from '../host/commands/host-commands.ts';
+import type { HostCommands } from '../host-answers/commands/host-commands.ts';
 import { type NodeId, nodeId } from '../model/ids.ts';
 import { HOST_COMMAND_LEVEL } from '../model/levels.ts';
 import { shownCommand } from '../model/security/shown-command.ts';
@@ -74,7 +74,7 @@ export class AdminCommands {
   async answer(question: HostCommandQuestion): Promise<HostAnswer> {
     const { self, gate, audit } = this.#options;
     if (this.#commands === undefined) {
-      const { HostCommands } = await import('../host/commands/host-commands.ts');
+      const { HostCommands } = await import('../host-answers/commands/host-commands.ts');
       this.#commands ??= new HostCommands(gate, self);
     }
     const commands = this.#commands;

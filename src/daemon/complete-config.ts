@@ -19,7 +19,7 @@ export async function completeConfig(
   const { notRunYet } = await import('../model/config-file/checks/not-run-yet.ts');
   const { masksForSecrets } = await import('../model/config-file/masks-for-secrets.ts');
   const { addressProblems } = await import('../model/config-file/checks/check-addresses.ts');
-  const { zoneProblems } = await import('../host/zone-problems.ts');
+  const { zoneProblems } = await import('../host-answers/zone-problems.ts');
   // The next leader may be this node.
   const zones = zoneProblems(written);
   const before = state.config;

@@ -5,7 +5,7 @@ import type { ApiRequest, ApiResponse, NodeLinks } from '../api/requests.ts';
 import type { PeerAddress } from '../core/node/node-io.ts';
 import type { PeerMessage } from '../core/node/peer-message.ts';
 import type { ClusterState } from '../core/store/cluster-state.ts';
-import type { HostView } from '../host/host-view.ts';
+import type { HostView } from '../host-answers/host-view.ts';
 import type { NodeId } from '../model/ids.ts';
 import { COORDINATION_CERTIFICATE_LEVEL, SHARED_WITNESS_LEVEL } from '../model/levels.ts';
 import type { NodeDirectories } from '../model/nodes/node-directories.ts';
@@ -297,7 +297,7 @@ export class PeerRequests {
     if (AdminCommands.isOne(question)) return await this.#commands.answer(question);
     if (question.kind === 'watchdog-trial') return this.#options.trials.answer(question);
     // Loaded with the first question: a node that only runs never needs it.
-    const { answerQuestion } = await import('../host/answer-question.ts');
+    const { answerQuestion } = await import('../host-answers/answer-question.ts');
     const answer = (): Promise<HostAnswer> => answerQuestion(question, this.#hostView());
     const isLeaving = question.kind === 'power' && question.action === 'leave';
     return await (isLeaving ? this.authority.leave(answer) : answer());

@@ -36,7 +36,7 @@ const environment = { PATH: programPath, LANG: 'C.UTF-8', HOME: '/root' };
  * Runs a program to its end on a node, in a process group of its own, which is ended as a whole at the time limit. Never
  * rejects, and returns in time even if the program hangs in the kernel (a dead file server).
  *
- * It has the result of `src/programs/run-program.ts`, without execa: that would cost the agent 3 MB of memory.
+ * It has the result of `for-commands/run-program.ts`, without execa: that would cost the agent 3 MB of memory.
  */
 export async function runProgram(
   argv: readonly string[],

@@ -3,7 +3,7 @@ import { problemsOf } from '../../src/api/problems.ts';
 import { redundancyOf } from '../../src/api/redundancy.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import { nodeViews } from '../../src/api/view/node-view.ts';
-import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
+import { quorumLines, quorumView } from '../../src/cli/screen/quorum-view.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import type { MemberStatus } from '../../src/model/status.ts';
 import { plainPaint } from '../../src/screen/paint.ts';

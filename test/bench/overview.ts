@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buildVersion } from '../../build/version.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { builtPrograms } from '../e2e/programs.ts';
 import { LabError } from '../lab/lab-error.ts';
 import { projectRoot } from '../lab/project.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import type { Host } from '../lab/host.ts';
 
 /** Restarts holdfast on a booted machine, so that perf(1) finds the names of its JavaScript functions. */

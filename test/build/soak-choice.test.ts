@@ -38,10 +38,10 @@ test('no two pieces share a file of the record', () => {
   expect(new Set(pieces.map(({ name }) => fileNameOf(name))).size).toBe(pieces.length);
 });
 
-test('each folder of src is covered, except the terminal screens, all of whose tests are in .ci/run', () => {
+test('each folder of src is covered', () => {
   const folders = new Set(find('src/**/*.ts').map(dirname));
   const bare = [...folders].filter((folder) => covering(folder).length === 0);
-  expect(bare).toEqual(['src/tui']);
+  expect(bare).toEqual([]);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { eventLine } from '../../src/cli/render/event-line.ts';
+import { eventLine } from '../../src/cli/screen/event-line.ts';
 
 it.each([
   [12, /should run.* \(decision 12\)$/],

@@ -6,8 +6,8 @@ import { linkLines } from '../../src/cli/commands/link-commands.ts';
 import { helpText } from '../../src/cli/help/help.ts';
 import { helpTopics } from '../../src/cli/help/help-topics.ts';
 import { helpWords } from '../../src/cli/help/help-words.ts';
-import { fenceLines } from '../../src/cli/render/fence-lines.ts';
-import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
+import { fenceLines } from '../../src/cli/screen/fence-lines.ts';
+import { quorumLines, quorumView } from '../../src/cli/screen/quorum-view.ts';
 import { nodeLines, statusScreen } from '../../src/screen/status-screen.ts';
 import { calm, failedResource, noQuorum, oneNodeLost } from './support/status-fixture.ts';
 

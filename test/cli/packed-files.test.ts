@@ -6,7 +6,7 @@ import { outputOf } from '../../src/base/program-end.ts';
 import { packReport } from '../../src/cli/commands/report.ts';
 import { unpacked } from '../../src/cli/input/unpack.ts';
 import { readPackageFile } from '../../src/cli/upgrade/package-version.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
 let directory: string;

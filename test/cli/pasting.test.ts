@@ -1,6 +1,6 @@
 /** A command that is broken into two lines cannot be pasted, and its first half may do harm. */
 import { expect, test } from 'vitest';
-import { doctorLines } from '../../src/cli/render/doctor-lines.ts';
+import { doctorLines } from '../../src/cli/screen/doctor-lines.ts';
 import { importedText } from '../../src/import/import-text.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
 import { wrap } from '../../src/screen/safe-text.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { problemsOf } from '../../src/api/problems.ts';
 import type { StatusReport } from '../../src/api/requests.ts';
 import type { TwoNodeReport, TwoNodeWhy } from '../../src/api/two-node-report.ts';
-import { quorumLines, quorumView } from '../../src/cli/render/quorum-view.ts';
+import { quorumLines, quorumView } from '../../src/cli/screen/quorum-view.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
 import { calm, noQuorum, peer } from './support/status-fixture.ts';

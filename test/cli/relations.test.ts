@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { dotText } from '../../src/cli/commands/graph.ts';
 import { clusterGraph } from '../../src/cli/graph/cluster-graph.ts';
 import { plainSvg } from '../../src/cli/graph/plain-svg.ts';
-import { relationLines } from '../../src/cli/render/relation-lines.ts';
+import { relationLines } from '../../src/cli/screen/relation-lines.ts';
 import { resourceId } from '../../src/model/ids.ts';
 import { plainPaint } from '../../src/screen/paint.ts';
 import { FakeAgent } from './support/fake-agent.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { StatusReport } from '../../src/api/requests.ts';
-import { resourceDetail } from '../../src/cli/render/detail.ts';
+import { resourceDetail } from '../../src/cli/screen/detail.ts';
 import { coordinationText } from '../../src/features/coordination/problems.ts';
 import { instanceId, nodeId } from '../../src/model/ids.ts';
 import { colourPaint, paintFor, plainPaint } from '../../src/screen/paint.ts';

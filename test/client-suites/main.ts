@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bundle } from '../../build/bundle.ts';
 import { endText } from '../../src/base/program-end.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { nicenessOf } from '../e2e/service-unit.ts';
 import { cSuite } from './c-suite.ts';
 import { DebianSources } from './debian-source.ts';

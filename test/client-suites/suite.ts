@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { endText } from '../../src/base/program-end.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 
 export const serverScript: string = join(import.meta.dirname, 'server.sh');
 

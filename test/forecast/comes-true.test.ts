@@ -1,6 +1,6 @@
 /** The forecast of a power failure against the simulated cluster, whose nodes then really lose their power. */
 import { expect, test } from 'vitest';
-import { forecastLines } from '../../src/cli/render/forecast-text.ts';
+import { forecastLines } from '../../src/cli/screen/forecast-text.ts';
 import { type Forecast, forecast } from '../../src/forecast/forecast.ts';
 import { noQuestion } from '../../src/forecast/question.ts';
 import { defaultNode, type MetaConfig, type ResourceConfig } from '../../src/model/config.ts';

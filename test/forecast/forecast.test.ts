@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { forecastLines } from '../../src/cli/render/forecast-text.ts';
+import { forecastLines } from '../../src/cli/screen/forecast-text.ts';
 import { ClusterState } from '../../src/core/store/cluster-state.ts';
 import { DryRun } from '../../src/forecast/dry-run.ts';
 import { type Forecast, forecast } from '../../src/forecast/forecast.ts';

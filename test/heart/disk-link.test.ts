@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { instant } from '../../src/base/instant.ts';
 import type { ChannelToAgent } from '../../src/heart/channel-messages.ts';
 import { DiskLink } from '../../src/heart/disk-link.ts';
-import { initDisk } from '../../src/host/init-fence-disks.ts';
+import { initDisk } from '../../src/host-answers/init-fence-disks.ts';
 import { watchdogVariable } from '../../src/model/fencing/watchdog.ts';
 import { nodeId } from '../../src/model/ids.ts';
 import { FenceDisks } from '../../src/runtime/fence/fence-disks.ts';

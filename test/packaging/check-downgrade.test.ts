@@ -5,9 +5,9 @@ import { afterAll, expect, test } from 'vitest';
 import { levelChanges } from '../../src/cli/levels/level-changes.ts';
 import { firstVersionOf, levelOfVersion } from '../../src/model/former-levels.ts';
 import { FEATURE_LEVEL, VERSION } from '../../src/model/version.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
 import { LevelFile } from '../../src/runtime/disk/level-file.ts';
 import { exitCodeOf } from '../../src/runtime/exit-code.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'holdfast-level-'));
 const state = join(root, 'var/lib/holdfast');

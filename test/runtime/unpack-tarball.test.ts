@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { outputOf } from '../../src/base/program-end.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { unpackTarball, upgradeByTarball } from '../../src/runtime/unpack-tarball.ts';
 import { removeScratch } from '../remove-scratch.ts';
 

@@ -1,4 +1,4 @@
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import { type FindingClass, findingClasses } from './findings.ts';
 import type { RunResult } from './run-seed.ts';
 

@@ -1,7 +1,7 @@
 import type { SourceFile } from './source-tree.ts';
 
 /** The code of heart and agent. */
-const ofNode = /^src\/(?:runtime|daemon|heart|host|features)\//;
+const ofNode = /^src\/(?:runtime|daemon|heart|host-answers|features)\//;
 /** Other processes, and folders that get no path from a configuration. */
 const exempt =
   /\/(?:cli|provision|process|arbiter|udp)\/|\/cli\.ts$|^src\/runtime\/(?:decisions|disk|gate|kernel|pki|user-paths)\//;
@@ -109,11 +109,11 @@ export const ownFileCalls: Readonly<Record<string, number>> = {
   'src/heart/retire.ts': 2,
   'src/heart/run-number.ts': 4,
   'src/heart/sandbox.ts': 1,
-  'src/host/check-up/check-up.ts': 3,
-  'src/host/check-up/eager-mount.ts': 1,
-  'src/host/check-up/measure.ts': 2,
-  'src/host/init-fence-disks.ts': 7,
-  'src/host/journal/read-journal.ts': 1,
+  'src/host-answers/check-up/check-up.ts': 3,
+  'src/host-answers/check-up/eager-mount.ts': 1,
+  'src/host-answers/check-up/measure.ts': 2,
+  'src/host-answers/init-fence-disks.ts': 7,
+  'src/host-answers/journal/read-journal.ts': 1,
   'src/features/containers/host/container-addresses.ts': 2,
   'src/features/containers/host/container-files.ts': 9,
   'src/features/containers/host/containers.ts': 2,

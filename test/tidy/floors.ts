@@ -105,6 +105,7 @@ export const floors: readonly Floor[] = [
     packages: ['koffi'],
     isPure: false,
   },
+  { folder: 'runtime/for-commands', imports: ground, packages: ['execa'], isPure: false },
   {
     folder: 'runtime',
     imports: [...ground, 'driver'],
@@ -113,7 +114,6 @@ export const floors: readonly Floor[] = [
     isPure: false,
   },
   { folder: 'features/tasks/calendar', imports: ground, packages: [], isPure: false },
-  { folder: 'programs', imports: ground, packages: ['execa'], isPure: false },
   {
     folder: 'heart',
     imports: [...ground, 'core/membership', 'driver', 'runtime'],
@@ -141,7 +141,7 @@ export const floors: readonly Floor[] = [
     isPure: false,
   },
   { folder: 'features/sites/arbiter', imports: [...ground, 'runtime'], isPure: false },
-  { folder: 'host', imports: [...ground, 'api', 'runtime'], isPure: false },
+  { folder: 'host-answers', imports: [...ground, 'api', 'runtime'], isPure: false },
   { folder: 'client', imports: [...ground, 'api'], isPure: false },
   {
     folder: 'features/coordination/client',
@@ -182,7 +182,7 @@ export const floors: readonly Floor[] = [
       'features/coordination/client',
     ],
     types: ['core'],
-    loads: ['features/tasks/calendar', 'features/farms/balancer', 'host', 'stand-in'],
+    loads: ['features/tasks/calendar', 'features/farms/balancer', 'host-answers', 'stand-in'],
     isPure: false,
   },
   {
@@ -198,7 +198,7 @@ export const floors: readonly Floor[] = [
   },
   {
     folder: 'provision',
-    imports: [...ground, 'api', 'client', 'core/store', 'programs', 'runtime'],
+    imports: [...ground, 'api', 'client', 'core/store', 'runtime'],
     types: ['core'],
     packages: ['ssh2'],
     isPure: false,
@@ -217,27 +217,27 @@ export const floors: readonly Floor[] = [
     isPure: false,
   },
   {
-    folder: 'tui',
-    imports: [...ground, 'api', 'client'],
-    packages: ['ink', 'react'],
-    isPure: false,
-  },
-  {
     folder: 'cli',
     imports: [
       ...ground,
       'timeline',
       'explain',
-      ...['sections', 'api', 'screen', 'client', 'programs', 'provision/local-types.ts'],
+      ...[
+        'sections',
+        'api',
+        'screen',
+        'client',
+        'runtime/for-commands',
+        'provision/local-types.ts',
+      ],
       ...['runtime/service/monitoring-port.ts', 'runtime/service/rare-journal.ts'],
       ...['runtime/service/recent-uses.ts', 'runtime/replace-file.ts', 'runtime/work-queue.ts'],
     ],
     loads: [
       ...[
         'provision',
-        'tui',
         'heart',
-        'host',
+        'host-answers',
         'import',
         'forecast',
         'features/witness/process',
@@ -246,7 +246,7 @@ export const floors: readonly Floor[] = [
       'features/tasks/calendar',
       'features/sites/arbiter',
     ],
-    packages: ['@oclif/core'],
+    packages: ['@oclif/core', 'ink', 'react'],
     isPure: false,
   },
 ];

@@ -24,7 +24,7 @@ import { isAtTerminal } from '../confirm.ts';
 import { hostWarnings } from '../feature-commands.ts';
 import type { InputText } from '../input/config-input.ts';
 import { keptNote } from '../kept-note.ts';
-import { quoted } from '../render/command-lines.ts';
+import { quoted } from '../screen/command-lines.ts';
 import { checkWitnessRoles } from '../shared-witness.ts';
 import { UserError } from '../user-error.ts';
 import { absentNodeWarnings } from './absent-nodes.ts';

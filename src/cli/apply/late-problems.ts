@@ -43,7 +43,7 @@ export async function lateProblems(
 ): Promise<readonly LateProblem[]> {
   // Without the right to see secrets all of them are masks.
   const seesSecrets = mayAsk('GET', '/v1/config/revisions/1');
-  const { zoneProblems } = await import('../../host/zone-problems.ts');
+  const { zoneProblems } = await import('../../host-answers/zone-problems.ts');
   return [
     ...masksForSecrets(config, seesSecrets ? present?.config : undefined),
     ...addressProblems(config, present?.members ?? [], present?.config),

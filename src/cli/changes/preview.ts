@@ -13,7 +13,7 @@ import type { SavedState } from '../../model/saved-state.ts';
 import { waitText } from '../../model/updates/update-text.ts';
 import { configFor } from '../apply/config-for.ts';
 import { askLacks } from '../apply/lacks-with.ts';
-import { retryText, stepText } from '../render/forecast-text.ts';
+import { retryText, stepText } from '../screen/forecast-text.ts';
 import type { Done } from './change.ts';
 
 /** With --dry-run: what the cluster would do about a command of its log, and whether it would take it. */

@@ -6,7 +6,7 @@ import { safeText } from '../../screen/safe-text.ts';
 import type { Screen } from '../../screen/status-screen.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
-import { timeText } from '../render/event-line.ts';
+import { timeText } from '../screen/event-line.ts';
 
 /** Number of records that are searched with a filter. */
 const SEARCHED = 10_000;

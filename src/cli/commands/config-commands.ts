@@ -71,7 +71,7 @@ class ConfigShow extends ClusterCommand {
     const text = await onlyPart(whole, flags.part);
     if (flags.output === 'json') this.log(safeJson({ version: 1, config }, 2));
     else if (flags.output === 'cmd') {
-      const { commandLines } = await import('../render/command-lines.ts');
+      const { commandLines } = await import('../screen/command-lines.ts');
       this.#print(`${commandLines(config).join('\n')}\n`);
     } else this.#print(text);
     return { configVersion: version, text, config };

@@ -6,7 +6,7 @@ import type { CommandClass } from '../command-table.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
 import { readDecision } from '../input/decision-input.ts';
 import { exportText, trusting } from '../input/saved-input.ts';
-import { actionLines, decisionTable, decisionTitle } from '../render/decision-text.ts';
+import { actionLines, decisionTable, decisionTitle } from '../screen/decision-text.ts';
 
 interface DecisionList {
   readonly node: string;

@@ -5,7 +5,7 @@ import { ClusterCommand } from '../cluster-command.ts';
 import { diagnose, examine } from '../doctor/examine.ts';
 import { examinedSurvival } from '../doctor/failover.ts';
 import type { Examination, Finding } from '../doctor/finding.ts';
-import { doctorLines } from '../render/doctor-lines.ts';
+import { doctorLines } from '../screen/doctor-lines.ts';
 
 interface DoctorResult {
   readonly findings: readonly Finding[];

@@ -22,7 +22,7 @@ import type { ClientGap, WatchTarget } from '../drill/client-watch.ts';
 import { type DrillReport, drill } from '../drill/drill.ts';
 import { dryRunFlag, switchFlag, waitFlag, yesFlag } from '../flags.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
-import { forecastLines } from '../render/forecast-text.ts';
+import { forecastLines } from '../screen/forecast-text.ts';
 import { upgradeObstacle } from '../upgrade/upgrade-plan.ts';
 import { UserError } from '../user-error.ts';
 

@@ -13,7 +13,7 @@ import { ClusterCommand } from '../cluster-command.ts';
 import { linesFlag, switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
 import { sinceFlag } from '../moment-flag.ts';
-import { eventLine } from '../render/event-line.ts';
+import { eventLine } from '../screen/event-line.ts';
 import { followEvents } from '../waiting/follow-events.ts';
 
 /** More than the cluster keeps. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { string } from '@oclif/core/args';
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { switchFlag } from '../flags.ts';
 import { type ClusterGraph, clusterGraph } from '../graph/cluster-graph.ts';

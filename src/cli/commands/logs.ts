@@ -8,7 +8,7 @@ import { followJournals } from '../logs/follow-journals.ts';
 import type { LineSource, NodeLine } from '../logs/line-source.ts';
 import { missingBecause } from '../logs/node-journal.ts';
 import { sinceFlag } from '../moment-flag.ts';
-import { awayText, clockText, logLine } from '../render/log-line.ts';
+import { awayText, clockText, logLine } from '../screen/log-line.ts';
 import { UserError } from '../user-error.ts';
 
 interface LogsResult {

@@ -18,7 +18,7 @@ import { dryRunFlag, typedFlag, yesFlag } from '../flags.ts';
 import { invoker } from '../invoker.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { recoverRunning } from '../nodes/recover-running.ts';
-import { type QuorumView, quorumLines, quorumView } from '../render/quorum-view.ts';
+import { type QuorumView, quorumLines, quorumView } from '../screen/quorum-view.ts';
 import { localProvision } from '../set-up/local-provision.ts';
 import { ignorePassing } from '../waiting/wait-until-settled.ts';
 

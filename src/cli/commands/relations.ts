@@ -4,7 +4,7 @@ import { resourceId } from '../../model/ids.ts';
 import { type Relation, relationsOf } from '../../model/rules/relations.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
-import { relationLines } from '../render/relation-lines.ts';
+import { relationLines } from '../screen/relation-lines.ts';
 
 export default class Relations extends ClusterCommand {
   static override summary = 'Show the dependencies between resources as a tree.';

@@ -6,7 +6,7 @@ import { VERSION } from '../../model/version.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { readDecision } from '../input/decision-input.ts';
 import { trusting } from '../input/saved-input.ts';
-import { actionLines, decisionTitle, replayLines } from '../render/decision-text.ts';
+import { actionLines, decisionTitle, replayLines } from '../screen/decision-text.ts';
 
 interface ReplayReport {
   readonly decision: number;

@@ -15,14 +15,14 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import { outputOf, ProgramError } from '../../base/program-end.ts';
 import { ClusterError } from '../../client/cluster-error.ts';
 import { utcText } from '../../model/text/utc-time.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { checkKnown, nodeNames } from '../known-names.ts';
 import { sinceFlag } from '../moment-flag.ts';
 import { programHint } from '../program-hint.ts';
-import { ProgressLines } from '../render/progress-lines.ts';
 import { type MissingPart, sizeText } from '../report/collect-node.ts';
 import { makeReport } from '../report/make-report.ts';
+import { ProgressLines } from '../screen/progress-lines.ts';
 import { UserError } from '../user-error.ts';
 
 interface ReportResult {

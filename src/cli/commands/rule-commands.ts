@@ -19,7 +19,7 @@ import { clusterTimeMs } from '../cluster-time.ts';
 import type { CommandClass } from '../command-table.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, resourceNames } from '../known-names.ts';
-import { type RuleView, ruleLines, ruleViews } from '../render/rule-lines.ts';
+import { type RuleView, ruleLines, ruleViews } from '../screen/rule-lines.ts';
 import { UserError } from '../user-error.ts';
 
 /** `prefer` and `avoid`: a wish with a score. */

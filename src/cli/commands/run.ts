@@ -4,10 +4,10 @@ import { otherExitCodes } from '../../api/exit-codes.ts';
 import { outputText } from '../../base/bounded-output.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import { durationFlag, switchFlag } from '../flags.ts';
-import { printable, runLines, runProgress } from '../render/run-lines.ts';
 import { chooseNodes } from '../run/choose-nodes.ts';
 import { commonExitCode, endText, groupResults, type NodeResult } from '../run/node-result.ts';
 import { NodeRun, type Progress } from '../run/run-on-nodes.ts';
+import { printable, runLines, runProgress } from '../screen/run-lines.ts';
 import { UserError } from '../user-error.ts';
 
 interface RunResult {

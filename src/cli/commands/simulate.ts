@@ -22,7 +22,7 @@ import { readInput, validFile } from '../input/config-input.ts';
 import { type QuestionFlags, questionText, readQuestion } from '../input/question-input.ts';
 import { exportText, readSavedFile, trusting, writePrivate } from '../input/saved-input.ts';
 import { mayAsk } from '../own-role.ts';
-import { forecastLines } from '../render/forecast-text.ts';
+import { forecastLines } from '../screen/forecast-text.ts';
 import { UserError } from '../user-error.ts';
 
 interface SimulateFlags extends QuestionFlags {

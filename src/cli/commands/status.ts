@@ -14,8 +14,8 @@ import { ClusterCommand } from '../cluster-command.ts';
 import { switchFlag } from '../flags.ts';
 import { checkKnown, nodeNames, resourceNames } from '../known-names.ts';
 import { mayAsk } from '../own-role.ts';
-import { nodeDetail, resourceDetail } from '../render/detail.ts';
-import { logLine } from '../render/log-line.ts';
+import { nodeDetail, resourceDetail } from '../screen/detail.ts';
+import { logLine } from '../screen/log-line.ts';
 import { explainWithoutAgent } from '../without-agent.ts';
 
 interface StatusResult {

@@ -5,7 +5,7 @@ import { ChangeCommand, type ChangeReport, changeOptions } from '../changes/chan
 import { previewCommand } from '../changes/preview.ts';
 import { ClusterCommand } from '../cluster-command.ts';
 import type { CommandClass } from '../command-table.ts';
-import { type TicketView, ticketLines, ticketViews } from '../render/ticket-lines.ts';
+import { type TicketView, ticketLines, ticketViews } from '../screen/ticket-lines.ts';
 
 const sentences = {
   granted: 'is granted to this cluster',

@@ -13,7 +13,7 @@ export default class Top extends ClusterCommand {
       const message = 'top needs a terminal';
       throw new UserError('bad-request', message, 'holdfast status, or holdfast events --follow');
     }
-    const { showLive } = await import('../../tui/live-screen.ts');
+    const { showLive } = await import('../screen/live-screen.ts');
     const { topScreen } = await import('../top/show-top.ts');
     await showLive(topScreen(this.client, this.paint), { stdin, stdout });
     // A question to the agent may be on its way.

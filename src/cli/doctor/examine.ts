@@ -60,8 +60,8 @@ export async function examine(
 }
 
 async function ownHost(): Promise<ExaminedHost> {
-  const { ownView } = await import('../../host/own-view.ts');
-  const { checkUp } = await import('../../host/check-up/check-up.ts');
+  const { ownView } = await import('../../host-answers/own-view.ts');
+  const { checkUp } = await import('../../host-answers/check-up/check-up.ts');
   const view = ownView();
   return { node: view.self || hostname(), checkUp: await checkUp(view), clock: undefined };
 }

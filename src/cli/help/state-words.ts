@@ -1,7 +1,7 @@
 import type { NodeState, NodeView } from '../../api/view/node-view.ts';
 import type { ResourceState } from '../../api/view/resource-view.ts';
 import type { TurnPhase } from '../../model/updates/update-status.ts';
-import type { TicketView } from '../render/ticket-lines.ts';
+import type { TicketView } from '../screen/ticket-lines.ts';
 
 type Words = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 
 const TIMEOUT_MS = 10_000;
 const agentPath = /^\w[\w.-]*\/\w[\w.-]*$/;

@@ -1,6 +1,6 @@
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { outputOf, ProgramError } from '../../base/program-end.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { programHint } from '../program-hint.ts';
 import { UserError } from '../user-error.ts';
 import { tooLarge } from './config-input.ts';

@@ -66,7 +66,7 @@ export async function chooseSources(client: ControlClient, wish: LogWish): Promi
 }
 
 async function ownJournal(): Promise<JournalClient> {
-  const { readJournal } = await import('../../host/journal/read-journal.ts');
+  const { readJournal } = await import('../../host-answers/journal/read-journal.ts');
   const { run } = nodeDirectories(process.env);
   return {
     journal: async (_node, query) => {

@@ -2,7 +2,7 @@ import type { ControlClient } from '../../client/control-client.ts';
 import { listText, reasonText } from '../../model/reason-text.ts';
 import { spanText } from '../../model/text/duration.ts';
 import type { ChangeOptions, ChangeResult } from '../changes/change.ts';
-import { retryText } from '../render/forecast-text.ts';
+import { retryText } from '../screen/forecast-text.ts';
 import { UpdateWatch } from '../waiting/update-watch.ts';
 import { untilArmed, untilReleased } from '../waiting/wait-for-arming.ts';
 import { waitUntilSettled } from '../waiting/wait-until-settled.ts';

@@ -10,7 +10,7 @@ import type { OwnState } from '../../provision/local-types.ts';
 import { plainPaint } from '../../screen/paint.ts';
 import { statusScreen } from '../../screen/status-screen.ts';
 import { diagnose, examine } from '../doctor/examine.ts';
-import { doctorLines } from '../render/doctor-lines.ts';
+import { doctorLines } from '../screen/doctor-lines.ts';
 import { localProvision } from '../set-up/local-provision.ts';
 import { type AskPiece, collectNode, type MissingPart } from './collect-node.ts';
 
@@ -58,8 +58,8 @@ export async function makeReport(
  * does not answer has it open, they are unknown, so the output of programs is left out.
  */
 async function askHere(sinceMs: number): Promise<AskPiece> {
-  const { ownView } = await import('../../host/own-view.ts');
-  const { reportPiece } = await import('../../host/report/report-piece.ts');
+  const { ownView } = await import('../../host-answers/own-view.ts');
+  const { reportPiece } = await import('../../host-answers/report/report-piece.ts');
   const known = await readKnown();
   const view = ownView(typeof known === 'string' ? undefined : known);
   return (part, after) => {

@@ -1,8 +1,8 @@
 import type { ControlClient } from '../../client/control-client.ts';
 import type { Paint } from '../../screen/paint.ts';
-import type { LiveScreen } from '../../tui/live-screen.ts';
 import { switchNode } from '../nodes/switch-node.ts';
 import { reportedError } from '../report-error.ts';
+import type { LiveScreen } from '../screen/live-screen.ts';
 import { followEvents } from '../waiting/follow-events.ts';
 import { topFrame } from './top-frame.ts';
 import { firstState, pressed, type TopAction, type TopState, withEvents } from './top-state.ts';

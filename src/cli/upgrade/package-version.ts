@@ -1,6 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { withoutRevision } from '../../model/package-manager/package-manager.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { UserError } from '../user-error.ts';
 
 /** The package to upgrade to. */

@@ -5,7 +5,7 @@ import {
   parseVersions,
   withoutRevision,
 } from '../../model/package-manager/package-manager.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { UserError } from '../user-error.ts';
 
 const REFRESH_MS = 300_000;

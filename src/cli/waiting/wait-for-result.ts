@@ -12,9 +12,9 @@ import { primitivesOf } from '../../model/resources/resources.ts';
 import type { Failure } from '../../model/status.ts';
 import { ChangeEffects, PROVEN_MS, type Shortfall } from '../changes/change-effects.ts';
 import { commandFeatures } from '../feature-commands.ts';
-import type { RelationBranch } from '../render/relation-lines.ts';
 import { failureText } from '../resources/failure-text.ts';
 import { withCauses } from '../resources/missing-resources.ts';
+import type { RelationBranch } from '../screen/relation-lines.ts';
 import { UserError } from '../user-error.ts';
 import { checkUpdates, UpdateWatch } from './update-watch.ts';
 import { waitForAnswers } from './wait-for-answers.ts';
@@ -185,7 +185,7 @@ async function needsOf(
   client: ControlClient,
   status: StatusReport,
 ): Promise<(resource: string) => readonly string[]> {
-  const { relationTree } = await import('../render/relation-lines.ts');
+  const { relationTree } = await import('../screen/relation-lines.ts');
   const { config } = await client.config();
   const namesIn = ({ resource: name, branches }: RelationBranch): readonly string[] => [
     name,

@@ -6,7 +6,7 @@ import { writeConfig } from '../../model/config-file/write-config.ts';
 import type { NodeDirectories } from '../../model/nodes/node-directories.ts';
 import { onAnyHost } from '../../model/package-manager/managers.ts';
 import { parseRepository, type Repository } from '../../model/package-manager/package-manager.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { createJoinToken } from '../join.ts';
 import type {} from '../local-types.ts';
 import { type ClusterSide, needsNewAuthority } from './cluster-side.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { type PackageFile, packageAbout } from './package-file.ts';
 
 const repackMs = 120_000;

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { OpenSshSession } from './openssh-session.ts';
 import { SshConnection } from './ssh-connection.ts';
 import { type NewHostKey, SshError, type SshProblem, UnknownHostKey } from './ssh-error.ts';

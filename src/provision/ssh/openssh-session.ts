@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { quoted } from '../../model/text/shell-words.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { WorkQueue } from '../../runtime/work-queue.ts';
 import { opensshError } from './openssh-error.ts';
 import { SshError } from './ssh-error.ts';

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import ssh2, { type Client, type ConnectConfig } from 'ssh2';
 import { quoted } from '../../model/text/shell-words.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 import { hasAuthority, isCertified, scannedCertificates } from './host-certificate.ts';
 import {
   hostKeyOf,

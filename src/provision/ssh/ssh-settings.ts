@@ -2,7 +2,7 @@ import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { outputOf } from '../../base/program-end.ts';
 import { isIpv6 } from '../../model/network/ip-address.ts';
-import { runProgram } from '../../programs/run-program.ts';
+import { runProgram } from '../../runtime/for-commands/run-program.ts';
 
 /** A host on the command line: `root@alpha`, `admin@[2001:db8::1]:2222`, or a name of `~/.ssh/config`. */
 export interface SshTarget {

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, truncateSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { initDisk, inspectDisk } from '../../../src/host/init-fence-disks.ts';
+import { initDisk, inspectDisk } from '../../../src/host-answers/init-fence-disks.ts';
 import { SLOTS_MAX } from '../../../src/model/fencing/fence-disk.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { AREA_BYTES, BLOCK_BYTES } from '../../../src/runtime/fence/disk-blocks.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { problemsOf } from '../../../src/api/problems.ts';
-import { quorumLines, quorumView } from '../../../src/cli/render/quorum-view.ts';
+import { quorumLines, quorumView } from '../../../src/cli/screen/quorum-view.ts';
 import { AWAY_MS, BACK_MS } from '../../../src/core/node/leader/voter-choice.ts';
 import { plainPaint } from '../../../src/screen/paint.ts';
 import type { Host } from '../host.ts';

@@ -20,7 +20,7 @@ import { previewText } from '../../changes/preview.ts';
 import { confirm } from '../../confirm.ts';
 import { commandFeatures, type FeatureData, featureData } from '../../feature-commands.ts';
 import { switchFlag, yesFlag } from '../../flags.ts';
-import { quoted } from '../../render/command-lines.ts';
+import { quoted } from '../../screen/command-lines.ts';
 import { UserError } from '../../user-error.ts';
 
 /** A permanent attribute that differs from the backup. */

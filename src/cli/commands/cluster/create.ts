@@ -10,8 +10,8 @@ import { survivalLines } from '../../../screen/survival-lines.ts';
 import { isAtTerminal } from '../../confirm.ts';
 import { dryRunFlag } from '../../flags.ts';
 import { readConfigFile } from '../../input/config-input.ts';
-import { endLines, planLines } from '../../render/create-lines.ts';
-import { ProgressLines } from '../../render/progress-lines.ts';
+import { endLines, planLines } from '../../screen/create-lines.ts';
+import { ProgressLines } from '../../screen/progress-lines.ts';
 import { SshCommand } from '../../set-up/ssh-command.ts';
 import {
   type BuildFlags,

@@ -6,7 +6,7 @@ import type { DestroyReport } from '../../../provision/remote/destroy-cluster.ts
 import type { PlainData } from '../../../provision/remote/plain-data.ts';
 import { confirm } from '../../confirm.ts';
 import { dryRunFlag, yesFlag } from '../../flags.ts';
-import { ProgressLines } from '../../render/progress-lines.ts';
+import { ProgressLines } from '../../screen/progress-lines.ts';
 import { SshCommand } from '../../set-up/ssh-command.ts';
 import { readHosts, type SshFlags, sshFlags, sshOptions } from '../../set-up/ssh-flags.ts';
 

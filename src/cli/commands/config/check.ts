@@ -12,7 +12,7 @@ import { stuckRulesIn } from '../../apply/stuck-warnings.ts';
 import { ClusterCommand } from '../../cluster-command.ts';
 import { type InputText, invalidConfig, readInput } from '../../input/config-input.ts';
 import { resourceNames } from '../../known-names.ts';
-import { type RuleView, ruleViews } from '../../render/rule-lines.ts';
+import { type RuleView, ruleViews } from '../../screen/rule-lines.ts';
 
 interface CheckResult {
   readonly valid: true;

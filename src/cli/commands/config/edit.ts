@@ -5,14 +5,14 @@ import { ClusterError } from '../../../client/cluster-error.ts';
 import type { ClusterConfig } from '../../../model/config.ts';
 import { readConfig } from '../../../model/config-file/read-config.ts';
 import { listText } from '../../../model/reason-text.ts';
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 import { safeText } from '../../../screen/safe-text.ts';
 import { risksOf } from '../../apply/planned-survival.ts';
 import { finish, generatedText, writeText } from '../../changes/change.ts';
 import { ChangeCommand, type ChangeReport, changeOptions } from '../../changes/change-command.ts';
 import { readConfigFile } from '../../input/config-input.ts';
-import { quoted } from '../../render/command-lines.ts';
 import { errorLines, reportedError } from '../../report-error.ts';
+import { quoted } from '../../screen/command-lines.ts';
 import { UserError } from '../../user-error.ts';
 
 export default class ConfigEdit extends ChangeCommand {

@@ -29,7 +29,7 @@ export class FenceInit extends ClusterCommand {
       const hint = 'holdfast fence create DEVICE disk PATH --nodes=NODE,…';
       throw new UserError('not-found', `there is no fence device ${args.device} with disks`, hint);
     }
-    const { initDisk, inspectDisk } = await import('../../../host/init-fence-disks.ts');
+    const { initDisk, inspectDisk } = await import('../../../host-answers/init-fence-disks.ts');
     const found = await Promise.all(
       paths.map(async (path) => ({ path, content: await inspectDisk(path, clusterId) })),
     );

@@ -4,8 +4,8 @@ import type { FlagInput } from '@oclif/core/interfaces';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { dryRunFlag } from '../../../cli/flags.ts';
 import { readConfigFile, validFile } from '../../../cli/input/config-input.ts';
-import { endLines, planLines } from '../../../cli/render/create-lines.ts';
-import { ProgressLines } from '../../../cli/render/progress-lines.ts';
+import { endLines, planLines } from '../../../cli/screen/create-lines.ts';
+import { ProgressLines } from '../../../cli/screen/progress-lines.ts';
 import { SshCommand } from '../../../cli/set-up/ssh-command.ts';
 import {
   type BuildFlags,

@@ -1,4 +1,4 @@
-import { timeText } from '../../../cli/render/event-line.ts';
+import { timeText } from '../../../cli/screen/event-line.ts';
 import { counted } from '../../../model/reason-text.ts';
 import { durationText, spanText } from '../../../model/text/duration.ts';
 import { PROBES_APART_MS } from '../model/evidence.ts';

@@ -1,4 +1,4 @@
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 
 const timeoutMs = 15_000;
 

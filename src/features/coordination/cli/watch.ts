@@ -1,7 +1,7 @@
 import type { ArgInput, FlagInput } from '@oclif/core/interfaces';
 import { switchFlag } from '../../../cli/flags.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
 import type { SeenNodes, TreeChange } from '../client/tree-watch.ts';
 import { pathArgument, TreeCommand } from './tree-command.ts';

@@ -2,7 +2,7 @@ import { endText } from '../../../base/program-end.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import type { NodeId } from '../../../model/ids.ts';
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 
 /** What the kernel says about a resource on this node. */
 export interface DrbdState {

@@ -1,6 +1,6 @@
 import { endText } from '../../../base/program-end.ts';
 import { UserError } from '../../../cli/user-error.ts';
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 import type { PgsqlCopy } from '../model/pgsql-agent.ts';
 import { replaceCodes, replaceCommand } from '../model/replace-script.ts';
 

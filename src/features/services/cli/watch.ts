@@ -4,7 +4,7 @@ import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import { ClusterError } from '../../../client/cluster-error.ts';
 import { addressText } from '../../../model/network/address-port.ts';
-import { runProgram } from '../../../programs/run-program.ts';
+import { runProgram } from '../../../runtime/for-commands/run-program.ts';
 import { safeJson, safeText } from '../../../screen/safe-text.ts';
 import { type FoundInstance, LocalDiscovery } from './local-discovery.ts';
 import { NewestRun } from './newest-run.ts';

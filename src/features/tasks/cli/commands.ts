@@ -4,7 +4,7 @@ import type { StatusReport } from '../../../api/requests.ts';
 import { ClusterCommand } from '../../../cli/cluster-command.ts';
 import type { CommandClass } from '../../../cli/command-table.ts';
 import { waitFlag } from '../../../cli/flags.ts';
-import { printable } from '../../../cli/render/run-lines.ts';
+import { printable } from '../../../cli/screen/run-lines.ts';
 import { UserError } from '../../../cli/user-error.ts';
 import type { DoneAnswer } from '../../../client/control-client.ts';
 import type { TaskEnd, TaskStatus } from '../model.ts';

@@ -55,7 +55,7 @@ export default class ImportCrontab extends ClusterCommand {
   async run(): Promise<ImportedCrontab> {
     const { args, flags } = await this.parse(ImportCrontab);
     const { name, text } = readInput(args.file);
-    const { isTimeZone } = await import('../../../host/zone-problems.ts');
+    const { isTimeZone } = await import('../../../host-answers/zone-problems.ts');
     const timeZone = flags['time-zone'] ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
     if (!isTimeZone(timeZone)) {
       const message = `--time-zone: there is no time zone '${timeZone}'`;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { answerDue, nextDue } from '../../../../src/features/tasks/calendar/due-times.ts';
-import { isTimeZone } from '../../../../src/host/zone-problems.ts';
+import { isTimeZone } from '../../../../src/host-answers/zone-problems.ts';
 import { resourceId } from '../../../../src/model/ids.ts';
 import { clockChanges, zones } from '../../../sim/tasks/clock-changes.ts';
 import {

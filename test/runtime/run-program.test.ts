@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { endText, outputOf, type ProgramEnd, ProgramError } from '../../src/base/program-end.ts';
 import { programHint } from '../../src/cli/program-hint.ts';
-import { runProgram } from '../../src/programs/run-program.ts';
+import { runProgram } from '../../src/runtime/for-commands/run-program.ts';
 import {
   runProgram as runOnNode,
   runProgramSync as runOnNodeSync,
@@ -69,7 +69,7 @@ describe.each([
 });
 
 it.each([
-  { file: 'programs/run-program.ts', signal: 'SIGTERM', options: '{}' },
+  { file: 'runtime/for-commands/run-program.ts', signal: 'SIGTERM', options: '{}' },
   { file: 'runtime/run-program.ts', signal: 'SIGKILL', options: '{ endsWithParent: true }' },
 ] as const)('a program of $file ends when $signal ends its parent', async (parent) => {
   const directory = mkdtempSync(join(tmpdir(), 'program-'));

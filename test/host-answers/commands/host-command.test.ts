@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { outputText } from '../../../src/base/bounded-output.ts';
-import { HostCommand } from '../../../src/host/commands/host-command.ts';
+import { HostCommand } from '../../../src/host-answers/commands/host-command.ts';
 import { instanceId } from '../../../src/model/ids.ts';
 import type { Cell } from '../../../src/runtime/gate/gate.ts';
 

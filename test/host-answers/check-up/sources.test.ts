@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { floatingSources } from '../../../src/host/check-up/check-up.ts';
+import { floatingSources } from '../../../src/host-answers/check-up/check-up.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { readDevices } from '../../runtime/ip-json.ts';
 

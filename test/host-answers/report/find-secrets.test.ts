@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ApiResponse } from '../../../src/api/requests.ts';
-import { findSecrets } from '../../../src/host/report/find-secrets.ts';
+import { findSecrets } from '../../../src/host-answers/report/find-secrets.ts';
 import type { AgentParameter } from '../../../src/model/agents/agent-metadata.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { removeScratch } from '../../remove-scratch.ts';

@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { type ProgramEnd, programEnd } from '../base/program-end.ts';
+import { type ProgramEnd, programEnd } from '../../base/program-end.ts';
 
 export interface ProgramOptions {
   /** Written to the standard input. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { JournalPage, JournalQuery } from '../../../src/api/host-questions.ts';
-import { readSystemdLines } from '../../../src/host/journal/systemd-lines.ts';
+import { readSystemdLines } from '../../../src/host-answers/journal/systemd-lines.ts';
 import { removeScratch } from '../../remove-scratch.ts';
 
 /** Speaks as journalctl(1) does, from a file of entries: place, direction and following, no matches. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { JournalPage, JournalQuery } from '../../../src/api/host-questions.ts';
-import { readKeptLines } from '../../../src/host/journal/read-journal.ts';
+import { readKeptLines } from '../../../src/host-answers/journal/read-journal.ts';
 import { KeptJournal, keptJournalPath } from '../../../src/runtime/kept-journal.ts';
 
 let run: string;

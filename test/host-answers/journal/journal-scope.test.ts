@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { journalScope } from '../../../src/host/journal/journal-scope.ts';
+import { journalScope } from '../../../src/host-answers/journal/journal-scope.ts';
 import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { configOf, siteText } from '../../cli/support/status-fixture.ts';
 

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { type LiveScreen, showLive, type Terminal } from '../../src/tui/live-screen.ts';
+import { type LiveScreen, showLive, type Terminal } from '../../../src/cli/screen/live-screen.ts';
 
 interface Counter {
   readonly keys: readonly string[];
