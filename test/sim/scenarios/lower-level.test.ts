@@ -55,6 +55,8 @@ it.each([2, 3])('%i nodes go back and forth without a stop, twice', (nodes) => {
       expect(site.lower()).toMatchObject({ kind: 'done', changed: false });
       expect(site.raise()).toMatchObject({ kind: 'done', changed: true });
       site.run(2000);
+      for (const { disk } of site.simulation.hosts)
+        expect(JSON.parse(disk.image.snapshot?.data ?? '').level).toBe(FEATURE_LEVEL);
     }
   });
   expect(statusOf(site, site.host(0)).facts.runs).toHaveLength(services.length);

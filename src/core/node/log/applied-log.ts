@@ -91,13 +91,15 @@ export class AppliedLog {
     this.#sealed?.since.push(entry);
     const command = isSealed(content) ? content.shown : (content as Command | undefined);
     if (command !== undefined) {
+      const formerLevel = this.#state.level;
       const outcome = this.#state.apply(command, entry.index);
       // A node may have proposed it before the level was lowered.
       if (this.#levelOf(command) > this.#state.level) {
         this.#newerEntry = entry.index;
-        this.#sinceSnapshot = this.#snapshotEvery;
-        this.#writing = undefined;
+        this.#replaceEntries();
       }
+      // Otherwise a quiet cluster would apply the rules of its first release at every start.
+      if (command.kind === 'raise-level' && this.#state.level > formerLevel) this.#replaceEntries();
       return { command, outcome };
     }
     this.#state.skip(entry.index);
@@ -105,6 +107,12 @@ export class AppliedLog {
       this.#state.votersChanged(entry.configuration.voters, entry.configuration.atMs);
     }
     return undefined;
+  }
+
+  /** Makes a snapshot of all applied entries due. */
+  #replaceEntries(): void {
+    this.#sinceSnapshot = this.#snapshotEvery;
+    this.#writing = undefined;
   }
 
   #levelOf(command: Command): number {
