@@ -36,7 +36,8 @@ async function main(): Promise<number> {
     return 0;
   }
   const commit = await headOf(projectRoot);
-  const [directory, pieces] = [resolve(record), releasePieces()];
+  const directory = resolve(record);
+  const pieces = releasePieces();
   const check = new ReleaseCheck({ root: projectRoot, commit, directory, pieces });
   console.log(`Release check of ${commit}\n${check.plan()}`);
   if (list) return check.record.failed(pieces).length > 0 ? 1 : 0;

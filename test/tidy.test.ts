@@ -6,6 +6,7 @@ import { VERSION } from '../src/model/version.ts';
 import { fileCalls, ownFileCalls, renaming } from './tidy/file-calls.ts';
 import { bannedNames, type Floor, floors, layerPath, pureImports } from './tidy/floors.ts';
 import { kindBranches } from './tidy/kind-branches.ts';
+import { pairedDeclarations } from './tidy/line-savers.ts';
 import { bannedIdentifiers, bannedLines, proseOf } from './tidy/plain-words.ts';
 import { fileSizes, functionSizes } from './tidy/sizes.ts';
 import { SourceCutter } from './tidy/source-text.ts';
@@ -420,6 +421,25 @@ describe('words', () => {
     const pattern = new RegExp([...places, ...registries].join('|'));
     expect(complaints(texts, (line) => pattern.exec(line)?.[0])).toEqual([]);
     expect(read('package-lock.json')).not.toMatch(/"resolved": *"http/);
+  });
+});
+
+describe('tricks that only save lines', () => {
+  test('each value has its own declaration', () => {
+    const found = sources.flatMap(({ path, code }) =>
+      pairedDeclarations(code).map((line) => `${path}:${line}`),
+    );
+    expect(found).toEqual([]);
+  });
+
+  test.each([
+    ['const [a, b] = [f(...x), [1]];', [1]],
+    ['f();\nlet [a = 1, b] = [\n1, 2] as const;', [2]],
+    ['const [a] = [...set];', []],
+    ['for (const [a] of b) { const c: d[] = []; }', []],
+    ['const [a, b] = [x, y].map(f);', []],
+  ])('the pairs in %j are found', (code, lines) => {
+    expect(pairedDeclarations(code)).toEqual(lines);
   });
 });
 

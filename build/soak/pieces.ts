@@ -216,7 +216,8 @@ function properties(): readonly Piece[] {
 
 /** The files share one piece, because each process needs seconds to load the simulator. */
 function scenarios(): Piece {
-  const [name, files] = ['scenarios', unitFiles().soak];
+  const name = 'scenarios';
+  const files = unitFiles().soak;
   return {
     name,
     part: name,
@@ -266,7 +267,8 @@ function failures(part: string): Piece {
 }
 
 function model(file: string): Piece {
-  const [script, name] = ['docs/dev/model/check.sh', basename(file, '.pml')];
+  const script = 'docs/dev/model/check.sh';
+  const name = basename(file, '.pml');
   return {
     name: `models/${name}`,
     part: 'models',

@@ -37,9 +37,11 @@ export class SortedRows<Row> {
   }
 
   #patched(): readonly Row[] {
-    const [keys, rows] = [this.#keys, [...this.#rows]];
+    const keys = this.#keys;
+    const rows = [...this.#rows];
     for (const key of this.#changed) {
-      const [at, row] = [placeOf(key, keys), this.#table.get(key)];
+      const at = placeOf(key, keys);
+      const row = this.#table.get(key);
       const replaced = Number(keys[at] === key);
       keys.splice(at, replaced, ...(row === undefined ? [] : [key]));
       rows.splice(at, replaced, ...(row === undefined ? [] : [row]));
@@ -49,7 +51,8 @@ export class SortedRows<Row> {
 }
 
 function placeOf(key: string, keys: readonly string[]): number {
-  let [low, high] = [0, keys.length];
+  let low = 0;
+  let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (compareText(keys[middle] as string, key) < 0) low = middle + 1;

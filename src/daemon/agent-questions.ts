@@ -40,8 +40,9 @@ export interface AgentQuestionsOptions {
 const FIRST_ID = 2 ** 48;
 const CHECK_TIMEOUT_MS = 10_000;
 const DEBUG_TIMEOUT_MS = 25_000;
-/** An operation by hand waits this long for a running monitor, and looks this often. */
-const [QUEUE_MS, QUEUE_LOOK_MS] = [4000, 50] as const;
+/** An operation by hand waits this long for a running monitor. */
+const QUEUE_MS = 4000;
+const QUEUE_LOOK_MS = 50;
 
 /** Answers what people ask about the agents of this node; nothing of it goes through the log. */
 export class AgentQuestions {

@@ -307,7 +307,8 @@ export class Agent {
         const { state } = this.#machine;
         const { configVersion: version, config, configSource: source, level } = state;
         const sharedWitnesses = sharedWitnessesIn(state.members());
-        const [size, knownLevel] = [state.members().length, knownLevelOf(state.members())];
+        const size = state.members().length;
+        const knownLevel = knownLevelOf(state.members());
         return { version, config, source, level, knownLevel, size, sharedWitnesses };
       },
       audit: (attempt) => this.#peerRequests.audit.attempt(attempt),

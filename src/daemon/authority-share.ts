@@ -187,7 +187,8 @@ export class AuthorityShare {
 
   #ownReport(keepers: readonly NodeId[]): CopyReport {
     const { fingerprint, signer, error } = this.#own.held;
-    const [hasKey, isKeeper] = [signer !== undefined, keepers.includes(this.#options.self)];
+    const hasKey = signer !== undefined;
+    const isKeeper = keepers.includes(this.#options.self);
     if (hasKey || !isKeeper) this.#writeTrouble = undefined;
     const text = error?.message ?? this.#options.changeTrouble() ?? this.#writeTrouble;
     const trouble = text === undefined ? undefined : { text, isExposed: error?.kind === 'exposed' };

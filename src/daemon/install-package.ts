@@ -19,7 +19,8 @@ const BEGIN_MS = 10_000;
 export function installPackage(build: WantedBuild, directory: string): string | undefined {
   if (!hasSystemd()) return 'this host does not run systemd';
   const work = installation(build, localManager(readFileSync));
-  const [log, code] = [join(directory, installLog), join(directory, installCode)];
+  const log = join(directory, installLog);
+  const code = join(directory, installCode);
   // In a file: systemd complains when it reads the settings of this unit again and the command has `$` in it.
   const script = join(directory, 'install.sh');
   try {

@@ -39,7 +39,8 @@ export class LogKeySet {
   }
 
   make(generation: number, readers: readonly number[]): void {
-    const [id, keyBase64] = [randomBytes(8).toString('hex'), randomBytes(32).toString('base64')];
+    const id = randomBytes(8).toString('hex');
+    const keyBase64 = randomBytes(32).toString('base64');
     this.add([{ id, generation, keyBase64, readers }]);
   }
 

@@ -175,7 +175,8 @@ export class LogKeys {
       (member) => this.#mayHave(member, key) && !holds(this.#heldBy(member)?.marks, key),
     );
     const envelopes = lacking.slice(0, ENVELOPES_MAX).flatMap(({ number }) => {
-      const [secret, pair] = [pairSecret(number), `${own}:${number}`];
+      const secret = pairSecret(number);
+      const pair = `${own}:${number}`;
       return secret ? `${pair}:${new LogCipher(secret).seal(JSON.stringify(key), pair)}` : [];
     });
     return envelopes.join(',');
@@ -218,7 +219,8 @@ export class LogKeys {
   }
 
   #report(to: NodeId, wantsAnswer: boolean): void {
-    const [marks, lastIndex] = [this.#known.stored.map(markOf), this.#lastIndex];
+    const marks = this.#known.stored.map(markOf);
+    const lastIndex = this.#lastIndex;
     this.#options.send(to, { kind: 'log-keys-held', marks, lastIndex, wantsAnswer });
   }
 

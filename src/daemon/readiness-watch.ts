@@ -22,8 +22,10 @@ export interface ReadinessWatchOptions {
   readonly feed: (input: NodeInput) => void;
 }
 
-/** Between two looks: while something is lacking or the cluster changes, and while all is quiet. */
-const [SOON_MS, IDLE_MS] = [5000, 20_000];
+/** Between two looks while something is lacking or the cluster changes. */
+const SOON_MS = 5000;
+/** Between two looks while all is quiet. */
+const IDLE_MS = 20_000;
 /** A program opens its ports some time after its start. */
 const SETTLE_MS = 12_000;
 /** Ports from here on are usually chosen by the kernel, another one with each start. */

@@ -90,7 +90,8 @@ export function directoryRemnants(
   const { config } = state();
   if (config === undefined || !existsSync(parent)) return [];
   return readdirSync(parent).flatMap((name) => {
-    const [user, path] = [userOf(name), join(parent, name)];
+    const user = userOf(name);
+    const path = join(parent, name);
     if (user === undefined || primitiveById(config, user) !== undefined) return [];
     const remove = async (): Promise<void> => {
       const isUsed = [...state().runs, ...state().orders()].some(

@@ -27,7 +27,8 @@ export function harmOf(saved: SavedState, stop: Stop): Harm | undefined {
   if (stop.kind === 'restart') return guard.againstRestart(stop);
   const { off, meant = [] } = stop;
   const question = { ...noQuestion, ...stop.change };
-  const [before, after] = [endOf(forecast(saved, noQuestion)), endOf(forecast(saved, question))];
+  const before = endOf(forecast(saved, noQuestion));
+  const after = endOf(forecast(saved, question));
   return guard.againstShift({
     before: before.filter(({ instance }) => !meant.includes(primitiveOf(instance))),
     after: after.filter(({ node }) => node !== off),

@@ -43,7 +43,8 @@ export function changesBetween(
   }
   const names = new Set([...Object.keys(before), ...Object.keys(after), ...stepsOf.keys()]);
   return sortedTexts(names).flatMap((name): readonly Change[] => {
-    const [from, to] = [placesIn(before, name), placesIn(after, name)];
+    const from = placesIn(before, name);
+    const to = placesIn(after, name);
     const own = stepsOf.get(name) ?? [];
     const change = changeOf(from, to, own);
     if (change === undefined) return [];

@@ -91,7 +91,8 @@ export function endedBy(saved: SavedState, change: Partial<Question>): readonly 
   const now = runningIn(placesOf(ClusterState.fromImage(saved.image)));
   if (now.size === 0) return [];
   const { after, changes } = forecast(saved, { ...noQuestion, ...change });
-  const [left, changed] = [runningIn(after), new Set(changes.map(({ resource }) => resource))];
+  const left = runningIn(after);
+  const changed = new Set(changes.map(({ resource }) => resource));
   return [...now].filter((resource) => changed.has(resource) && !left.has(resource));
 }
 

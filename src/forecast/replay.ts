@@ -54,9 +54,11 @@ export function replay(kept: KeptDecision): Replay {
 }
 
 function placementDifferences(then: Plan, today: Plan): readonly Difference[] {
-  const [before, after] = [placementsOf(then), placementsOf(today)];
+  const before = placementsOf(then);
+  const after = placementsOf(today);
   return sortedTexts(new Set([...before.keys(), ...after.keys()])).flatMap((instance) => {
-    const [a, b] = [before.get(instance), after.get(instance)];
+    const a = before.get(instance);
+    const b = after.get(instance);
     if (a?.node === b?.node && a?.role === b?.role) return [];
     return [{ kind: 'seat', instance, then: a, today: b }];
   });
@@ -72,9 +74,11 @@ function placementsOf({ assignments }: Plan): ReadonlyMap<string, ReplayedPlacem
 }
 
 function actionDifferences(then: Plan, today: Plan): readonly Difference[] {
-  const [before, after] = [statesOf(then), statesOf(today)];
+  const before = statesOf(then);
+  const after = statesOf(today);
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((action) => {
-    const [a, b] = [before.get(action) ?? 'absent', after.get(action) ?? 'absent'];
+    const a = before.get(action) ?? 'absent';
+    const b = after.get(action) ?? 'absent';
     return a === b ? [] : [{ kind: 'action', action, then: a, today: b }];
   });
 }

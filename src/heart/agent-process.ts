@@ -13,7 +13,8 @@ const leastWaitMs = 50;
 /** An idle process has a few page faults too, from its garbage collector. */
 const leastFaults = 64;
 /** An agent is busy if it is awake for this share of at least this time. */
-const [busyShare, loadMs] = [0.75, 200] as const;
+const busyShare = 0.75;
+const loadMs = 200;
 /** The time from the end of its channel to its own end. */
 const endMs = 500;
 
@@ -117,7 +118,9 @@ export class AgentProcess {
 
   /** Call it with each heartbeat, so that it needs no timer. */
   lookAtLoad(): void {
-    const [before, atMs, pid] = [this.#load, performance.now(), this.#child?.pid];
+    const before = this.#load;
+    const atMs = performance.now();
+    const pid = this.#child?.pid;
     if (pid === undefined || atMs - before.atMs < loadMs) return;
     const awakeMs = awakeTimeMs(pid);
     this.#load = { atMs, awakeMs };

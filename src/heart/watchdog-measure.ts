@@ -119,7 +119,8 @@ export class WatchdogMeasure {
   }
 
   #pinNew(text: string): Pin | undefined {
-    const [setting, measurement] = [parseWatchdog(text), this.#file.read()];
+    const setting = parseWatchdog(text);
+    const measurement = this.#file.read();
     if (typeof setting !== 'object' || measurement === undefined) return undefined;
     const ignore = (why: string): undefined => {
       journal('notice', `heart: the measurement of the watchdog does not count: ${why}`);

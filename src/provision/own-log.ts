@@ -85,7 +85,8 @@ export function replayed(disk: StoredState): Replayed {
   const { snapshot } = disk;
   const state = snapshot === undefined ? new ClusterState() : ClusterState.restore(snapshot.data);
   let configuration = snapshot?.configuration ?? { voters: [], learners: [] };
-  let [lastIndex, lastTerm] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
+  let lastIndex = snapshot?.index ?? 0;
+  let lastTerm = snapshot?.term ?? 0;
   for (const entry of disk.entries) {
     if (entry.index <= lastIndex) continue;
     if (entry.kind === 'command') state.apply(entry.command as Command, entry.index);

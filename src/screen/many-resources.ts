@@ -23,7 +23,8 @@ export function fewRows(
   const isTroubled = (tree: readonly ResourceView[]): boolean =>
     tree.some((it) => needsAttention(it) || named.has(it.name));
   const trees = treesOf(views);
-  const [troubled, calm] = [trees.filter(isTroubled), trees.filter((it) => !isTroubled(it))];
+  const troubled = trees.filter(isTroubled);
+  const calm = trees.filter((it) => !isTroubled(it));
   const room = Math.max(rows, TROUBLED_ROWS_MIN);
   const first = troubled.flat().length <= room ? troubled.flat() : topsOf(troubled).slice(0, room);
   const last = topsOf(calm).slice(0, Math.max(0, rows - first.length));

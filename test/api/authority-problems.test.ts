@@ -7,7 +7,8 @@ import { needsNewAuthority } from '../../src/provision/remote/cluster-side.ts';
 import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import { calm, configOf, member, noQuorum, peer } from '../cli/support/status-fixture.ts';
 
-const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
 
 function having(
   copies: Partial<AuthorityStatus>,

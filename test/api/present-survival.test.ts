@@ -10,7 +10,8 @@ import { checkedCluster } from '../../src/screen/plugin-result.ts';
 import { statusScreen } from '../../src/screen/status-screen.ts';
 import { calm, configOf, member, peer } from '../cli/support/status-fixture.ts';
 
-const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
 const site = `cluster: demo
 resources:
   ip: { agent: address, with: { ip: 10.77.0.100/24 } }

@@ -112,10 +112,8 @@ describe('a service without a primary', () => {
   test('is reported at each step of a planned switchover, in which the address leaves after the demotion', () => {
     const state = database([1000, 100, never]);
     const dryRun = new DryRun(state, wallMs);
-    const [after, incarnation] = [
-      state.eventsAfter(0, 1000).length,
-      state.member(alpha)?.incarnation ?? 0,
-    ];
+    const after = state.eventsAfter(0, 1000).length;
+    const incarnation = state.member(alpha)?.incarnation ?? 0;
     dryRun.apply({ kind: 'leaving', node: alpha, incarnation, on: true });
     const seen = new Set<string>();
     for (let round = 1; dryRun.hasNews(schedule(dryRun.input())); round += 1) {

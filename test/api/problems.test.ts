@@ -152,7 +152,8 @@ describe('problems', () => {
     const { resources } = configOf(`cluster: shop
 resources: { a: { agent: "systemd:a" }, b: { agent: "systemd:b" }, c: { agent: "systemd:c" } }
 groups: { g: { members: [${names}], independent: true } }`);
-    const [node, last] = [nodeId('bravo'), { action: 'start', text: 'no such file' }] as const;
+    const node = nodeId('bravo');
+    const last = { action: 'start', text: 'no such file' } as const;
     const assignments = names.map((name) => {
       const resource = resourceId(name);
       const reason = {

@@ -8,7 +8,8 @@ test('the list follows any number of changes, and an earlier list stays as it wa
   const table = new Map([['first', 0]]);
   const rows = new SortedRows(table);
   for (let round = 0; round < 200; round += 1) {
-    const [before, copy] = [rows.list, [...rows.list]];
+    const before = rows.list;
+    const copy = [...rows.list];
     for (let left = prng.uint32() % 150; left > 0; left -= 1) {
       const key = `key${prng.uint32() % 300}`;
       if (prng.fraction() < 0.4) table.delete(key);

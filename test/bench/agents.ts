@@ -20,7 +20,8 @@ import { measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
 
 const page = join(projectRoot, 'docs/reference/tested.md');
-const [begin, end] = ['<!-- service agents -->', '<!-- end -->'];
+const begin = '<!-- service agents -->';
+const end = '<!-- end -->';
 /** The watch looks every 10 ms, and a busy machine lets it wait. */
 const marginMs = 300;
 /** How long the host is watched after the self-stop time, while it is still cut off. */

@@ -18,7 +18,8 @@ const example = join(projectRoot, 'examples/web-site.yaml');
 export async function create({ runs, report, progress }: BenchOptions): Promise<void> {
   const packages = new TestPackages();
   const { deb } = await packages.current();
-  const [untilAnswer, commands]: [number[], number[]] = [[], []];
+  const untilAnswer: number[] = [];
+  const commands: number[] = [];
   try {
     for (let run = 0; run < runs; run += 1) {
       const found = await createOnce(deb, progress);

@@ -16,7 +16,8 @@ const generator = '/usr/lib/systemd/system-generators/holdfast-generator';
 
 export async function damagedBoots({ runs, report }: BenchOptions): Promise<void> {
   const { cluster, host } = await clusterWithEnabledUnits();
-  const [plain, delays]: [number[], number[]] = [[], []];
+  const plain: number[] = [];
+  const delays: number[] = [];
   try {
     const all = Object.values(damages);
     for (let run = 0; run < runs; run += 1) {

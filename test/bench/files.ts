@@ -16,7 +16,9 @@ export async function files(options: BenchOptions): Promise<void> {
   const config = siteConfig('paths: [/etc/nginx], test: nginx -t');
   const name = `files${process.pid % 1_000_000}`;
   const cluster = await TestCluster.up({ name, hosts: 2, config, prepare: installSite });
-  const [shown, took, failed]: [number[], number[], number[]] = [[], [], []];
+  const shown: number[] = [];
+  const took: number[] = [];
+  const failed: number[] = [];
   try {
     const active = await cluster.activeHost('ip');
     const standby = cluster.hosts.find((host) => host !== active) ?? active;

@@ -14,7 +14,8 @@ const CONNECTIONS = 10_000;
 /** Attempts of the visitor until a service must have started. */
 const PATIENCE = 600;
 /** Addresses of machines that are no nodes. */
-const [flooder, visitor] = ['10.77.0.200', '10.77.0.201'] as const;
+const flooder = '10.77.0.200';
+const visitor = '10.77.0.201';
 const config = `cluster: lab
 services: { ldap: { at: [10.77.0.66:389], check: { tcp: false } } }
 discovery: { listen: [net0] }

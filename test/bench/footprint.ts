@@ -40,7 +40,8 @@ export async function footprint(options: BenchOptions): Promise<void> {
           await untilSteady(cluster);
         }
         const { hosts } = cluster.lab;
-        const [active, leader] = [await cluster.activeHost(), await cluster.leader()];
+        const active = await cluster.activeHost();
+        const leader = await cluster.leader();
         const unit = agent === 'process' ? undefined : 'holdfast';
         const node = {
           name: 'node',

@@ -144,7 +144,8 @@ class MeasuredHeart {
   }
 
   async percentOver(ms: number): Promise<number> {
-    const [began, before] = [performance.now(), this.#ticks()];
+    const began = performance.now();
+    const before = this.#ticks();
     await pause(ms);
     return ((this.#ticks() - before) * tickMs * 100) / (performance.now() - began);
   }

@@ -52,8 +52,10 @@ function measurements(
     const words = { name: 'hiccups', metric: `${title}, ${service.name}: ${metric}`, unit };
     return samples.length === 0 ? [] : [measurement(words, samples, target || undefined)];
   };
-  const [continues, isDue] = [chosen.expected === 'continues', chosen.expected === 'takeover'];
-  const [always, none] = [{ least: 1 }, { maxMost: 0 }];
+  const continues = chosen.expected === 'continues';
+  const isDue = chosen.expected === 'takeover';
+  const always = { least: 1 };
+  const none = { maxMost: 0 };
   const medianMost = takeoverTarget(chosen, service);
   const worseMs = ({ silence, twinMs }: Outcome) =>
     twinMs === undefined ? undefined : silence.totalMs - twinMs;

@@ -39,7 +39,8 @@ export async function idleWrites(options: BenchOptions): Promise<void> {
         options.report(measurement(title, [(count * 3600) / options.seconds]));
       };
       const measured = disks.map(async ([host, disk]) => {
-        const [lines, bytes] = [await logLines(host), disk.writtenBytes()];
+        const lines = await logLines(host);
+        const bytes = disk.writtenBytes();
         await pause(options.seconds * 1000);
         const gigabytes = (disk.writtenBytes() - bytes) / 1e9;
         const mount = host.name === 'beta' ? 'ext4 with lazytime' : 'ext4';

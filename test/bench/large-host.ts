@@ -13,7 +13,9 @@ import { TwoNetworks } from '../lab/runtime/network.ts';
 import { measurement } from './measurement.ts';
 import type { BenchOptions } from './options.ts';
 
-const [DEVICES, ROUTES, SOCKETS] = [10_000, 200_000, 100_000];
+const DEVICES = 10_000;
+const ROUTES = 200_000;
+const SOCKETS = 100_000;
 const SOCKETS_PER_PROCESS = 10_000;
 /** The agent lists the routes once after its start, which is not what is measured. */
 const SETTLE_MS = 5000;

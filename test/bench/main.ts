@@ -207,7 +207,8 @@ async function main(): Promise<number> {
   const { json, profile, floor, perf, journals } = values;
   const counts = values.count.split(',').map(Number);
   const only = values.only?.split(',') ?? [];
-  const [setUps, events] = [values['set-up']?.split(',') ?? [], values.event?.split(',') ?? []];
+  const setUps = values['set-up']?.split(',') ?? [];
+  const events = values.event?.split(',') ?? [];
   const options = { runs, minutes, seconds, after, floor, perf, agents, only, setUps, events };
   return await measure(
     await bench(),

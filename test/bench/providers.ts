@@ -12,7 +12,8 @@ export async function providers(options: BenchOptions): Promise<void> {
   const name = `api${process.pid % 1_000_000}`;
   const { cluster, api, down } = await providerCluster(name, 'hetzner-cloud', 3);
   const { route } = api;
-  let [askedMs, routedMs] = [0, 0];
+  let askedMs = 0;
+  let routedMs = 0;
   api.actionMs = ACTION_MS;
   api.intercept = async ({ method }) => {
     if (method === 'POST') askedMs = performance.now();

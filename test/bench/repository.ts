@@ -58,7 +58,8 @@ async function createOnce(signed: TestRepository, say: (text: string) => void): 
     const store = lab.host('store');
     const url = await signed.serve(store);
     for (const node of nodes) await lab.host(node).writeFile('/etc/apt/sources.list', '');
-    const [config, ssh] = [join(lab.directory, 'site.yaml'), join(lab.directory, 'ssh_config')];
+    const config = join(lab.directory, 'site.yaml');
+    const ssh = join(lab.directory, 'ssh_config');
     const example = readFileSync(join(projectRoot, 'examples/web-site.yaml'), 'utf8');
     writeFileSync(config, example.replace('192.0.2.100', floatingIp));
     writeFileSync(

@@ -27,7 +27,8 @@ function report(
 async function behindRouter(options: BenchOptions): Promise<void> {
   const routed = await RoutedCluster.up(name, routedSite);
   const { cluster } = routed;
-  const [moves, losses]: [number[], number[]] = [[], []];
+  const moves: number[] = [];
+  const losses: number[] = [];
   try {
     for (let run = 1; run <= options.runs; run += 1) {
       await routed.untilConnected();
@@ -73,7 +74,8 @@ async function behindFirewall(options: BenchOptions): Promise<void> {
   const config = pairFile('cluster.yaml').replace(/^rules:.*/ms, 'options: { loss-limit: 0 }');
   const pair = await FirewallPair.up(name, config);
   const { cluster } = pair;
-  const [downloads, datagrams]: [number[], number[]] = [[], []];
+  const downloads: number[] = [];
+  const datagrams: number[] = [];
   try {
     const download = await pair.download();
     for (let run = 1; run <= options.runs; run += 1) {

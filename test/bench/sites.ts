@@ -47,7 +47,8 @@ function simulated(say: Say, { runs }: BenchOptions): void {
     nodes: 3,
     sites: { sizes: [1, 1, 1], roundTripMs: [5, 5, 95] },
   }).start();
-  const [near, far] = [oneFar.host(0), oneFar.host(2)];
+  const near = oneFar.host(0);
+  const far = oneFar.host(2);
   moveLeader(oneFar, far);
   say('simulated: write while the leader is on the far site', 'ms', [writeMs(oneFar, near)]);
   const began = oneFar.simulation.now;

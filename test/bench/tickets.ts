@@ -17,7 +17,8 @@ export async function tickets(options: BenchOptions): Promise<void> {
     hasArbiter: true,
     config: () => configOf(profiles),
   });
-  const [moves, losses]: [number[][], number[][]] = [[], []];
+  const moves: number[][] = [];
+  const losses: number[][] = [];
   try {
     await group.delay(ROUND_TRIP_MS);
     await Promise.all(profiles.map((ticket) => group.untilRunning('paris', ticket)));

@@ -84,9 +84,11 @@ async function measureIdle(many: ManyClusters, age: string, options: BenchOption
   };
   let wasStalled = await hasStalled();
   while (all.ms < options.seconds * 1000) {
-    const [began, before] = [performance.now(), many.witnessTicks()];
+    const began = performance.now();
+    const before = many.witnessTicks();
     const isStalled = await hasStalled();
-    const [ms, ticks] = [performance.now() - began, many.witnessTicks() - before];
+    const ms = performance.now() - began;
+    const ticks = many.witnessTicks() - before;
     for (const sum of isStalled || wasStalled ? [all] : [all, idle]) {
       sum.ms += ms;
       sum.ticks += ticks;
@@ -120,7 +122,8 @@ class ManyClusters {
 
   async start(): Promise<void> {
     await bundle();
-    const [state, run] = [join(this.#directory, 'state'), join(this.#directory, 'run')];
+    const state = join(this.#directory, 'state');
+    const run = join(this.#directory, 'run');
     const places = [];
     for (let at = 0; at < CLUSTERS; at += 1) {
       const id = `c${at}`;

@@ -347,7 +347,8 @@ class ChaosRun {
   }
 
   #isWithinLimit({ hosts, startMs, endMs }: Overlap): boolean {
-    const [from, until] = [startMs + this.#observerBeganMs, endMs + this.#observerBeganMs];
+    const from = startMs + this.#observerBeganMs;
+    const until = endMs + this.#observerBeganMs;
     const { freezes } = this.#watch;
     return (
       this.#isLimited(hosts) && hosts.some((host) => freezes.excusesAddress(host, from, until))

@@ -228,7 +228,9 @@ async function pointsOfFailure(): Promise<number> {
 
 /** Applies a file. `commanded`: the settings whose present value is from a command; updated for the next step. */
 async function checkApply(text: string, commanded: Set<Knob>): Promise<void> {
-  const [was, risks, inFile] = [await shown(), await pointsOfFailure(), valuesIn(text)];
+  const was = await shown();
+  const risks = await pointsOfFailure();
+  const inFile = valuesIn(text);
   const before = valuesIn(was);
   const { exitCode, error } = await apply(text, '--yes');
   if (exitCode === 65) return expect(await shown()).toBe(was);

@@ -69,7 +69,8 @@ describe('a setting that a command has made', () => {
   });
 
   test('outlives the files of other parts, and then that of its own part', async () => {
-    const [shop, blog] = [`part: shop\nresources:\n${app}`, `part: blog\nresources:\n${web}`];
+    const shop = `part: shop\nresources:\n${app}`;
+    const blog = `part: blog\nresources:\n${web}`;
     await begin('cluster: simulated\n');
     await apply(shop);
     await run('resource set app with.command=other with.user=ann');

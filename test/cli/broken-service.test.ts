@@ -16,7 +16,8 @@ resources:
   db: { agent: process, with: { command: db } }
 `;
 const group = 'groups:\n  site: { members: [ip, web] }\n';
-const [GENERIC_ERROR, NOT_INSTALLED] = [1, 5] as const;
+const GENERIC_ERROR = 1;
+const NOT_INSTALLED = 5;
 
 let served: ServedCluster;
 beforeEach(async () => {

@@ -21,7 +21,8 @@ test('cluster create says how to go on after Ctrl-C, and ends by that signal', a
   writeFileSync(config, `Host alpha\n  HostName 127.0.0.1\n  Port ${silent.address().port}\n`);
   const words = ['cluster', 'create', 'blog', '--nodes=alpha', `--ssh-config=${config}`];
   const command = spawn(join(projectRoot, 'bin/holdfast'), words);
-  const [said, ended] = [text(command.stderr), once(command, 'exit')];
+  const said = text(command.stderr);
+  const ended = once(command, 'exit');
   await Promise.race([once(silent, 'connection'), ended]);
   command.kill('SIGINT');
   expect(await said).toContain('the same command continues');

@@ -43,7 +43,8 @@ const compose = (text: string, ...more: string[]): string[] => [
 const keepalived = (text: string): string[] => ['import', 'keepalived', file('in', text)];
 const pacemaker = (text: string | Buffer): string[] => ['import', 'pacemaker', file('in', text)];
 const check = (text: string): string[] => ['config', 'check', file('in', `cluster: a\n${text}`)];
-const [deep, grown] = ['more than 50 levels deep', 'more than 16000000 characters'];
+const deep = 'more than 50 levels deep';
+const grown = 'more than 16000000 characters';
 
 test.each<[string, () => readonly string[], string]>([
   ['a dump as Compose file', () => ['import', 'compose', dump()], 'larger than 1 MB'],

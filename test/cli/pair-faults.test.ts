@@ -29,7 +29,8 @@ async function pair(index: number, config = site, twoHistories = false) {
     return served.stop();
   });
   const { cluster } = served;
-  const [standby, holder] = [cluster.host(index), cluster.host(1 - index)];
+  const standby = cluster.host(index);
+  const holder = cluster.host(1 - index);
   /** Returns all that the command has printed, and its exit code. */
   const type = async (line: string, on = standby) => {
     warnings = '';

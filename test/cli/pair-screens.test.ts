@@ -27,7 +27,8 @@ async function pair(index: number, config = site) {
   const served = await ServedCluster.start({ nodes: 2, resources: [], hasNtp: true });
   onTestFinished(() => served.stop());
   const { cluster } = served;
-  const [here, other] = [cluster.host(index), cluster.host(1 - index)];
+  const here = cluster.host(index);
+  const other = cluster.host(1 - index);
   const run = (line: string) => runCommand(served.socket(index), ...line.split(' '));
   const file = join(served.directory, 'site.yaml');
   writeFileSync(file, config);

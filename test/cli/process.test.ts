@@ -35,7 +35,8 @@ function run(
   const env = { ...process.env, HOLDFAST_SOCKET: agent.socket, ...environment };
   return new Promise((resolve, reject) => {
     const child = spawn(file, argv, { env, stdio: ['ignore', 'pipe', 'pipe'] });
-    let [out, error] = ['', ''];
+    let out = '';
+    let error = '';
     child.stdout.on('data', (chunk) => {
       out += String(chunk);
     });

@@ -137,7 +137,8 @@ test('a package that cannot read the log is refused, and any later one is not', 
 
 test('an upgrade waits for a node that has shut down during the change of the leader', async () => {
   const hosts = new Hosts();
-  const [begun, all] = [await hosts.status(), hosts.members];
+  const begun = await hosts.status();
+  const all = hosts.members;
   const pendingWhenBack: unknown[] = [];
   hosts.later.push(
     () => undefined,

@@ -7,7 +7,9 @@ import type { Candidate, Placement } from '../../src/model/plan.ts';
 import { primitiveConfig } from '../core/scheduler/script.ts';
 
 const web = resourceId('web');
-const [alpha, bravo, charlie] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const charlie = nodeId('charlie');
 
 const prefers = { rule: 'location', id: 'home', node: alpha, score: 100 } as const;
 const sticky = { rule: 'stickiness', node: alpha, score: 1 } as const;

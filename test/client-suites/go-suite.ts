@@ -11,7 +11,8 @@ export const goSuite: Suite = {
     const program = join(source, 'zk.test');
     const settings = ['GO111MODULE=off', 'GOPROXY=off', `GOCACHE=${join(source, 'cache')}`];
     await runIn(join(source, 'zk'), ...settings, 'go', 'test', '-c', '-vet=off', '-o', program);
-    const [bin, jars] = [join(source, 'bin'), join(source, 'contrib/fatjar')];
+    const bin = join(source, 'bin');
+    const jars = join(source, 'contrib/fatjar');
     for (const directory of [bin, jars]) mkdirSync(directory, { recursive: true });
     symlinkSync(serverScript, join(bin, 'java'));
     // The tests look whether it exists.

@@ -84,7 +84,8 @@ describe.each([
   });
 
   test('survives a power failure at any point of the conversion, and is never stale for a former version', async () => {
-    const [directory, found] = [join(root, name), join(root, 'found')];
+    const directory = join(root, name);
+    const found = join(root, 'found');
     const images = await PowerFailures.during(directory, async (acknowledge) => {
       const store = await openLog(directory, { kind });
       acknowledge(1);
@@ -113,7 +114,8 @@ describe.each([
   });
 
   test('is refused if it was copied over a converted log', async () => {
-    const [directory, copy] = [join(root, name), join(root, 'copy')];
+    const directory = join(root, name);
+    const copy = join(root, 'copy');
     cpSync(directory, copy, { recursive: true });
     await storedState(directory, { kind });
     cpSync(copy, directory, { recursive: true });
@@ -123,7 +125,8 @@ describe.each([
   });
 
   test('is not replaced by the segments of an unfinished conversion if it is lost', async () => {
-    const [directory, other] = [join(root, name), join(root, 'other')];
+    const directory = join(root, name);
+    const other = join(root, 'other');
     await LogStore.create(other, identity, { floor: 0 }, kind);
     expect(formatIn(other)).toBe(2);
     cpSync(join(other, 'segments'), join(directory, 'segments.new'), { recursive: true });
@@ -134,7 +137,8 @@ describe.each([
 
 describe('the log of format 1 of a node', () => {
   test('is converted again if a former version has run after an unfinished conversion', async () => {
-    const [directory, other] = [join(root, 'node-stopped'), join(root, 'other')];
+    const directory = join(root, 'node-stopped');
+    const other = join(root, 'other');
     await LogStore.create(other, identity, { raft: { term: 1, commit: 0 } });
     cpSync(join(other, 'segments'), join(directory, 'segments.new'), { recursive: true });
     expect(await storedState(directory)).toEqual(expected);

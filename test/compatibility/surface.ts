@@ -18,7 +18,8 @@ export function missingFrom(older: Shape, now: Shape | undefined, path = '$'): r
   if (older === 'any' || now === 'any') return [];
   if (isList(older)) {
     if (!isList(now)) return [`${path} was a list`];
-    const [was, is] = [older[0], now[0]];
+    const was = older[0];
+    const is = now[0];
     // An empty list shows nothing of its elements.
     return was === undefined || is === undefined ? [] : missingFrom(was, is, `${path}[]`);
   }
@@ -68,7 +69,8 @@ interface JsonSchema {
 
 function merged(one: Shape, other: Shape): Shape {
   if (isList(one) && isList(other)) {
-    const [first, second] = [one[0], other[0]];
+    const first = one[0];
+    const second = other[0];
     if (first === undefined || second === undefined) return first === undefined ? other : one;
     return [merged(first, second)];
   }

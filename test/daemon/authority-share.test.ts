@@ -18,7 +18,9 @@ import { loadAuthority, storeAuthority } from '../../src/runtime/pki/node-creden
 import { removeScratch } from '../remove-scratch.ts';
 
 const clusterId = '0b0e7a52-6a0c-4f2e-9f0e-1f6f5c1b2a33';
-const [alpha, beta, gamma] = [nodeId('alpha'), nodeId('beta'), nodeId('gamma')];
+const alpha = nodeId('alpha');
+const beta = nodeId('beta');
+const gamma = nodeId('gamma');
 
 let authority: CertificateAndKey;
 let foreign: CertificateAndKey;

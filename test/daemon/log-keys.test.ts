@@ -11,7 +11,8 @@ import { type LogKey, LogKeyFile } from '../../src/runtime/pki/log-key-file.ts';
 import { alpha, beta, gamma, StoreWorld } from '../core/store/store-world.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
-const [delta, witness] = [nodeId('delta'), nodeId('witness')];
+const delta = nodeId('delta');
+const witness = nodeId('witness');
 const first = new LogCipher(Buffer.alloc(32, 1));
 const nodes = [alpha, beta, gamma, delta];
 
@@ -33,7 +34,8 @@ class TestNode {
   }
 
   started(): LogKeys {
-    const [self, { state }] = [this.#self, this.world];
+    const self = this.#self;
+    const { state } = this.world;
     const number = nodes.indexOf(self) + 1;
     const raft = { leadingTerm: self === alpha ? 1 : undefined, entriesAfter: () => [] };
     return new LogKeys({
@@ -158,7 +160,8 @@ describe('the log key after the removal of a node', () => {
     const oldest = seal(alpha);
     removeGamma(alpha, beta, delta);
     on(alpha).keys.look();
-    const [older, digest] = [seal(alpha), on(alpha).keys.boxes?.digest('text')];
+    const older = seal(alpha);
+    const digest = on(alpha).keys.boxes?.digest('text');
     for (const node of [alpha, beta]) on(node).remove(delta);
     for (const _look of [1, 2]) on(alpha).keys.look();
     const end = on(alpha).world.state.index;

@@ -5,7 +5,8 @@ import { mergedLinks } from '../../src/daemon/peer-requests.ts';
 import { linkId, type NodeId, nodeId } from '../../src/model/ids.ts';
 
 test('the paths of all nodes stand together, and a node without an answer has the reason', () => {
-  const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+  const alpha = nodeId('alpha');
+  const bravo = nodeId('bravo');
   const path = { peer: bravo, link: linkId('net0'), up: false, forMs: 5 };
   const own: NodeLinks = { node: alpha, links: [{ ...path, rttMs: undefined, lossPercent: 0 }] };
   const answers = new Map<NodeId, ApiResponse>([

@@ -8,7 +8,8 @@ import { PackageStore } from '../../src/daemon/package-store.ts';
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import { removeScratch } from '../remove-scratch.ts';
 
-const [alpha, beta] = [nodeId('alpha'), nodeId('beta')];
+const alpha = nodeId('alpha');
+const beta = nodeId('beta');
 
 let root: string;
 let file: string;

@@ -8,7 +8,9 @@ import {
 import { type NodeId, nodeId } from '../../src/model/ids.ts';
 import { member } from '../cli/support/status-fixture.ts';
 
-const [alpha, bravo, old] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const old = nodeId('charlie');
 const newcomer = nodeId('delta');
 
 /** How far the clock of each host is ahead. */

@@ -70,7 +70,8 @@ describe('the addresses of a node', () => {
   });
 
   it('are there on a device without a carrier, which is what is wrong then', () => {
-    const [out, off] = ['BROADCAST,UP,NO-CARRIER', 'BROADCAST'];
+    const out = 'BROADCAST,UP,NO-CARRIER';
+    const off = 'BROADCAST';
     expect(trouble(['eth0', out, '10.0.0.1'], ['eth1', lit, '10.0.1.1'])).toEqual([
       'eth0 has no carrier: the path net0 (10.0.0.1) is down',
     ]);

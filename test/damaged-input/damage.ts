@@ -14,11 +14,9 @@ const edit = fc.tuple(
 
 function edited(bytes: Buffer, [kind, where, values]): Buffer {
   const at = where % (bytes.length + 1);
-  const [before, rest, after] = [
-    bytes.subarray(0, at),
-    bytes.subarray(at),
-    bytes.subarray(at + values.length),
-  ];
+  const before = bytes.subarray(0, at);
+  const rest = bytes.subarray(at);
+  const after = bytes.subarray(at + values.length);
   const parts = {
     overwrite: [before, Buffer.from(values), after],
     insert: [before, Buffer.from(values), rest],

@@ -6,7 +6,8 @@ import { catalogue, configOf } from '../machines/catalogue/table.ts';
 import { expectTables } from './expect-tables.ts';
 
 function cell(value: ByRelease<string>): string {
-  const [older, newer] = [inRelease(value, 'bookworm'), inRelease(value, 'trixie')];
+  const older = inRelease(value, 'bookworm');
+  const newer = inRelease(value, 'trixie');
   return older === newer ? `\`${older}\`` : `Debian 12: \`${older}\`; Debian 13: \`${newer}\``;
 }
 

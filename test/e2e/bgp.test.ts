@@ -74,7 +74,8 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
 
   it('keeps its route through a restart of the heart and the agent', async () => {
     const holder = await cluster.activeHost('ip');
-    const [before, ends] = [await withdrawals(), sessionEnds()];
+    const before = await withdrawals();
+    const ends = sessionEnds();
     const heart = (await holder.unit('holdfast'))?.mainPid;
     await holder.signalUnit('holdfast', 'SIGKILL');
     await expect.poll(async () => (await holder.unit('holdfast'))?.mainPid).not.toBe(heart);
@@ -92,7 +93,8 @@ describe('an address with via: bgp', { timeout: 240_000 }, () => {
 
   it('is withdrawn at the end of the lease, while the sessions of its node stay up', async () => {
     const cut = await cluster.activeHost('ip');
-    const [before, ends] = [await withdrawals(), sessionEnds()];
+    const before = await withdrawals();
+    const ends = sessionEnds();
     await cluster.lab.partition([[cut.name], all.filter((name) => name !== cut.name)]);
     await untilServed((name) => name !== cut.name);
     expect(await withdrawals()).toBe(before + 2);

@@ -127,7 +127,8 @@ describe('a clock that is set', { timeout: 240_000 }, () => {
       const before = await rightsAndServices();
       const gamma = cluster.host('gamma');
       const leftMs = async (): Promise<number> => {
-        const [answer, status] = [await cluster.get('/v1/config'), await cluster.status()];
+        const answer = await cluster.get('/v1/config');
+        const status = await cluster.status();
         const rules = answer?.kind === 'config' ? answer.config.rules : [];
         const ends = rules.map((rule) => ('untilMs' in rule ? (rule.untilMs ?? 0) : 0));
         return Math.max(...ends) - (status?.wallMs ?? 0);

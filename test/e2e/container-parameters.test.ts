@@ -71,7 +71,8 @@ async function startRegistry(): Promise<void> {
 
 describe('the agent container', () => {
   it('passes variables, secrets, user and volumes, and no value in an argument', async () => {
-    const [password, key] = ['Tr0ub4dor&3 "höret"', 'first line\nsecond line'];
+    const password = 'Tr0ub4dor&3 "höret"';
+    const key = 'first line\nsecond line';
     await holdfast(host, ['secret', 'set', 'db'], { input: password });
     await holdfast(host, ['secret', 'set', 'key'], { input: `${key}\n` });
     const given = {
@@ -227,7 +228,8 @@ describe('the agent container', () => {
       ]);
     await configure({ kept: { pull: 'never', network: 'none' } });
     await untilRunning('kept');
-    const [first, image] = [await running(), '127.0.0.1:5000/shop:2'];
+    const first = await running();
+    const image = '127.0.0.1:5000/shop:2';
     for (const flag of ['--dry-run', '--wait']) {
       expect(await set(`with.image=${image}`, flag)).toMatch(
         /waits, because .* no image .*on alpha: podman pull/s,

@@ -7,7 +7,8 @@ import { holdfast, TestCluster } from './cluster.ts';
 import { exampleImage, installPodman } from './services/podman.ts';
 import { podmanChoice } from './services/podman-choice.ts';
 
-const [address, address6] = ['10.77.0.100', 'fd77::100'];
+const address = '10.77.0.100';
+const address6 = 'fd77::100';
 const patience = { timeout: 30_000 };
 
 /** Answers each datagram with its node and the name of its container, which is new at each start. */
@@ -96,7 +97,8 @@ async function expectWeb(host: Host): Promise<void> {
 /** Does something to the firewall of the active host, and expects that all traffic returns without a restart. */
 async function expectRepair(script: string): Promise<Host> {
   await cluster.untilCalm();
-  const [active, since] = [await cluster.activeHost(), await cluster.lastEvent()];
+  const active = await cluster.activeHost();
+  const since = await cluster.lastEvent();
   await expectWeb(active);
   await active.execOrThrow(['sh', '-c', script]);
   await expectWeb(active);
@@ -166,7 +168,8 @@ describe('the rules of containers in the firewall', () => {
   });
 
   it('are a failure if podman cannot restore them, so the containers move', async () => {
-    const [active, since] = [await cluster.activeHost(), await cluster.lastEvent()];
+    const active = await cluster.activeHost();
+    const since = await cluster.lastEvent();
     const script = 'mount --bind /bin/false /usr/lib/podman/netavark; nft flush ruleset';
     await active.execOrThrow(['sh', '-c', script]);
     const event = await cluster.untilEvent(({ what }) => what.kind === 'failed', since);

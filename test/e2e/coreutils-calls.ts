@@ -40,7 +40,8 @@ async function fenceDisk(): Promise<unknown> {
 }
 
 function droppedCache(): unknown {
-  const [log, mark] = [join(directory, 'log'), join(directory, 'mark')];
+  const log = join(directory, 'log');
+  const mark = join(directory, 'mark');
   mkdirSync(log);
   writeFileSync(join(log, 'segment'), 'entries');
   writeFileSync(mark, '');

@@ -149,7 +149,8 @@ describe('two nodes with a shared disk', () => {
   /** beta loses its disk, and then its network until alpha has written the order. */
   async function abandonOrder(beforeRepair: (alpha: Host) => void): Promise<readonly [Host, Host]> {
     const { cluster } = disk;
-    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    const alpha = cluster.host('alpha');
+    const beta = cluster.host('beta');
     await holdfast(alpha, ['resource', 'move', 'site', 'alpha', '--wait']);
     disk.setDisk(beta, 'missing');
     await cutOff(beta);

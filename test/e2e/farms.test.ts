@@ -100,7 +100,8 @@ describe('a load balancer farm', { timeout: 180_000 }, () => {
   });
 
   it('leaves no files when it is removed, even on a node that is away', async () => {
-    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    const alpha = cluster.host('alpha');
+    const beta = cluster.host('beta');
     const places = ['/run/holdfast/farms/shop', '/var/lib/holdfast/farms/shop'];
     const left = async (host: Host): Promise<string> =>
       (await host.exec(['ls', '-d', ...places])).stdout;

@@ -293,7 +293,8 @@ describe('a replaced node', { timeout: 240_000 }, () => {
   test('has the secrets, and the push of its predecessor, before it gets the address', async () => {
     const preferring = `${config}rules:\n  - prefer: { resource: ip, node: beta, score: 10000 }\n`;
     cluster = await TestCluster.up({ name: 'files-new', hosts: 2, config: preferring, prepare });
-    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    const alpha = cluster.host('alpha');
+    const beta = cluster.host('beta');
     await roles();
     await holdfast(alpha, ['secret', 'set', 'token'], { input: 'sesame' });
     await beta.writeFile(sitePath, siteText('second'));

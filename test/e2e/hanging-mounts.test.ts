@@ -134,10 +134,8 @@ it('calls give the same answers on a mount that may hang as on one that cannot',
   ];
   const answersIn = async (directory: string): Promise<readonly string[]> =>
     (await host.execOrThrow(['sh', '-c', script, 'sh', directory, ...node])).split('\n');
-  const [[own, ...usual], [foreign, ...found]] = [
-    await answersIn('/run/paths'),
-    await answersIn('/var/paths'),
-  ];
+  const [own, ...usual] = await answersIn('/run/paths');
+  const [foreign, ...found] = await answersIn('/var/paths');
   expect([own, foreign]).toEqual(['own', 'foreign']);
   expect(usual).toContain('readSecret secret "word\\n"');
   expect(found).toEqual(usual);

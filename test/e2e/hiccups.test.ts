@@ -31,7 +31,8 @@ it('a service pauses while no node has a quorum, and continues with its processe
   const clients = new Clients(cluster.lab, [site]);
   onTestFinished(() => clients.stop());
   await clients.untilAnswers([site]);
-  const [before, since] = [running(), await cluster.lastEvent()];
+  const before = running();
+  const since = await cluster.lastEvent();
   expect(before).not.toEqual([]);
   await cluster.lab.partition(cluster.hosts.map(({ name }) => [name]));
   await expect.poll(running).toEqual([]);

@@ -26,7 +26,8 @@ async function holdfast(host: Host, ...argv: readonly string[]): Promise<string>
 it('shows a dead service as unknown until its node can report, and doctor finds the cause', async () => {
   await placeSite(cluster, false);
   await cluster.untilCalm();
-  const [leader, active] = [await cluster.leader(), await cluster.activeHost()];
+  const leader = await cluster.leader();
+  const active = await cluster.activeHost();
   await active.execOrThrow(['nft', firewall]);
   await active.execOrThrow(['pkill', '-KILL', 'nginx']);
   await expect.poll(() => holdfast(leader, 'status')).toMatch(/ web +unknown /);

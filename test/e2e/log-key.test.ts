@@ -34,7 +34,9 @@ async function keysOn(host: Host): Promise<readonly string[]> {
 it('a node that was off during a removal gets the new log key through the witness alone', {
   timeout: 300_000,
 }, async () => {
-  const [alpha, beta, gamma] = [lab.host('alpha'), lab.host('beta'), lab.host('gamma')];
+  const alpha = lab.host('alpha');
+  const beta = lab.host('beta');
+  const gamma = lab.host('gamma');
   const onAlpha = { host: alpha, timeoutMs: 60_000 };
   await hosts.join(gamma, alpha);
   await hosts.until('gamma has joined', ({ lease }) => lease.standing, { host: gamma });

@@ -45,7 +45,8 @@ afterAll(async () => {
 });
 
 test('a worker is connected to the voters, and to another worker when a command asks that one', async () => {
-  const [asking, asked] = [worker(-1), worker(-2)];
+  const asking = worker(-1);
+  const asked = worker(-2);
   expect((await peersOf(asking)).size).toBe(VOTERS_MAX);
   await holdfast(asking, ['run', `--nodes=${asked.name}`, '--', 'true']);
   expect(await peersOf(asking)).toContain(asked.name);

@@ -97,7 +97,8 @@ describe('copies of a clone that hear of each other', () => {
     expect(active.split(' ').toSorted()).toEqual(others.map(({ name }) => name).toSorted());
     expect(promoted).toEqual([' ', '']);
     const own = await logOf(moved);
-    const [stopped, started] = [timeOf(own, 'stop'), timeOf(own, 'start')];
+    const stopped = timeOf(own, 'stop');
+    const started = timeOf(own, 'start');
     expect(timeOf(own, `pre stop ${moved.name}`)).toBeLessThan(stopped);
     expect(timeOf(own, `post start ${moved.name}`)).toBeGreaterThan(started);
     for (const host of others) {

@@ -33,7 +33,8 @@ describe('a machine that leaves and comes back under another name', { timeout: 3
   }
 
   it('keeps its rules, and is nobody under the old one', async () => {
-    const [alpha, gamma] = [cluster.host('alpha'), cluster.host('gamma')];
+    const alpha = cluster.host('alpha');
+    const gamma = cluster.host('gamma');
     const side = through(alpha);
     await cluster.post('/v1/leave', {}, gamma);
     await cluster.until('it has left', ({ facts }) =>

@@ -42,7 +42,8 @@ describe('an address at Hetzner Cloud, on three hosts', () => {
     const first = await untilAssigned(cluster);
     await expect.poll(() => servingHost(cluster), patience).toBe(first);
     const second = cluster.hosts.find((host) => host.name !== first) ?? expect.fail('no host');
-    const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<undefined>()];
+    const arrived = Promise.withResolvers<void>();
+    const released = Promise.withResolvers<undefined>();
     api.intercept = async ({ method }) => {
       if (method !== 'POST') return undefined;
       api.intercept = async () => undefined;

@@ -107,7 +107,8 @@ describe('a node that could not run a resource', { timeout: 240_000 }, () => {
   });
 
   test('because its port is taken does not get it in a failover', async () => {
-    const [alpha, beta] = [cluster.host('alpha'), cluster.host('beta')];
+    const alpha = cluster.host('alpha');
+    const beta = cluster.host('beta');
     await on('gamma', 'resource', 'move', 'app', 'alpha', '--wait');
     await beta.startUnit({ name: 'other', argv: [nodePath, '-e', listen] });
     await expect

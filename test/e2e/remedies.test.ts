@@ -47,7 +47,8 @@ test('a host that sends from a floating address', async () => {
  * file in its place, which the real sysctl writes and the real doctor reads. The effect on the kernel is not shown.
  */
 test('a neighbour table that is too small', async () => {
-  const [folder, limit] = ['/proc/sys/net/ipv4/neigh', 'default/gc_thresh3'];
+  const folder = '/proc/sys/net/ipv4/neigh';
+  const limit = 'default/gc_thresh3';
   await sh(
     beta,
     `cd /; test ! -e ${folder}/${limit}; mount -n -t tmpfs tmpfs ${folder}

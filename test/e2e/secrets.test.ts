@@ -6,7 +6,8 @@ import { follow } from '../remedies/follow.ts';
 import { holdfast, TestCluster } from './cluster.ts';
 import { builtPrograms } from './programs.ts';
 
-const [first, second] = ['Tr0ub4dor&3 höret', 'correct-horse-battery'];
+const first = 'Tr0ub4dor&3 höret';
+const second = 'correct-horse-battery';
 const file = '/etc/holdfast/secrets/db';
 const patience = { timeout: 60_000 };
 

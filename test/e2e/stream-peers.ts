@@ -52,7 +52,8 @@ class Gaps {
 }
 
 function fetch(address: string): void {
-  const [download, datagrams] = [new Gaps(), new Gaps()];
+  const download = new Gaps();
+  const datagrams = new Gaps();
   let seenAs = '';
   let error: string | undefined;
   let askedMs: number | undefined;

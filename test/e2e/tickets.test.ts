@@ -165,7 +165,8 @@ it(
 it(
   'says when the file of a site differs, and forgets a site that was taken out',
   async () => {
-    const [oslo, host] = [group.cluster('oslo'), group.hostOf('oslo')];
+    const oslo = group.cluster('oslo');
+    const host = group.hostOf('oslo');
     await oslo.configure(
       group.fileOf('oslo', config.replace('mail: {}', 'mail: { failover: automatic }')),
     );

@@ -46,7 +46,8 @@ const said = async (...argv: readonly string[]): Promise<string> =>
   (await holdfast(...argv)).stdout.replaceAll(/\s+/g, ' ');
 
 test('a frozen node whose device fails keeps its task and cannot be removed, until it is confirmed to be off', async () => {
-  const [alpha, gamma] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
+  const alpha = cluster.lab.host('alpha');
+  const gamma = cluster.lab.host('gamma');
   const patience = { timeout: 60_000, interval: 500 };
   await cluster.untilCalm();
   await holdfast('task', 'run', 'dump');

@@ -29,7 +29,8 @@ export async function createWitnessedPair(
   witness: Host,
   config: string,
 ): Promise<void> {
-  const [first, second] = [cluster.host(names[0]), cluster.host(names[1])];
+  const first = cluster.host(names[0]);
+  const second = cluster.host(names[1]);
   await Promise.all([installWeb(first), installWeb(second)]);
   const name = /^cluster: (\S+)/.exec(config)?.[1] ?? '';
   const init = ['cluster', 'init', name, ...linkFlags(first), '--file=-'];

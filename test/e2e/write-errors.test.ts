@@ -49,7 +49,8 @@ rules:
 `,
     });
     onTestFinished(() => group.down());
-    const [paris, oslo] = [group.hostOf('paris'), group.hostOf('oslo')];
+    const paris = group.hostOf('paris');
+    const oslo = group.hostOf('oslo');
     await group.untilRunning('paris', 'shop');
     await paris.stopUnit('holdfast');
     await startAgent(paris, await faultyUnit());

@@ -54,7 +54,8 @@ describe('a wrong clock at the start', { timeout: 240_000 }, () => {
   });
 
   test('of the signing node and of a new node lets it join, with a warning', async () => {
-    const [alpha, gamma] = [cluster.host('alpha'), cluster.host('gamma')];
+    const alpha = cluster.host('alpha');
+    const gamma = cluster.host('gamma');
     const env = wallClockEnvironment;
     await gamma.stopUnit('holdfast');
     await cluster.until('gamma is down', ({ facts }) =>

@@ -29,8 +29,10 @@ describe('a trial', () => {
   /** A device with a timeout of 5 s that resets after `realMs`. */
   async function run(realMs: number, writeMs: () => number, leaseMs = 1e9): Promise<Outcome> {
     const began = Date.now();
-    let [livedMs, state]: [number | undefined, TrialState | undefined] = [undefined, undefined];
-    let [isReset, isRemoved] = [false, false];
+    let livedMs: number | undefined;
+    let state: TrialState | undefined;
+    let isReset = false;
+    let isRemoved = false;
     let reset: NodeJS.Timeout | undefined;
     new WatchdogTrial({
       timeoutMs: 5000,

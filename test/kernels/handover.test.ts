@@ -5,7 +5,8 @@ import type { Host } from '../lab/host.ts';
 import { KernelCluster, slowOptions } from './kernel-cluster.ts';
 import { script } from './script.ts';
 
-const [onBond, onVlan] = ['10.77.6.100', '10.77.7.100'];
+const onBond = '10.77.6.100';
+const onVlan = '10.77.7.100';
 
 /** Answers each line with the name of its host. */
 const server = `use IO::Socket::INET; $SIG{CHLD} = 'IGNORE';
@@ -52,7 +53,8 @@ it.each([
   ['a bond', onBond],
   ['a VLAN of a bond', onVlan],
 ])('the former owner of an address on %s finishes its connection', async (_, address) => {
-  const [alpha, outside] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
+  const alpha = cluster.lab.host('alpha');
+  const outside = cluster.lab.host('gamma');
   await cluster.apply(`cluster: kernels
 options:
 ${slowOptions}resources:

@@ -40,7 +40,8 @@ async function fenced(device: Device, fault: () => Promise<number>): Promise<Out
   const { cluster, judge } = watched;
   const { lab } = cluster;
   const { kernel } = watched.host(device);
-  const [after, before] = [await cluster.lastEvent(judge), kernel.console().length];
+  const after = await cluster.lastEvent(judge);
+  const before = kernel.console().length;
   const faultAt = await fault();
   await lab.cut(device, 0);
   const down = await watched.event('node-down', device, after);

@@ -9,7 +9,8 @@ export async function alteredPackage(
   pattern: RegExp,
   replacement: string,
 ): Promise<string> {
-  const [tree, file] = [join(directory, 'altered'), join(directory, 'altered.deb')];
+  const tree = join(directory, 'altered');
+  const file = join(directory, 'altered.deb');
   await runOrThrow(['dpkg-deb', '--raw-extract', deb, tree]);
   const paths = globSync(`${tree}/usr/lib/holdfast/dist/*.js`).filter((path) =>
     pattern.test(readFileSync(path, 'utf8')),

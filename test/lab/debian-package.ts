@@ -49,7 +49,8 @@ async function aptGet(
   status: string,
   command: readonly string[],
 ): Promise<void> {
-  const [sources, lists] = [join(directory, 'sources.list'), join(directory, 'lists')];
+  const sources = join(directory, 'sources.list');
+  const lists = join(directory, 'lists');
   mkdirSync(join(lists, 'partial'), { recursive: true });
   writeFileSync(sources, `deb [signed-by=${keyring}] ${debianMirror()} ${release} main\n`);
   const options = [

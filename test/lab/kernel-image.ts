@@ -49,7 +49,8 @@ export function imageFiles(image: string): {
   readonly kernel: string;
   readonly initrd: string;
 } {
-  const [disk, kernel] = [join(image, 'root.raw'), join(image, 'vmlinux')];
+  const disk = join(image, 'root.raw');
+  const kernel = join(image, 'vmlinux');
   return { disk, kernel, initrd: join(image, 'initrd') };
 }
 

@@ -160,7 +160,8 @@ class Observer {
       return;
     }
     const [request = 0, sent = 0, received = 0] = numbers.map(Number);
-    const [sentMs, receivedMs] = [this.#since(sent), this.#since(received)];
+    const sentMs = this.#since(sent);
+    const receivedMs = this.#since(received);
     this.#observation.arpReply({ host, request, sentMs, receivedMs });
   }
 }

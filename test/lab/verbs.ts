@@ -237,7 +237,8 @@ async function up(input: Input): Promise<number> {
     throw new LabUsageError(`--${misplaced}: only with --kernels`);
   }
   const kernels = kind === 'kernels' ? kernelOptions(input) : undefined;
-  const [network, habits] = [input.text('network'), input.text('habits')];
+  const network = input.text('network');
+  const habits = input.text('habits');
   await prepareAsRoot({ packages: packagesOfKind[kind], say: print });
   const lab = await Lab.up({
     ...{ name, hosts, links, mtu, machines: kind === 'machines', say: print },

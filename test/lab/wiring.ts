@@ -48,7 +48,8 @@ export class Wiring {
 
   /** Lays a cable between the bridges of two paths. */
   async joinBridges(one: number, other: number): Promise<void> {
-    const [there, back] = [`trunk${one}${other}`, `trunk${other}${one}`];
+    const there = `trunk${one}${other}`;
+    const back = `trunk${other}${one}`;
     const { mtu } = this.#plan;
     await this.#ip(this.#switchPid, [
       `link add ${there} mtu ${mtu} type veth peer name ${back} mtu ${mtu}`,

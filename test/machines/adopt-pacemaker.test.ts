@@ -102,7 +102,8 @@ describe("the steps of docs/start/coming-from-pacemaker.md, with Debian's Pacema
     const { output } = await adoption.next('adopt finish --dry-run');
     expect(output).toMatch(/postgres\S* on alpha, promoted/);
     expect(output).not.toMatch(/Cannot be taken over|Then holdfast will/);
-    const [files, configuration] = [await readFiles(), await readConfiguration()];
+    const files = await readFiles();
+    const configuration = await readConfiguration();
     await expectUnnoticed(await adoption.next('adopt finish --yes'));
     expect(await adoption.acting()).toEqual(['holdfast']);
     expect(await readFiles()).toEqual(files);

@@ -74,7 +74,8 @@ describe('a cluster of three machines, set up from the package by the documented
   test('an upgrade of every node touches no service', async () => {
     const before = await cluster.lastEvent();
     for (const host of cluster.lab.hosts) {
-      const [ran, heart] = [await services(host), await mainPid(host)];
+      const ran = await services(host);
+      const heart = await mainPid(host);
       const { report } = await cluster.observed(async () => {
         await install(host, newer);
       });

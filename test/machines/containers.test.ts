@@ -80,7 +80,8 @@ describe('a container whose node is cut off from all others', () => {
     const find = ['pgrep', '-x', '-f', 'sleep 71719'];
     const found = await Promise.all(cluster.lab.hosts.map((host) => host.exec(find)));
     const at = found.findIndex(({ exitCode }) => exitCode === 0);
-    const [owner, pid] = [cluster.lab.hosts[at], found[at].stdout.trim()];
+    const owner = cluster.lab.hosts[at];
+    const pid = found[at].stdout.trim();
     // A health check that fails kills the unit in the same way, in the middle of `podman stop`.
     const killed = `systemctl stop --no-block container-box
       until podman ps -a | grep -q Stopping; do sleep 0.1; done; systemctl kill -s KILL container-box`;

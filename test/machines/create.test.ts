@@ -101,7 +101,9 @@ Host *
   });
 
   test('ten faults give ten lines with host, fault and mend, and change nothing', async () => {
-    const [alpha, beta, gamma] = [lab.host('alpha'), lab.host('beta'), lab.host('gamma')];
+    const alpha = lab.host('alpha');
+    const beta = lab.host('beta');
+    const gamma = lab.host('gamma');
     const sh = (host: Host, script: string) => host.execOrThrow(['sh', '-c', script]);
     await sh(
       alpha,
@@ -192,7 +194,8 @@ Host *
   });
 
   test('a further host comes in from a node, another one takes its place, and each does so once', async () => {
-    const [alpha, delta] = [lab.host('alpha'), lab.host('delta')];
+    const alpha = lab.host('alpha');
+    const delta = lab.host('delta');
     await alpha.copyIn(deb, '/srv/holdfast.deb');
     await alpha.copyIn(join(lab.directory, 'ssh-key'), '/srv/ssh-key');
     await alpha.execOrThrow(['sh', '-c', 'install -m 600 /srv/ssh-key ~root/.ssh/id_ed25519']);
@@ -221,7 +224,8 @@ Host *
   });
 
   test('a node gets another name by leaving, and is taken back from a workstation under the new one', async () => {
-    const [alpha, delta] = [lab.host('alpha'), lab.host('delta')];
+    const alpha = lab.host('alpha');
+    const delta = lab.host('delta');
     await holdfast(alpha, 'rule', 'avoid', 'site', 'delta');
     const argv = ['node', 'replace', 'delta', 'echo=root@delta', '--package', deb];
     const flags = ['--via', 'admin@alpha', '--ssh-config', at('ssh_config')];

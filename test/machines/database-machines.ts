@@ -98,7 +98,8 @@ export class DatabaseMachines {
   /** The time from now to the next confirmed commit. */
   async nextCommitMs(): Promise<number> {
     const { commits } = this.#writer;
-    const [count, begunMs] = [commits.length, performance.now()];
+    const count = commits.length;
+    const begunMs = performance.now();
     await until('the primary commits', async () => commits.length > count);
     return Math.round((commits[count]?.doneMs ?? Number.NaN) - begunMs);
   }

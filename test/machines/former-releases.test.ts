@@ -94,7 +94,8 @@ describe.each(formerReleases())('a cluster of release %s', (release) => {
       const clients = hasPorts
         ? await FormerClients.start(host, acceptedKinds(level).includes('host'))
         : undefined;
-      const [ran, history] = [await services(old), await old.events(0)];
+      const ran = await services(old);
+      const history = await old.events(0);
 
       const file = `/srv/${basename(current)}`;
       await host.copyIn(current, file);

@@ -117,7 +117,8 @@ describe.each(['bookworm', 'trixie'] as const)('a node on %s', (release) => {
     'systemctl restart holdfast nginx',
     'touch /run/hold; systemctl restart --no-block holdfast slow',
   ])('stops nothing for: %s', async (command) => {
-    const [formerHeart, process] = [await heart(), await processOfWriter()];
+    const formerHeart = await heart();
+    const process = await processOfWriter();
     await shell(command);
     await written(150); // Longer than any lease.
     expect(await heart()).not.toBe(formerHeart);
@@ -170,10 +171,12 @@ describe.each(['bookworm', 'trixie'] as const)('a node on %s', (release) => {
 
 test('an upgrade brings the guard and the new order, and a downgrade stops nothing', async () => {
   const packages = new TestPackages();
-  const [former, { deb }] = [await packages.former('f8e31fba'), await packages.current()];
+  const former = await packages.former('f8e31fba');
+  const { deb } = await packages.current();
   const cluster = await MachineCluster.up('test-guard', former, {}, configWith('', 'ip, web'));
   onTestFinished(() => cluster.down());
-  const [host, before] = [await cluster.activeHost(), await cluster.lastEvent()];
+  const host = await cluster.activeHost();
+  const before = await cluster.lastEvent();
   const show = (unit: string, name: string) =>
     host.execOrThrow(['systemctl', 'show', '--value', '-p', name, unit]);
   const guardIs = (state: string) =>

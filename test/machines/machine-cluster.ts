@@ -62,7 +62,8 @@ export class TestPackages {
 
   /** The same as a newer version. */
   async newer(deb: string): Promise<string> {
-    const [tree, file] = [join(this.#directory, 'tree'), join(this.#directory, 'newer.deb')];
+    const tree = join(this.#directory, 'tree');
+    const file = join(this.#directory, 'newer.deb');
     await runOrThrow(['dpkg-deb', '--raw-extract', deb, tree]);
     const control = join(tree, 'DEBIAN/control');
     const text = readFileSync(control, 'utf8');

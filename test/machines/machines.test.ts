@@ -76,8 +76,7 @@ describe('machines of the lab', () => {
   test('come back from a reboot of their own with a new boot and their addresses', async () => {
     const two = lab.host('two');
     await two.execOrThrow(['ip', 'address', 'add', '10.77.0.99/24', 'dev', 'net0']);
-    const boot = '/proc/sys/kernel/random/boot_id';
-    const [pid] = [two.pid, await two.readFile(boot)];
+    const { pid } = two;
     await two.execOrThrow(['systemctl', 'reboot']);
     await until('it was booted again', async () => {
       return two.pid !== pid && (await lab.ssh('two', ['true'])).exitCode === 0;

@@ -29,7 +29,8 @@ clones:
 
 const packages = new TestPackages();
 let cluster: MachineCluster;
-let [former, current] = ['', ''];
+let former = '';
+let current = '';
 
 beforeAll(async () => {
   [former, current] = [await packages.former(formerRelease), await currentPackage()];

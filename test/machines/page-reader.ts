@@ -15,7 +15,8 @@ export const eventually = { timeout: 240_000, interval: 2000 } as const;
 /** `alpha# COMMAND`, `alpha,bravo# COMMAND` or `client$ COMMAND`, with the lines of its output. */
 const stepPattern = /^ {4}([a-z,]+)[#$] (.*)\n((?: {4}(?![a-z,]+[#$] ).*\n)*)/gm;
 const isRewriting = process.env.HOLDFAST_REWRITE === '1';
-const [pageNetwork, labNetwork] = ['192.0.2.', '10.77.0.'];
+const pageNetwork = '192.0.2.';
+const labNetwork = '10.77.0.';
 
 interface StepOptions {
   /** The lines that the page shows, by default all. `…` stands for the others. */

@@ -117,7 +117,8 @@ describe.each([
 test('a pair of a release that kept the CA key only on its lost voter gets a second node', async (context) => {
   const pair = await MachinePair.up('test-life', await packages.former('f8e31fba'));
   context.onTestFinished(() => pair.cluster.down());
-  const [gone, left] = [pair.host('alpha'), pair.host('bravo')];
+  const gone = pair.host('alpha');
+  const left = pair.host('bravo');
   await gone.powerOff();
   await pair.untilServedBy(left);
   await install(left, deb);

@@ -17,7 +17,8 @@ afterAll(async () => {
 test.each(
   ['a failover', 'a boot alone'].flatMap((after) => rounds.map((round) => ({ after, round }))),
 )('the voter returns after $after, and no client notices ($round)', async ({ after }) => {
-  const [voter, left] = [pair.host('alpha'), pair.host('bravo')];
+  const voter = pair.host('alpha');
+  const left = pair.host('bravo');
   expect((await statusOn(left)).raft.voters).toEqual([voter.name]);
   await holdfast(left, 'resource', 'move', 'site', voter.name, '--wait');
   await voter.powerOff();

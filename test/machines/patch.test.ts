@@ -95,11 +95,9 @@ describe('cluster patch', { timeout: 400_000 }, () => {
   test('as a task, reboots one node after the other while clients get answers', async () => {
     const { lab, running } = cluster;
     await publish(running, 2, 'touch /run/reboot-required');
-    const [before, active, after] = [
-      await boots(),
-      await cluster.activeHost(),
-      await cluster.lastEvent(),
-    ];
+    const before = await boots();
+    const active = await cluster.activeHost();
+    const after = await cluster.lastEvent();
     const farm = await lab.observe({ address: farmIp, port: 8080 });
     await farm.waitForAnswer({});
     const { report } = await cluster.observed(async () => {
@@ -154,7 +152,8 @@ describe('cluster patch', { timeout: 400_000 }, () => {
   });
 
   test('does not give a package to a second node whose service it breaks', async () => {
-    const [alpha, beta] = [cluster.lab.host('alpha'), cluster.lab.host('beta')];
+    const alpha = cluster.lab.host('alpha');
+    const beta = cluster.lab.host('beta');
     const places = { job: 'beta', [`shop-${farmIp}`]: 'beta', site: 'gamma' };
     for (const place of Object.entries(places)) {
       await holdfast(alpha, 'resource', 'move', ...place, '--wait');
@@ -181,7 +180,8 @@ describe('cluster patch', { timeout: 400_000 }, () => {
   });
 
   test('continues after Ctrl-C, and names a node that is down or cannot report a new kernel', async () => {
-    const [alpha, gamma] = [cluster.lab.host('alpha'), cluster.lab.host('gamma')];
+    const alpha = cluster.lab.host('alpha');
+    const gamma = cluster.lab.host('gamma');
     const untilGo = 'until [ -e /run/lab/shared/go ]; do sleep 0.1; done';
     const follow = (words: string, said: string) =>
       alpha.exec([
@@ -219,7 +219,8 @@ describe('cluster patch', { timeout: 400_000 }, () => {
   test('is not needed for upgrades of holdfast on all nodes at the same moment', async () => {
     await cluster.settled();
     const services = () => onAll('pgrep -f "^nginx: |^sleep 54321"; pgrep -x haproxy; true');
-    const [before, after] = [await services(), await cluster.lastEvent()];
+    const before = await services();
+    const after = await cluster.lastEvent();
     await onAll('dpkg -i /srv/holdfast.deb');
     await onAll('systemctl restart holdfast');
     await cluster.settled();

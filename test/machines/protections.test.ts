@@ -9,10 +9,8 @@ const soon = { timeout: 90_000, interval: 500 };
 const [ofNginx, ofHoldfast] = ['nginx', 'holdfast'].map(
   (it) => `/etc/systemd/system/${it}.service.d`,
 );
-const [reload, restart] = [
-  'systemctl daemon-reload',
-  'systemctl daemon-reload; systemctl restart holdfast',
-];
+const reload = 'systemctl daemon-reload';
+const restart = 'systemctl daemon-reload; systemctl restart holdfast';
 let cluster: MachineCluster;
 let standby: Host;
 

@@ -31,7 +31,8 @@ afterAll(() => packages.remove());
 
 /** During the work and after it, the same processes of one server answer each request. */
 async function expectUnnoticed(work: () => Promise<unknown>): Promise<void> {
-  const [owners, processes] = [await reader.owners(), await reader.onServers('pgrep -x nginx')];
+  const owners = await reader.owners();
+  const processes = await reader.onServers('pgrep -x nginx');
   const { answers, failures, overlaps } = await reader.watching(async (client) => {
     await work();
     const endMs = performance.now() + aftermathMs;

@@ -230,7 +230,8 @@ describe('run-here on one of a pair with a warm standby', () => {
   });
 
   test('keeps the service on a forgotten standby without a vote until the other node is back', async () => {
-    const [host, other] = [cluster.lab.host('beta'), cluster.lab.host('alpha')];
+    const host = cluster.lab.host('beta');
+    const other = cluster.lab.host('alpha');
     async function expectLastingRun(): Promise<void> {
       const pid = await runHere(host);
       await status(host).toMatch(

@@ -29,7 +29,8 @@ test('lists what changes, ends no process, and shuts no client out', {
 }, async () => {
   const packages = new TestPackages();
   onTestFinished(() => packages.remove());
-  const [former, { deb }] = [await packages.former('4a063df5'), await packages.current()];
+  const former = await packages.former('4a063df5');
+  const { deb } = await packages.current();
   const system = { packages: ['postgresql', 'redis-server'] };
   const { lab } = await MachineCluster.up('old-defaults', former, system);
   onTestFinished(() => lab.down());

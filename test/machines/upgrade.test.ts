@@ -123,7 +123,8 @@ describe('the upgrade of a whole cluster by one command', { timeout: 600_000 }, 
   test('goes back while the feature level was not raised, and changes nothing the second time', async () => {
     const [host] = cluster.lab.hosts;
     if (host === undefined) throw new Error('no host');
-    const [ran, complained] = [await services(), await complaints()];
+    const ran = await services();
+    const complained = await complaints();
     const back = await upgrade(host, '/srv/current.deb', '--keep-level');
     expect(back.upgraded).toHaveLength(3);
     expect(await services()).toEqual(ran);

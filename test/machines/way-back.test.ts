@@ -62,7 +62,8 @@ describe.each([
   [lastRelease, 3, three],
 ])('a cluster of release %s with %i nodes', { timeout: 900_000 }, (release, hosts, text) => {
   test('is upgraded, finished and taken back while its clients notice nothing', async () => {
-    const [former, level] = [await packages.former(release), await levelOf(release)];
+    const former = await packages.former(release);
+    const level = await levelOf(release);
     const site = await MachineCluster.up(
       'test-back',
       former,
@@ -88,7 +89,8 @@ describe.each([
     await host.execOrThrow(['sh', '-c', 'printf swordfish | holdfast secret set word']);
     if (hosts === 3) await holdfast(host, 'tree', 'create', '/hello', 'world');
     await holdfast(host, 'resource', 'create', 'broken', 'process', 'command=/bin/false');
-    const [ran, written] = [await services(site), await holdfast(host, 'config', 'show')];
+    const ran = await services(site);
+    const written = await holdfast(host, 'config', 'show');
 
     const { report } = await site.observed(async () => {
       const refused = await upgrade(host, '--package', '/srv/former.deb');

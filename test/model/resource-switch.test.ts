@@ -20,7 +20,8 @@ const texts = globSync('**/*.yaml', { cwd: examples })
 it.each(texts)(
   'a stop and a start change the configuration as they change the text of %s',
   (_name, first) => {
-    let [text, config] = [first, configOf(first) ?? expect.fail('invalid')];
+    let text = first;
+    let config = configOf(first) ?? expect.fail('invalid');
     const names = resourceNames(config.resources).filter(
       (name) => !featureModels.some((feature) => feature.ownerOf?.(config, name)),
     );

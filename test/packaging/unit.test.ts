@@ -98,7 +98,8 @@ describe('the unit of a node, under a booted systemd', () => {
   });
 
   test('a heart that was killed is there again immediately, and what runs goes on', async () => {
-    const [service_, heart] = [service(), show('MainPID')];
+    const service_ = service();
+    const heart = show('MainPID');
     machine.run('kill', '-KILL', heart);
     await until(() => calls().includes('agent'));
     expect(calls()).toEqual(['agent']);
@@ -106,7 +107,8 @@ describe('the unit of a node, under a booted systemd', () => {
   });
 
   test('a heart that hangs is ended, the next one is there, and what runs goes on', async () => {
-    const [service_, heart] = [service(), show('MainPID')];
+    const service_ = service();
+    const heart = show('MainPID');
     machine.run('kill', '-STOP', heart);
     await until(() => calls().includes('agent'), 60_000);
     expect(show('MainPID')).not.toBe(heart);

@@ -43,7 +43,8 @@ async function typed(host: Host, line: string): Promise<readonly string[]> {
 
 /** Switches off the host of the site, and returns one that is left. */
 async function drawFailover(cluster: MachineCluster): Promise<Host> {
-  const [active, after] = [await cluster.activeHost(), await cluster.lastEvent()];
+  const active = await cluster.activeHost();
+  const after = await cluster.lastEvent();
   const { gapMs } = await cluster.observed(() => active.powerOff(), { notFrom: active.name });
   const next = await cluster.activeHost();
   await holdfast(next, 'wait');

@@ -27,7 +27,8 @@ export function terminalSvg(title: string, lines: readonly string[]): string {
 }
 
 function spans(line: string): string {
-  let [colour, emphasis] = ['', ''];
+  let colour = '';
+  let emphasis = '';
   // The pieces are text and the number of a code, in turn.
   const drawn = line.split(colourCode).map((piece, i) => {
     if (i % 2 === 0) return piece && `<tspan${colour}${emphasis}>${escaped(piece)}</tspan>`;

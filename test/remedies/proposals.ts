@@ -97,7 +97,7 @@ export function openingWordsIn(source: string): readonly string[] {
 /** The beginning of a list of expressions, and the end of each. */
 function listEnds(code: string, from: number): readonly number[] {
   const ends = [from];
-  for (let [at, depth] = [from, 0]; at < code.length; at += 1) {
+  for (let at = from, depth = 0; at < code.length; at += 1) {
     const char = code[at] ?? '';
     if ('([{'.includes(char)) depth += 1;
     else if (')]}'.includes(char)) depth -= 1;

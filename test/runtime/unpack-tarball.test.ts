@@ -48,7 +48,8 @@ test.each([
 ])(
   'an agent unpacks a tarball only if that version can read its log: %s',
   async (version, exitCode, stderr, program) => {
-    const [name, host] = [`holdfast-${version}`, join(directory, 'host')];
+    const name = `holdfast-${version}`;
+    const host = join(directory, 'host');
     for (const path of [join(directory, name), host]) mkdirSync(path);
     writeFileSync(join(directory, name, 'program'), 'offered');
     writeFileSync(join(host, 'program'), 'present');

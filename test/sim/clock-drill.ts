@@ -90,7 +90,8 @@ export class ClockDrill {
   #check(when: string): void {
     const simulation = this.#simulation;
     if (!simulation.runFor(SETTLE_MS)) return;
-    const [state, wallMs] = [this.#state(), this.#wallMs()];
+    const state = this.#state();
+    const wallMs = this.#wallMs();
     if (state === undefined) return this.#fail(`no leader ${when}`);
     for (const [name, madeAtMs] of this.#madeAtMs) {
       const rule = state.config?.rules.find(({ id }) => id === name);

@@ -16,7 +16,8 @@ describe('event queue', () => {
     queue.runUntil(100, never);
     expect(fired).toHaveLength(500);
     for (let i = 1; i < fired.length; i += 1) {
-      const [a, b] = [fired[i - 1], fired[i]];
+      const a = fired[i - 1];
+      const b = fired[i];
       if (a === undefined || b === undefined) throw new Error('missing');
       expect(a.at < b.at || (a.at === b.at && a.number < b.number)).toBe(true);
     }

@@ -91,7 +91,8 @@ export abstract class FileCluster<File extends object> {
     const state = newestState(this.simulation);
     if (state?.config === undefined || this.isConfigured(state)) return;
     const config = this.#config(state.members().map(({ node }) => node));
-    const [by, what] = [`user-${this.#requests}`, JSON.stringify(change)];
+    const by = `user-${this.#requests}`;
+    const what = JSON.stringify(change);
     const ifVersion = state.configVersion;
     this.#ask({ kind: 'configure', config, source: by, ifVersion, by, what, dryRun: false }, what);
   }

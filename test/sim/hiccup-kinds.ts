@@ -50,7 +50,8 @@ export function someHiccups(seed: number): readonly FaultKind[] {
 function cutAll({ hosts, queue }: Simulation, faults: Faults, prng: Prng): Undo {
   return together(
     hosts.map(({ index }) => {
-      const [undo, delayMs] = [faults.isolate(index), between(prng, 0, PORTS_MS)];
+      const undo = faults.isolate(index);
+      const delayMs = between(prng, 0, PORTS_MS);
       return () => queue.after(delayMs, undo);
     }),
   );

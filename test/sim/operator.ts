@@ -53,6 +53,7 @@ function run(simulation: Simulation, host: number, command: string): void {
   const [all, name, on] =
     /^holdfast resource cleanup(?: (\w\S*))?(?: --node[ =](\S+))?$/.exec(command) ?? [];
   if (all === undefined) throw new Error(`the operator does not know "${command}"`);
-  const [resource, node] = [name ? resourceId(name) : undefined, on ? nodeId(on) : undefined];
+  const resource = name ? resourceId(name) : undefined;
+  const node = on ? nodeId(on) : undefined;
   simulation.request(host, { kind: 'cleanup', resource, node, by: 'operator' }, () => {});
 }

@@ -487,7 +487,8 @@ export class ResourceRunner {
 
   #ask(operation: Operation, kind: 'set-address' | 'remove-address'): void {
     if (!this.#running.has(operation.id)) return;
-    const [held, gate] = [heldBy(operation), addressGate(operation)];
+    const held = heldBy(operation);
+    const gate = addressGate(operation);
     this.#askHeart(kind === 'set-address' ? { kind, gate, held } : { kind, held }, (error) => {
       if (kind === 'set-address' && error === undefined && this.#running.has(operation.id))
         this.addressWatch.follow(held, gate);
@@ -527,7 +528,8 @@ export class ResourceRunner {
     if ((action === 'start' || action === 'adopt') && works) this.#watched.add(instance);
     if (action === 'release') this.#watched.delete(instance);
     const { seeks } = running.operation;
-    const [kernel, name] = [this.#world.kernel(this.#host), this.#found(running.operation)];
+    const kernel = this.#world.kernel(this.#host);
+    const name = this.#found(running.operation);
     const isOfOther = (kernel.item(name)?.owner ?? instance) !== instance;
     const isOutside = seeks?.isDisarmed || (seeks && (isOfOther || kernel.isOutside(name)));
     const { agent } = running.operation;

@@ -33,7 +33,8 @@ describe('run of a seed', () => {
   });
 
   it('is the same whether its screens are checked or not', { timeout: 60_000 }, () => {
-    const [plain, checked]: [string[], string[]] = [[], []];
+    const plain: string[] = [];
+    const checked: string[] = [];
     const pair = { profile: 'storm', nodes: 2, protection: 'none' } as const;
     run(2, { ...pair, trace: (line) => plain.push(line) });
     const result = run(2, { ...pair, trace: (line) => checked.push(line), screensEveryMs: 2000 });

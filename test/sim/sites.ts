@@ -21,7 +21,8 @@ export function siteOfHost({ sizes }: Sites, host: number): number {
 
 /** The time of a packet from one host to another, in ms, beyond that within a site. */
 export function oneWayMs(sites: Sites, from: number, to: number): number {
-  const [a, b] = [siteOfHost(sites, from), siteOfHost(sites, to)];
+  const a = siteOfHost(sites, from);
+  const b = siteOfHost(sites, to);
   const { roundTripMs } = sites;
   if (a === b) return 0;
   if (typeof roundTripMs === 'number') return roundTripMs / 2;

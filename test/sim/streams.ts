@@ -229,7 +229,8 @@ export class Streams<Message> {
   }
 
   #add(x: number, y: number): void {
-    const [a, b] = [Math.min(x, y), Math.max(x, y)];
+    const a = Math.min(x, y);
+    const b = Math.max(x, y);
     const start = {
       up: false,
       link: 0,

@@ -145,7 +145,8 @@ export class World implements WorldView {
 
   #rename(host: number, from: InstanceId, to: InstanceId): void {
     const { things, addresses } = this.kernel(host);
-    const [thing, address] = [things.get(from), addresses.get(from)];
+    const thing = things.get(from);
+    const address = addresses.get(from);
     if (!things.delete(from) && !addresses.delete(from)) return;
     if (thing !== undefined) things.set(to, Object.assign(thing, { instance: to }));
     if (address !== undefined) {

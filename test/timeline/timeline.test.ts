@@ -3,7 +3,8 @@ import { type ClusterEvent, type Happening, UNREPORTED } from '../../src/model/e
 import { instanceId, type NodeId, nodeId, resourceId } from '../../src/model/ids.ts';
 import { downtimesIn, downtimesOf, timelineOf } from '../../src/timeline/timeline.ts';
 
-const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
 const web = instanceId('web');
 const reason = { rule: 'should-run', resource: resourceId('web') } as const;
 
@@ -444,7 +445,8 @@ describe('a timeline', () => {
   });
 
   test('a clone is down while no copy runs, and a promotable one while none is promoted', () => {
-    const [first, second] = [instanceId('db:1'), instanceId('db:2')];
+    const first = instanceId('db:1');
+    const second = instanceId('db:2');
     const started = [
       [10, done('start', 'started', alpha, first)],
       [11, done('start', 'started', bravo, second)],

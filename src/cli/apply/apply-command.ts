@@ -163,7 +163,8 @@ export abstract class ApplyCommand extends ChangeCommand {
     status: StatusReport,
     flags: ApplyFlags & ChangeFlags,
   ): Promise<{ readonly preview: ApplyPreview; readonly needsYes: boolean }> {
-    const [{ config }, { config: after }] = [present, kept];
+    const { config } = present;
+    const { config: after } = kept;
     await checkWitnessRoles(this.client, status, after);
     const lacks = await lacksWith(this.client, config, after);
     this.doubt(await parameterWarnings(this.client, config, after, lacks));

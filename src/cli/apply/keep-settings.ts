@@ -61,7 +61,8 @@ export async function withKeptSettings(
 ): Promise<KeptText> {
   const { history, present, status } = target;
   const before = present.source ?? (await generatedText(present.config));
-  const [old, file] = [plainFile(before), plainFile(written)];
+  const old = plainFile(before);
+  const file = plainFile(written);
   const roles = sharedWitnessesIn(status.facts.members).map(sharedWitnessRole);
   const made = (await settingsOfCommands(history, old, status.wallMs)).filter(({ id }) =>
     roles.every((role) => role.id !== id),

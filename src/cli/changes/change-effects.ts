@@ -127,7 +127,8 @@ export class ChangeEffects {
   }
 
   #notRunning(): readonly Shortfall[] {
-    const [was, is] = [this.#missing, missingResources(this.#now)];
+    const was = this.#missing;
+    const is = missingResources(this.#now);
     const { failures } = this;
     const working = new Set<string>(
       healthyInstances(this.#now).map(({ instance }) => primitiveOf(instance)),

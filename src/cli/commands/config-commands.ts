@@ -143,7 +143,8 @@ class ConfigDiff extends ClusterCommand {
     const input = await (await import('../apply/applied-file.ts')).appliedFile(
       readInput(args.file),
     );
-    const [present, status] = [await this.client.config(), await this.client.status()];
+    const present = await this.client.config();
+    const status = await this.client.status();
     const whole = await input.wholeIn({ history: this.client, present, status });
     const now = await onlyPart(present.source ?? (await generatedText(present.config)), input.part);
     const text = await onlyPart(whole.text, input.part);
@@ -206,7 +207,8 @@ class ConfigRollback extends ChangeCommand {
 
   async run(): Promise<ChangeReport> {
     const { args, flags } = await this.parse(ConfigRollback);
-    const [{ revision }, { part }] = [args, flags];
+    const { revision } = args;
+    const { part } = flags;
     const { text } = await this.client.revision(revision);
     const restore = await restorerOf(text, revision, part);
     const trouble = `revision ${revision} ${part === undefined ? 'is not valid in this version' : `of ${part} does not fit the other parts`}`;
@@ -228,7 +230,8 @@ class ConfigRollback extends ChangeCommand {
   async #check(text: string, flags: ChangeFlags & { readonly yes: boolean }): Promise<void> {
     const { client } = this;
     const risks = await risksOf(client, text);
-    const [present, status] = [await client.config(), await client.status()];
+    const present = await client.config();
+    const status = await client.status();
     const config = await configFor(text, present, status);
     if (config === undefined) return;
     const { confirmLosses, undoneByEarlier } = await import('../apply/confirm-losses.ts');

@@ -46,7 +46,8 @@ class QuorumRecover extends ClusterCommand {
   async run(): Promise<RecoverReport> {
     const { flags } = await this.parse(QuorumRecover);
     const { recoverQuorum } = await localProvision();
-    const [lost, damaged] = [namesIn(flags.lost), namesIn(flags.damaged)];
+    const lost = namesIn(flags.lost);
+    const damaged = namesIn(flags.damaged);
     const common = { directories: nodeDirectories(process.env), lost, damaged, by: invoker() };
     // A damaged log can only be read and replaced while no agent has it.
     const asksAgent = damaged.length === 0 && existsSync(join(common.directories.etc, 'node.json'));

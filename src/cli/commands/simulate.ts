@@ -235,7 +235,8 @@ async function appliedConfig(
 ): Promise<AppliedConfig> {
   const { appliedFile } = await import('../apply/applied-file.ts');
   const input = await appliedFile(readInput(file), { exact: isExact });
-  const [present, status] = [await client.config(), await client.status()];
+  const present = await client.config();
+  const status = await client.status();
   const whole = await input.wholeIn({ history: client, present, status });
   const kept = await whole.kept();
   const config = kept.config ?? whole.config;

@@ -22,7 +22,8 @@ export function plainSvg({ title, boxes, arrows }: ClusterGraph): string {
     return drawBox(each, x, height, places);
   });
   const lines = arrows.flatMap(({ from, to, kind, text }) => {
-    const [start, end] = [places.get(from), places.get(to)];
+    const start = places.get(from);
+    const end = places.get(to);
     if (start === undefined || end === undefined) return [];
     const dash = kind === 'needs' ? '' : ' stroke-dasharray="5 4"';
     const colour = arrowColours[kind];
@@ -91,13 +92,15 @@ function pathBetween(from: Place, to: Place): string {
       return `M${x} ${isUp ? from.y : from.y + item.height}L${x} ${isUp ? to.y + item.height : to.y}`;
     }
     const side = from.x + box.width - item.margin;
-    const [start, end] = [from.y + middle, to.y + middle];
+    const start = from.y + middle;
+    const end = to.y + middle;
     return `M${side} ${start}C${side + 30} ${start} ${side + 30} ${end} ${side} ${end}`;
   }
   const isLeft = to.x < from.x;
   const startX = isLeft ? from.x + item.margin : from.x + box.width - item.margin;
   const endX = isLeft ? to.x + box.width - item.margin : to.x + item.margin;
-  const [start, end] = [from.y + middle, to.y + middle];
+  const start = from.y + middle;
+  const end = to.y + middle;
   if (Math.abs(from.x - to.x) === box.width + box.gap) return `M${startX} ${start}L${endX} ${end}`;
   // Passes above the items of the columns between.
   const lane = Math.min(start, end) - 2 * item.height;

@@ -81,7 +81,8 @@ export function tooLarge(name: string, bytesMax: number): UserError {
 function beginningOf(file: string, bytesMin: number): Buffer {
   const descriptor = file === '-' ? 0 : openSync(file, 'r');
   try {
-    const [pieces, buffer] = [[] as Buffer[], Buffer.alloc(PIECE_BYTES)];
+    const pieces = [] as Buffer[];
+    const buffer = Buffer.alloc(PIECE_BYTES);
     for (let size = 0; size < bytesMin; ) {
       const length = readSync(descriptor, buffer);
       if (length === 0) break;

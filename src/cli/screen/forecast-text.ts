@@ -50,7 +50,8 @@ function changeLines({ changes, after }: Forecast, paint: Paint): readonly strin
 }
 
 function wayText(from: readonly Place[], to: readonly Place[]): string {
-  const [before, after] = [placesText(from), placesText(to)];
+  const before = placesText(from);
+  const after = placesText(to);
   return before === after ? before : `${before} → ${after}`;
 }
 

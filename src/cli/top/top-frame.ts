@@ -77,7 +77,8 @@ function linksLine({ links }: StatusReport, { width, paint }: Screen): string {
   const up = links.filter((link) => link.up);
   const times = up.flatMap(({ rttMs }) => (rttMs === undefined ? [] : [rttMs]));
   const loss = Math.max(0, ...up.map(({ lossPercent }) => lossPercent)).toFixed(0);
-  const [least, most] = [Math.min(...times).toFixed(1), Math.max(...times).toFixed(1)];
+  const least = Math.min(...times).toFixed(1);
+  const most = Math.max(...times).toFixed(1);
   const span = least === most ? least : `${least}–${most}`;
   const time = times.length === 0 ? '' : `, round trip ${span} ms`;
   const text = `links: ${up.length} of ${links.length} up${time}, loss ${loss} %`;

@@ -14,7 +14,8 @@ type Client = Pick<ControlClient, 'ask' | 'checkUp'>;
 
 /** Throws if a version cannot read the data of the cluster. */
 export function refuseFormerLevel(version: string, { facts }: StatusReport): void {
-  const [known, level] = [levelOfVersion(version), facts.level ?? 1];
+  const known = levelOfVersion(version);
+  const level = facts.level ?? 1;
   if (known >= level) return;
   const message = `version ${version} knows feature level ${known}, and cannot read the data of this cluster, which has level ${level}`;
   const hint =

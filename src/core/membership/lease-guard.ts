@@ -572,7 +572,8 @@ export class LeaseGuard {
     const { incarnation } = this.lease;
     const gate = this.#names.opened(incarnation, false);
     this.#isThawing = false;
-    const [controlGroups, permits] = [groupsOf(this.#plan(false)), permitsOf(this.#plan(false))];
+    const controlGroups = groupsOf(this.#plan(false));
+    const permits = permitsOf(this.#plan(false));
     this.#out.push({
       kind: 'thaw-gate',
       ...gate,

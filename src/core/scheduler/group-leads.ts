@@ -33,7 +33,8 @@ interface Led {
 export function withLeadsFirst<Input extends Led>(situation: Situation, input: Input): Input {
   const leads = new Map<string, string>();
   for (const unit of situation.units) {
-    const [first, lead] = [unit.parts[0], leadOf(situation, unit)];
+    const first = unit.parts[0];
+    const lead = leadOf(situation, unit);
     if (first && lead && first !== lead) leads.set(first.primitive.id, lead.primitive.id);
   }
   if (leads.size === 0) return input;

@@ -70,7 +70,8 @@ export function hasFailedBesideAll(
   clone: string,
 ): boolean {
   const unitOf = (id: string): Unit | undefined => spans.get(id as ResourceId)?.unit;
-  const [own, copies] = [unitOf(dependent), unitOf(clone)];
+  const own = unitOf(dependent);
+  const copies = unitOf(clone);
   if (own === undefined || own.clone || !switchesOver(copies?.clone, facts.level)) return false;
   const windowMs = Math.max(...own.parts.map(({ settings }) => settings.failureWindowMs));
   const failures = facts.failures.filter(

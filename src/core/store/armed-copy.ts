@@ -32,7 +32,8 @@ export function assumeAdoption(copy: ClusterState, atMs: number): void {
   const placeOf = (node: NodeId) => ({ node, incarnation: copy.member(node)?.incarnation ?? 0 });
   const asked = copy.facts().instances.filter((it) => it.lookAgain && it.assignment === undefined);
   for (const { instance, node, role, failed, outside } of asked) {
-    const [order, place] = [copy.nextOrder, placeOf(node)];
+    const order = copy.nextOrder;
+    const place = placeOf(node);
     const reason = { rule: 'probe-again', resource: primitiveOf(instance), node } as const;
     const probe = { ...place, action: 'probe', instance, takeover: false, reason } as const;
     apply({ kind: 'order', decision: 0, orders: [probe], atMs });

@@ -48,7 +48,8 @@ export class ChangeJournal {
 
   #collect(changed: number, state: State): void {
     const { instances, orders, runs, members, leaving } = state;
-    const [before, after] = [this.#outline, this.#collectedAt];
+    const before = this.#outline;
+    const after = this.#collectedAt;
     const outline: Outline = { ...state, members: members.list, leaving: [...leaving].join() };
     const ids = new Set([...instances.touched, ...orders.touched, ...runs.touched]);
     for (const table of [instances, orders, runs]) table.touched.clear();

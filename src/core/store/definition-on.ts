@@ -43,7 +43,8 @@ export function changeOf(
   reloadable: readonly string[] = [],
 ): 'none' | 'reload' | 'restart' {
   if (canonicalJson(running.agent) !== canonicalJson(wanted.agent)) return 'restart';
-  const [before, after] = [running.parameters, wanted.parameters];
+  const before = running.parameters;
+  const after = wanted.parameters;
   const names = new Set([...Object.keys(before), ...Object.keys(after)]);
   const changed = [...names].filter((name) => before[name] !== after[name]);
   if (changed.length === 0) return 'none';

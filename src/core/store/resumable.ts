@@ -42,7 +42,8 @@ export function markResumable(state: State, { node, keeps, evicted }: MemberStat
     influencesOf(config).dependents,
   );
   for (const status of instances.on(node)) {
-    const [key, id] = [keyOf(status), primitiveOf(status.instance)];
+    const key = keyOf(status);
+    const id = primitiveOf(status.instance);
     const run = runs.get(key);
     const isInGate = run?.custody === (status.outside ? 'released' : 'gate');
     const isPlain = isInGate && !run.former && !run.successors && !busy.has(key);

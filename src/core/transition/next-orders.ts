@@ -59,7 +59,8 @@ export function nextOrders(
   for (const member of status.members) {
     if (member.presence === 'joined') incarnations.set(member.node, member.incarnation);
   }
-  const [light, slow] = [new Map<NodeId, number>(), new Map<NodeId, number>()];
+  const light = new Map<NodeId, number>();
+  const slow = new Map<NodeId, number>();
   const countsFor = (it: Pick<NewOrder, 'action' | 'instance'>): Map<NodeId, number> =>
     it.action === 'probe' || isQuick(it.instance) ? light : slow;
   for (const order of status.orders) {

@@ -70,7 +70,8 @@ function readCoordination(value: unknown, root: Place): CoordinationConfig | und
 
 function checkTimes({ sessionMinMs, sessionMaxMs }: CoordinationConfig, place: Place): void {
   if (sessionMinMs <= sessionMaxMs) return;
-  const [min, max] = [durationText(sessionMinMs), durationText(sessionMaxMs)];
+  const min = durationText(sessionMinMs);
+  const max = durationText(sessionMaxMs);
   place.in('session').add(`session.min ≤ session.max does not hold: ${min} > ${max}`);
 }
 

@@ -67,7 +67,8 @@ export const featurePort: FeaturePort = { open: coordinationPort };
 
 function coordinationPort(around: PortAround): Port {
   const keys = new AccessKeys(around);
-  const [keeper, watch] = [keeperOf(around, keys), new ClientPortWatch(around)];
+  const keeper = keeperOf(around, keys);
+  const watch = new ClientPortWatch(around);
   return {
     get trouble() {
       return [...keeper.trouble, ...keys.trouble];

@@ -16,7 +16,8 @@ const SLOW_STOP_MS = 5000;
 export const featureStatus: FeatureStatus = {
   problems: () => [],
   previewed(status, config, steps) {
-    const [stopped, started] = [instancesOf(steps, 'stop'), instancesOf(steps, 'start')];
+    const stopped = instancesOf(steps, 'stop');
+    const started = instancesOf(steps, 'start');
     return singlesIn(config).flatMap((top) => {
       const parts = primitivesOf(top).filter(({ id }) => stopped.has(id) && started.has(id));
       const slow = slowStopOf(parts, status);

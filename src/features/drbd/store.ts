@@ -66,7 +66,8 @@ function primariesOf(state: State, resources: readonly ResourceId[]): readonly N
   const promoted = [...state.instances.values()].filter(({ role }) => role === 'promoted');
   const promoting = [...state.orders.values()].filter(({ action }) => action === 'promote');
   const nodes = [...promoted, ...promoting].flatMap(({ instance, node }) => {
-    const [member, resource] = [state.members.get(node), primitiveOf(instance)];
+    const member = state.members.get(node);
+    const resource = primitiveOf(instance);
     if (member === undefined || !resources.includes(resource)) return [];
     return member.presence === 'joined' || mayStillRun(member, resource, true) ? [node] : [];
   });

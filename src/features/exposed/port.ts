@@ -125,7 +125,8 @@ class ExposedWatch implements Port {
 
   #judge({ own, binding, service }: Watch, sight: Sight): void {
     const { primitive } = service.server;
-    const [{ hasListened }, nowMs] = [own, performance.now()];
+    const { hasListened } = own;
+    const nowMs = performance.now();
     const held = sight.socketsOf(primitive);
     this.#report(own.listed(service, sight.all, held, this.#portsOf(service), nowMs));
     binding.listed(service, sight, nowMs);

@@ -154,7 +154,8 @@ function problemsOf(ports: readonly PortReport[]): readonly StatusProblem[] {
 
 function faultText(report: PortReport, cause: PortCause): string {
   const { server, holder, port } = report;
-  const [place, others] = [addressText(report), listText(report.observers)];
+  const place = addressText(report);
+  const others = listText(report.observers);
   const firewall = `check the firewall of ${holder} for TCP port ${port}`;
   const texts: Readonly<Record<PortCause, string>> = {
     'not-listening': `${server} runs on ${holder}, but does not listen at ${place}`,

@@ -110,6 +110,7 @@ function checkMirror(
 }
 
 function overlap(a: MirrorConfig, b: MirrorConfig): boolean {
-  const [first, second] = [partOf(a), partOf(b)];
+  const first = partOf(a);
+  const second = partOf(b);
   return first.root === second.root || isInPart(first.root, second) || isInPart(second.root, first);
 }

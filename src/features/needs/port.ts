@@ -17,8 +17,10 @@ import { strayAddresses } from './port/stray-addresses.ts';
 
 export const featurePort: FeaturePort = { open: (around) => new NeedsWatch(around) };
 
-/** Between two looks at the needs of features, and at the files of the resources that run. */
-const [NEEDS_MS, FILES_MS] = [5000, 15_000];
+/** Between two looks at the needs of features. */
+const NEEDS_MS = 5000;
+/** Between two looks at the files of the resources that run. */
+const FILES_MS = 15_000;
 /** An operation waits at most this long for the first look. */
 const FIRST_LOOK_MS = 1000;
 

@@ -66,7 +66,8 @@ function newsOf(
   { node, assignment, destination, trouble }: NodeFinding,
   parameters: Texts,
 ): string | undefined {
-  const [provider, address] = [titleOf(parameters), addressOf(parameters)];
+  const provider = titleOf(parameters);
+  const address = addressOf(parameters);
   const wasHere = before?.assignment === assignment && before.destination.kind === 'here';
   if (destination.kind === 'here' && !wasHere) return `${provider} sends ${address} to ${node}`;
   if (destination.kind === 'elsewhere' && wasHere) {

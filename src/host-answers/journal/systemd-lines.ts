@@ -92,7 +92,8 @@ function collect(query: JournalQuery, scope: JournalScope, search: Search): Prom
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const found: Entry[] = [];
-  let [first, cursor]: (string | undefined)[] = [];
+  let first: string | undefined;
+  let cursor: string | undefined;
   let chars = 0;
   let isWhole = true;
   const stop = (): void => {

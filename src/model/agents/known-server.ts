@@ -23,7 +23,8 @@ const machines = /^(?:VirtualDomain|Xen|qemu-kvm|qemu-system-\w+)$/;
 export function knownServer(
   primitive: PrimitiveConfig,
 ): 'database' | 'broker' | 'machine' | undefined {
-  const [word, names] = [wordOf(primitive), serverNames(primitive)];
+  const word = wordOf(primitive);
+  const names = serverNames(primitive);
   if (knownType(word)?.isDatabase || names.some((name) => databases.includes(name)))
     return 'database';
   if (names.some((name) => brokers.includes(name))) return 'broker';

@@ -21,7 +21,8 @@ export interface ConfigChanges {
 
 /** Compares the meaning of two configurations, without comments and the order of the text. */
 export function configChanges(before: ClusterConfig, after: ClusterConfig): ConfigChanges {
-  const [old, fresh] = [partsOf(before), partsOf(after)];
+  const old = partsOf(before);
+  const fresh = partsOf(after);
   const changes = { added: [], changed: [], removed: [] } as {
     readonly [Key in keyof ConfigChanges]: ConfigPart[];
   };

@@ -209,10 +209,8 @@ function directoriesOf(
   const usual = found === undefined ? knownData(primitive) : undefined;
   if (usual === undefined && !found?.length) return { directories: [], isPresumed: false };
   const { config } = context;
-  const [mounted, mirrored] = [
-    directoriesBefore(config, unit, primitive),
-    context.mirrored(primitive.id),
-  ];
+  const mounted = directoriesBefore(config, unit, primitive);
+  const mirrored = context.mirrored(primitive.id);
   if (found !== undefined) {
     const directories = found.filter((path) => !isWithinAny(path, [...mounted, ...mirrored]));
     return { directories, isPresumed: false };

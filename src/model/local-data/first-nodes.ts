@@ -18,7 +18,8 @@ export function firstTies(config: DataConfig, facts: Facts): readonly DataTie[] 
     ({ node }) => config.nodes?.[node]?.role !== 'witness',
   );
   return [...Map.groupBy(all, ({ resource }) => resource)].flatMap(([id, copies]) => {
-    const [user, owner] = [dataUsers(config, facts).get(id), instanceId(id)];
+    const user = dataUsers(config, facts).get(id);
+    const owner = instanceId(id);
     if (!user?.tied.length || dataTieOf(config, facts, owner) !== undefined) return [];
     // The first answer says nothing about the other nodes, and a ban would stop the rest of its group.
     if (facts.orders.some((it) => it.action === 'probe' && it.instance === owner)) return [];

@@ -38,7 +38,8 @@ function valueOf6(address: string): bigint {
     text === ''
       ? []
       : text.split(':').flatMap((group) => (group.includes('.') ? groupsOf4(group) : [group]));
-  const [before, after] = [groups(head), tail === undefined ? [] : groups(tail)];
+  const before = groups(head);
+  const after = tail === undefined ? [] : groups(tail);
   const zeros = Array.from({ length: 8 - before.length - after.length }, () => '0');
   return [...before, ...zeros, ...after].reduce(
     (sum, group) => sum * 65_536n + BigInt(`0x${group}`),

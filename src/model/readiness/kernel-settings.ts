@@ -35,7 +35,8 @@ export function macSettings(
   parent: string,
   hasIpv6: boolean,
 ): readonly KernelSetting[] {
-  const [own, below] = [`net/ipv4/conf/${device}`, `net/ipv4/conf/${parent}`];
+  const own = `net/ipv4/conf/${device}`;
+  const below = `net/ipv4/conf/${parent}`;
   const ofIpv6 = hasIpv6 ? ['accept_ra', 'accept_dad', 'disable_ipv6'] : [];
   return [
     // By default Linux answers ARP for each of its addresses on each device, so clients would learn both MAC addresses.

@@ -87,7 +87,8 @@ export function awaitsProof(
   { node, instance }: Pick<RunRecord, 'node' | 'instance'>,
 ): boolean {
   const { config } = facts;
-  const [primitive, settings] = [primitiveById(config, resource), settingsOf(config, resource)];
+  const primitive = primitiveById(config, resource);
+  const settings = settingsOf(config, resource);
   if (primitive === undefined) return needsProof(settings.needs, config.options);
   // The run may be that of a previous name of the resource, and its hazards are known under that name.
   const part = { primitive: { ...primitive, id: primitiveOf(instance) }, settings };

@@ -25,7 +25,8 @@ export function withPublicTexts<T>(
   change: (placed: PlacedText) => string = ({ shown }) => shown,
   open: ReadonlySet<string> = new Set(),
 ): T {
-  const [keys, path]: [string[], string[]] = [[], []];
+  const keys: string[] = [];
+  const path: string[] = [];
   const walk = (value: unknown, owner: Fields, agent: string | undefined): unknown => {
     if (typeof value === 'string') {
       const shown = shownText(value, keys, owner, agent, open);
@@ -74,7 +75,8 @@ function shownText(
   agent: string | undefined,
   open: ReadonlySet<string>,
 ): string {
-  const [above, key = ''] = [keys.at(-2), keys.at(-1)];
+  const above = keys.at(-2);
+  const key = keys.at(-1) ?? '';
   if (isParameterRecord(above)) return open.has(key) ? text : publicValue(agent, key, text);
   if (above === 'health' && key === 'check') return publicCheck(text);
   // The short form, in the file.

@@ -55,7 +55,8 @@ export class Redactor {
 
   /** Masks only the known values, so that the rest of a program's output stays as it is. */
   withoutValues(text: string): string {
-    let [shown, from] = ['', 0];
+    let shown = '';
+    let from = 0;
     for (let at = 0; this.#long.size > 0 && at < text.length; at += 1) {
       const begun = this.#long.get(text.slice(at, at + ALONE_BELOW_CHARS));
       const form = begun?.find((item) => text.startsWith(item, at));

@@ -61,9 +61,11 @@ function walk(
   common: (i: number, j: number) => number,
 ): readonly LineChange[] {
   const changes: LineChange[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   while (i < before.length || j < after.length) {
-    const [a, b] = [before[i], after[j]];
+    const a = before[i];
+    const b = after[j];
     if (a !== undefined && a === b) {
       changes.push({ kind: 'same', lines: [a] });
       i += 1;
@@ -98,7 +100,8 @@ export function unifiedLines(changes: readonly LineChange[], context: number): r
       lines.push(...run.map((line) => `${kind === 'removed' ? '-' : '+'} ${line}`));
       continue;
     }
-    const [first, last] = [i === 0, i === changes.length - 1];
+    const first = i === 0;
+    const last = i === changes.length - 1;
     const head = first ? [] : run.slice(0, context);
     const tail = last ? [] : run.slice(Math.max(first ? 0 : context, run.length - context));
     lines.push(...head.map((line) => `  ${line}`));

@@ -58,7 +58,8 @@ export function utcText(ms: number): string {
   const rest = left % 1000;
   const fraction = rest === 0 ? '' : `.${String(rest).padStart(3, '0')}`;
   const date = `${String(year).padStart(4, '0')}-${two(month)}-${two(day)}`;
-  const [hour, minute] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const hour = Math.floor(seconds / 3600);
+  const minute = Math.floor(seconds / 60) % 60;
   return `${date}T${two(hour)}:${two(minute)}:${two(seconds % 60)}${fraction}Z`;
 }
 

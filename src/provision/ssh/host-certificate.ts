@@ -91,7 +91,8 @@ function readCertificate(blob: Buffer): Certificate | undefined {
     const isForHosts = fields.int() === 2;
     fields.string(); // Its name.
     const principals = new Fields(fields.string()).texts();
-    const [validAfter, validBefore] = [fields.long(), fields.long()];
+    const validAfter = fields.long();
+    const validBefore = fields.long();
     const hasCriticalOptions = fields.string().length > 0;
     fields.string(); // Extensions mean nothing for hosts.
     fields.string(); // Reserved.
@@ -112,7 +113,8 @@ function isSigned({ authority, signed, signature }: Certificate): boolean {
   if (parsed instanceof Error) return false;
   const key = createPublicKey(parsed.getPublicPEM());
   const fields = new Fields(signature);
-  const [kind, value] = [fields.text(), fields.string()];
+  const kind = fields.text();
+  const value = fields.string();
   switch (kind) {
     case 'ssh-ed25519':
       return verify(null, signed, key, value);

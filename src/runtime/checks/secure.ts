@@ -44,7 +44,8 @@ function certificateProblem(stream: TLSSocket, name: string, trusts: Trust): str
   if (trusts === 'anything' || stream.authorized) return undefined;
   const certificate = stream.getPeerX509Certificate();
   if (certificate === undefined) return 'the server has no certificate';
-  const [fromMs, toMs] = [certificate.validFromDate.getTime(), certificate.validToDate.getTime()];
+  const fromMs = certificate.validFromDate.getTime();
+  const toMs = certificate.validToDate.getTime();
   if (toMs < Date.now()) return `certificate expired on ${utcText(toMs)}`;
   if (fromMs > Date.now()) return `certificate is not valid before ${utcText(fromMs)}`;
   if (trusts === 'dates') return undefined;

@@ -13,7 +13,8 @@ export class TimeLimit {
 
   /** `expire` gets the time by which the timers were late. */
   constructor(limitMs: number, expire: (lateMs: number) => void) {
-    const [began, busyBefore] = [performance.now(), busyMs()];
+    const began = performance.now();
+    const busyBefore = busyMs();
     const lateMs = (): number => performance.now() - began - limitMs;
     this.#wait(limitMs, () => {
       const owedMs = Math.max(0, busyMs() - busyBefore - lateMs());

@@ -291,7 +291,8 @@ function readHeads(path: string, bytes: number): readonly RecordPlace[] {
     let at = 0;
     while (at + LENGTHS_BYTES <= bytes) {
       const lengths = readAt(file, at, LENGTHS_BYTES);
-      const [headBytes, bodyBytes] = [lengths.readUInt32BE(0), lengths.readUInt32BE(4)];
+      const headBytes = lengths.readUInt32BE(0);
+      const bodyBytes = lengths.readUInt32BE(4);
       const bodyAt = at + LENGTHS_BYTES + headBytes;
       if (bodyAt + bodyBytes > bytes) break;
       const head = parseHead(readAt(file, at + LENGTHS_BYTES, headBytes));

@@ -72,7 +72,8 @@ async function moveIntoPlace(directory: string): Promise<void> {
 }
 
 async function copyPath(directory: string): Promise<string> {
-  const [parent, prefix] = [dirname(directory), `${basename(directory)}.damaged-`];
+  const parent = dirname(directory);
+  const prefix = `${basename(directory)}.damaged-`;
   const copies = (await readdir(parent)).filter((name) => name.startsWith(prefix));
   if (copies.length >= COPIES_MAX) {
     throw new DiskError(

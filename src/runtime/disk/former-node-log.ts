@@ -141,7 +141,8 @@ class Tables {
   }
 
   #checkIdentity({ clusterUuid, node }: LogIdentity): void {
-    const [cluster, owner] = [this.#fact('cluster'), this.#fact('node')];
+    const cluster = this.#fact('cluster');
+    const owner = this.#fact('node');
     if (cluster !== clusterUuid) {
       throw explained(
         'foreign',
@@ -165,7 +166,8 @@ class Tables {
   #snapshot(): RaftSnapshot | undefined {
     const row = this.#database.prepare('SELECT header, data, crc FROM snapshot').get();
     if (row === undefined) return undefined;
-    const [header, data] = [String(row.header), String(row.data)];
+    const header = String(row.header);
+    const data = String(row.data);
     this.#check(row.crc === checksum(header, data), 'the snapshot');
     return { ...(JSON.parse(header) as Omit<RaftSnapshot, 'data'>), data };
   }
@@ -174,7 +176,9 @@ class Tables {
     const entries: Entry[] = [];
     const rows = this.#database.prepare('SELECT idx, term, body, crc FROM entries ORDER BY idx');
     for (const { idx, term, body, crc } of rows.all()) {
-      const [index, text, last] = [Number(idx), String(body), entries.at(-1)];
+      const index = Number(idx);
+      const text = String(body);
+      const last = entries.at(-1);
       this.#check(crc === checksum(`${index}/${term}`, text), `entry ${index} of the log`);
       const follows = last === undefined ? index <= snapshotIndex + 1 : index === last.index + 1;
       this.#check(follows, `the log before entry ${index}`);

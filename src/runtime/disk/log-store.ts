@@ -196,7 +196,8 @@ export class LogStore {
     { directory, identity }: LogSettings,
     former: FormerLog | 'marker' | 'missing',
   ): Promise<void> {
-    const [segments, unfinished] = [join(directory, SEGMENTS), join(directory, UNFINISHED)];
+    const segments = join(directory, SEGMENTS);
+    const unfinished = join(directory, UNFINISHED);
     if (typeof former === 'object') {
       try {
         if (existsSync(segments)) {

@@ -111,6 +111,8 @@ function decoded(data: Buffer, at: number): KnownEnd | undefined {
   const body = data.subarray(at, checksumAt);
   if (crc32(body) !== data.readUInt32BE(checksumAt)) return undefined;
   const reader = new ByteReader(body);
-  const [group, number, bytes] = [reader.integer(), reader.integer(), reader.integer()];
+  const group = reader.integer();
+  const number = reader.integer();
+  const bytes = reader.integer();
   return { group, number, bytes, mark: body.subarray(-8).toString('hex') };
 }

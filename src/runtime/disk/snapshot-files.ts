@@ -229,7 +229,8 @@ export function wholeSnapshot(data: Uint8Array): {
   readonly piece: SnapshotPiece;
   readonly file: SnapshotFile;
 } {
-  const [name, bytes] = [newName(), Buffer.concat([headOf(data), data])];
+  const name = newName();
+  const bytes = Buffer.concat([headOf(data), data]);
   return { piece: { file: name, offset: 0, bytes }, file: { name, bytes: bytes.length } };
 }
 

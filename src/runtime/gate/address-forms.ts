@@ -39,7 +39,8 @@ export interface Holding {
 }
 
 /** Our routes stand behind every route that the host has itself. */
-const [ROUTE_METRIC, ADDRESS_METRIC] = [1_000_000, 1_000_001];
+const ROUTE_METRIC = 1_000_000;
+const ADDRESS_METRIC = 1_000_001;
 
 /**
  * Gives floating addresses a new second to live, or as many as `forMs` needs, each in the form that suits the host as it

@@ -340,7 +340,8 @@ export class Addresses {
 
   /** After a renewal: the host may have lost its own address, or have one again. */
   async #look(): Promise<void> {
-    const [renewed, renewedFor] = [this.#renewed, this.#renewedFor];
+    const renewed = this.#renewed;
+    const renewedFor = this.#renewedFor;
     const networks = networksOf(renewed);
     const names = new Set(renewed.filter(hasNetwork).map(({ device }) => device));
     this.#renewed = [];

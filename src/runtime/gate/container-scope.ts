@@ -20,7 +20,8 @@ import { inNewScope } from './new-scope.ts';
 const holderName = 'holder';
 const scopeMs = 5000;
 const pollMs = 5;
-const [triesMax, againMs] = [3, 100] as const;
+const triesMax = 3;
+const againMs = 100;
 
 /** The process that keeps the scope from ending while it has no container. It ends with this process. */
 let holder: Promise<ChildProcess | undefined> | undefined;

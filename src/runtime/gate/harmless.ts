@@ -17,7 +17,8 @@ export const localWaits: string =
   'percpu_rwsem_wait|sb_start_write|ext4_|jbd2_|xfs_|xlog_|btrfs_|f2fs_|zfs_|zpl_|' +
   'page_fault|mem_abort|exit_mm|mmap|mprotect|munmap|madvise|kernel_clone|_do_fork|synchronize_s?rcu|fsnotify_';
 
-const [shared, local] = [new RegExp(sharedWaits), new RegExp(localWaits)] as const;
+const shared = new RegExp(sharedWaits);
+const local = new RegExp(localWaits);
 
 /** Whether a process that was killed or frozen can write nothing more that another node may see. */
 export function isHarmless(pid: number): boolean {

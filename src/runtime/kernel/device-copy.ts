@@ -37,7 +37,8 @@ export class DeviceCopy {
     listAll: () => Promise<readonly Link[]>,
   ): Promise<readonly Link[]> {
     const isRead = this.#read(4 * READS_MAX);
-    const [known, changed] = [this.#links, [...this.#changed]];
+    const known = this.#links;
+    const changed = [...this.#changed];
     this.#changed.clear();
     if (!isRead || known === undefined || changed.length * QUESTION_COST > known.size) {
       const fresh = new Map<number, Link>();

@@ -29,12 +29,16 @@ export const RTM = {
 
 const IFLA = { mac: 1, broadcast: 2, name: 3, link: 5, info: 18, mask: 29, netns: 37, names: 52 };
 /** A name with more bytes can only be an alternative name, which has an attribute of its own. */
-const [NAME_BYTES_MAX, IFLA_OTHER_NAME] = [15, 53];
+const NAME_BYTES_MAX = 15;
+const IFLA_OTHER_NAME = 53;
 const IFF = { up: 0x1, loopback: 0x8, noArp: 0x80, lowerUp: 0x1_0000 };
 const IFA = { address: 1, local: 2, label: 3, broadcast: 4, lifetimes: 6, flags: 8, metric: 9 };
 const IFA_F = { secondary: 0x1, noDad: 0x2, tentative: 0x40, noPrefixRoute: 0x200 };
 const NDA = { address: 1, mac: 2 };
-const [SKIP_STATISTICS, MACVLAN_PRIVATE, NTF_USE, FOREVER] = [8, 1, 1, 0xffff_ffff];
+const SKIP_STATISTICS = 8;
+const MACVLAN_PRIVATE = 1;
+const NTF_USE = 1;
+const FOREVER = 0xffff_ffff;
 
 /** By their numbers, for addresses and routes. */
 export const scopes: ReadonlyMap<number, string> = new Map([
@@ -84,8 +88,10 @@ export function addressQuestion(address: string): Message {
 
 /** Without its addresses and the name of its parent. */
 export function decodeLink(body: Buffer): Link {
-  const [flags, all] = [body.readUInt32LE(8), new Attributes(body.subarray(16))];
-  const [mac, broadcast] = [all.bytes(IFLA.mac), all.bytes(IFLA.broadcast)];
+  const flags = body.readUInt32LE(8);
+  const all = new Attributes(body.subarray(16));
+  const mac = all.bytes(IFLA.mac);
+  const broadcast = all.bytes(IFLA.broadcast);
   return {
     index: body.readInt32LE(4),
     name: all.text(IFLA.name) ?? '',
@@ -112,7 +118,8 @@ export function decodeAddress(
   const local = all.bytes(IFA.local) ?? all.bytes(IFA.address);
   if (local === undefined || (family !== families.ipv4 && family !== families.ipv6))
     return undefined;
-  const [lifetimes, broadcast] = [all.bytes(IFA.lifetimes), all.bytes(IFA.broadcast)];
+  const lifetimes = all.bytes(IFA.lifetimes);
+  const broadcast = all.bytes(IFA.broadcast);
   const seconds = (at: number): number | undefined =>
     lifetimes?.readUInt32LE(at) === FOREVER ? undefined : lifetimes?.readUInt32LE(at);
   const address = {
@@ -150,7 +157,8 @@ export function decodeNeighbour(
   nameOf: (index: number) => string,
 ): Neighbour | undefined {
   const all = new Attributes(body.subarray(12));
-  const [address, mac] = [all.bytes(NDA.address), all.bytes(NDA.mac)];
+  const address = all.bytes(NDA.address);
+  const mac = all.bytes(NDA.mac);
   if (address === undefined || (body[0] !== families.ipv4 && body[0] !== families.ipv6))
     return undefined;
   const [state = 'none'] = neighbourStates.find(([, bits]) => body.readUInt16LE(8) & bits) ?? [];

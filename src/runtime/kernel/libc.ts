@@ -119,7 +119,8 @@ const CLONE_NEWNET = 0x4000_0000;
 /** Sockets that `open` makes belong to the network namespace at that path, which tests use. Undefined: that of this process. */
 export function inNamespace<T>(namespace: string | undefined, open: () => T): T {
   if (namespace === undefined) return open();
-  const [own, other] = [openSync('/proc/thread-self/ns/net', 'r'), openSync(namespace, 'r')];
+  const own = openSync('/proc/thread-self/ns/net', 'r');
+  const other = openSync(namespace, 'r');
   try {
     call('setns', other, CLONE_NEWNET);
     return open();

@@ -12,16 +12,23 @@ import { openSocket, receive, setOption, words } from './socket-calls.ts';
 
 export const netlinkProtocols = { route: 0, sockets: 4, netfilter: 12 } as const;
 
-const [NLMSG_ERROR, NLMSG_DONE, NLM_F_DUMP_INTR] = [2, 3, 0x10] as const;
-const [SOL_NETLINK, NETLINK_CAP_ACK, NETLINK_EXT_ACK, NETLINK_GET_STRICT_CHK] = [270, 10, 11, 12];
+const NLMSG_ERROR = 2;
+const NLMSG_DONE = 3;
+const NLM_F_DUMP_INTR = 0x10;
+const SOL_NETLINK = 270;
+const NETLINK_CAP_ACK = 10;
+const NETLINK_EXT_ACK = 11;
+const NETLINK_GET_STRICT_CHK = 12;
 /** The errors of this many requests fit into the default buffer of a socket. */
 const BATCH_MAX = 100;
 /** The kernel sends at most 32 KiB at a time, unless one message is longer. */
 export const DATAGRAM_BYTES: number = 64 * 1024;
 /** A list that changes while the kernel writes it is asked for again. It fails only when both of these are used up. */
-const [LISTS_MAX, LISTS_MS] = [20, 5000];
+const LISTS_MAX = 20;
+const LISTS_MS = 5000;
 
-const [readAsync, writeAsync] = [promisify(read), promisify(write)];
+const readAsync = promisify(read);
+const writeAsync = promisify(write);
 
 /**
  * Requests to the kernel, one at a time. The kernel carries a request out inside write(2), and continues a list inside read(2). Both

@@ -3,7 +3,8 @@ import { ipBytes } from './address-bytes.ts';
 import { inNamespace } from './libc.ts';
 import { openSocket, setOption } from './socket-calls.ts';
 
-const [IPPROTO_IP, IP_MULTICAST_IF] = [0, 32];
+const IPPROTO_IP = 0;
+const IP_MULTICAST_IF = 32;
 
 /**
  * Those of the addresses that this host has at this very moment, for a caller that must act before anything else can happen.

@@ -20,7 +20,9 @@ export interface Packet {
   readonly payload: Buffer;
 }
 
-const [SOL_PACKET, PACKET_ADD_MEMBERSHIP, PACKET_MR_UNICAST] = [263, 1, 3];
+const SOL_PACKET = 263;
+const PACKET_ADD_MEMBERSHIP = 1;
+const PACKET_MR_UNICAST = 3;
 /** Only the beginning of a longer packet is read. */
 const PACKET_BYTES = 256;
 

@@ -4,7 +4,10 @@ import { closeSync } from 'node:fs';
 import { call, KernelError, tryCall, whileReadable } from './libc.ts';
 import { families, openSocket, SOL_SOCKET, words } from './socket-calls.ts';
 
-const [PIDFD_OPEN, SO_PEERCRED, CLOCK_BOOTTIME, POSIX_FADV_DONTNEED] = [434, 17, 7, 4];
+const PIDFD_OPEN = 434;
+const SO_PEERCRED = 17;
+const CLOCK_BOOTTIME = 7;
+const POSIX_FADV_DONTNEED = 4;
 
 /**
  * Calls back once when a process has exited, even if it is no child of this one. Returns how to cancel that.

@@ -15,7 +15,8 @@ export interface RedirectedConnection {
 
 const LIST = 0x0101;
 const CTA = { original: 1, reply: 2, status: 3, protocolInfo: 4, statusMask: 26 };
-const [DESTINATION_NAT, ESTABLISHED] = [Buffer.of(0, 0, 0, 0x20), 3];
+const DESTINATION_NAT = Buffer.of(0, 0, 0, 0x20);
+const ESTABLISHED = 3;
 
 /**
  * The established TCP connections that NAT takes to another address, such as that of a container. They have no socket on this host.

@@ -14,7 +14,8 @@ import {
 
 /** The groups of rtnetlink(7), for both families. `devices` includes their addresses. */
 export const reportGroups = { devices: 0x111, routes: 0x440 } as const;
-const [SO_RCVBUF, SO_RCVBUFFORCE] = [8, 33];
+const SO_RCVBUF = 8;
+const SO_RCVBUFFORCE = 33;
 /** Room for about 2000 reports. */
 const BUFFER_BYTES = 1024 * 1024;
 

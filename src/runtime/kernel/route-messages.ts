@@ -39,7 +39,12 @@ const RTA = {
   encap: 22,
   hopObject: 30,
 };
-const [ONLINK, CLONED, LOCAL_TABLE, KERNEL, NOWHERE, LOCKS] = [0x4, 0x200, 255, 2, 255, 1];
+const ONLINK = 0x4;
+const CLONED = 0x200;
+const LOCAL_TABLE = 255;
+const KERNEL = 2;
+const NOWHERE = 255;
+const LOCKS = 1;
 
 /** The position in each of these lists is the kernel's number. */
 const types = ' unicast local broadcast anycast multicast blackhole unreachable prohibit throw';
@@ -95,7 +100,8 @@ function destinationIn(body: Buffer, all: Attributes): string {
 }
 
 function pathIn(body: Buffer, all: Attributes, nameOf: NameOf): string {
-  const [scope = 0, object] = [body[6], all.number(RTA.hopObject)];
+  const scope = body[6] ?? 0;
+  const object = all.number(RTA.hopObject);
   const preference = all.number(RTA.preference);
   // The kernel also reports the gateways of a next hop object, but a request must name only the object.
   const isOwn = object === undefined;
@@ -149,7 +155,8 @@ export function encodeRouteChange({ verb, route }: RouteChange, indexOf: IndexOf
   const { isIpv6, destination, source, metric } = route;
   const selectors = destination.split(' ');
   const type = routeTypes.includes(selectors[0] ?? '') ? selectors.shift() : 'unicast';
-  const [to, from] = [networkIn(selectors[0]), networkIn(wordAfter('from', selectors))];
+  const to = networkIn(selectors[0]);
+  const from = networkIn(wordAfter('from', selectors));
   const [first = [], ...hops] = route.path.split(/(?:^| )nexthop /).map((it) => it.split(' '));
   const [scope, preference, object] = ['scope', 'pref', 'nhid'].map((it) => wordAfter(it, first));
   const usualScope = verb === 'del' ? NOWHERE : 0;

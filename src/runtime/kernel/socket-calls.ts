@@ -4,7 +4,8 @@ import { addressOf, call, inNamespace, KernelError, tryCall } from './libc.ts';
 export const families = { unix: 1, ipv4: 2, ipv6: 10, netlink: 16, packet: 17 } as const;
 export const SOL_SOCKET = 1;
 const types = { datagram: 2, raw: 3 } as const;
-const [SOCK_NONBLOCK, SOCK_CLOEXEC] = [0x800, 0x8_0000] as const;
+const SOCK_NONBLOCK = 0x800;
+const SOCK_CLOEXEC = 0x8_0000;
 const SO_ATTACH_FILTER = 26;
 
 /** Calls on the new socket never wait for data or room, and no child process inherits it. */
@@ -45,7 +46,9 @@ export function filterSocket(
   what: 'keep' | 'drop',
   tests: readonly ByteTest[],
 ): void {
-  const [LOAD_BYTE, JUMP_IF_EQUAL, RETURN] = [0x30, 0x15, 0x06];
+  const LOAD_BYTE = 0x30;
+  const JUMP_IF_EQUAL = 0x15;
+  const RETURN = 0x06;
   const step = (code: number, value: number, yes = 0, no = 0): Buffer =>
     words(code | (yes << 16) | (no << 24), value);
   const [passed, failed] = what === 'keep' ? [0xffff_ffff, 0] : [0, 0xffff_ffff];

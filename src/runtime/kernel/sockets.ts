@@ -59,7 +59,8 @@ export interface SocketQuestion {
   readonly withTimes?: boolean;
 }
 
-const [SOCK_DIAG_BY_FAMILY, SOCK_DESTROY] = [20, 21];
+const SOCK_DIAG_BY_FAMILY = 20;
+const SOCK_DESTROY = 21;
 const protocols = { tcp: 6, udp: 17 } as const;
 const DIAG = { info: 2, v6Only: 11, cgroup: 21 };
 /** The kernel compares each socket with each address of its filter, so with more of them this process selects. */
@@ -135,7 +136,9 @@ function ifWithoutIpv6(error: unknown): never[] {
 
 /** A program for the kernel. After each comparison that holds, a jump leads exactly to the end, which accepts the socket. */
 function filterOf(addresses: readonly string[]): Buffer {
-  const [JUMP, SOURCE, ANY_PORT] = [1, 7, -1];
+  const JUMP = 1;
+  const SOURCE = 7;
+  const ANY_PORT = -1;
   const step = (code: number, yes: number, no: number): number => code | (yes << 8) | (no << 16);
   return addresses.reduceRight((rest, address) => {
     const bytes = ipBytes(address);

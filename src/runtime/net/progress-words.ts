@@ -83,7 +83,8 @@ export function readProgress(words: readonly number[]): StatedProgress | undefin
 /** Ends before a number that is incomplete or too large. */
 function numbersOf(words: readonly number[]): readonly number[] {
   const numbers: number[] = [];
-  let [value, unit] = [0, 1];
+  let value = 0;
+  let unit = 1;
   for (const word of words) {
     value += unit * (word % CONTINUES);
     unit *= CONTINUES;

@@ -52,7 +52,8 @@ export function storeCoordinationCredentials(directory: string, own: Certificate
 export function coordinationCredentials(directory: string): NodeCredentials | undefined {
   try {
     const text = readSecurely(join(directory, file), 'secret');
-    const [certificate, key] = [new X509Certificate(text), createPrivateKey(text)];
+    const certificate = new X509Certificate(text);
+    const key = createPrivateKey(text);
     const { authorityPem, certificatePem } = loadCredentials(directory);
     const isOwn =
       nodeBehind(certificate)?.raw.equals(new X509Certificate(certificatePem).raw) === true &&

@@ -414,7 +414,8 @@ export class AddressAgent {
   }
 
   async #release({ instance, parameters }: Operation): Promise<Answer> {
-    const [followed, addresses] = [this.#forget(instance), addressesOf(parameters)];
+    const followed = this.#forget(instance);
+    const addresses = addressesOf(parameters);
     if (typeof addresses !== 'string') this.#released.add(instance, addresses, parameters);
     await this.#routes.release(followed.map(({ address }) => address));
     return [ocf.ok, 'the heart releases it'];

@@ -109,7 +109,8 @@ export class AddressRoutes {
 
   async #compareAndChange(): Promise<void> {
     for (let lists = 0; lists < LISTS_MAX && !this.#isClosed; lists++) {
-      const [changes, begun] = [this.#changes, performance.now()];
+      const changes = this.#changes;
+      const begun = performance.now();
       const routes = await this.#network.routes();
       this.#listMs = performance.now() - begun;
       // The addresses are read second: a route that went with its address must not seem deleted on purpose.

@@ -97,7 +97,9 @@ export class HolderCheck {
     }
     const each = (kind: 'forget' | 'resolve'): readonly NetworkChange[] =>
       asked.map(({ address, device }) => ({ kind, address, device }));
-    const [forget, ask, keys] = [each('forget'), each('resolve'), new Set(asked.map(keyOf))];
+    const forget = each('forget');
+    const ask = each('resolve');
+    const keys = new Set(asked.map(keyOf));
     const begun = performance.now();
     const holders = new Map<string, string>();
     await this.#change([...forget, ...ask]);

@@ -10,7 +10,8 @@ import { PacketSocket } from '../kernel/packet-socket.ts';
 import { answerTests, claimIn, questionAbout } from './neighbour-packets.ts';
 
 /** A question may be lost, so it is asked twice, and each gets this time for its answers. */
-const [QUESTIONS, ANSWER_MS] = [2, 500];
+const QUESTIONS = 2;
+const ANSWER_MS = 500;
 
 /**
  * Asks the network which other hosts have addresses that this one has too. The questions claim nothing. Returns their hardware
@@ -33,7 +34,8 @@ export async function otherHolders(
       const packets = some.flatMap(({ address }) => questionAbout(address, link, ownIpv6Of(link)));
       const type = packets[0]?.type;
       if (type === undefined) return [];
-      const [socket, macLength] = [new PacketSocket(network.namespace), macBytes(link.mac).length];
+      const socket = new PacketSocket(network.namespace);
+      const macLength = macBytes(link.mac).length;
       sockets.push(socket);
       socket.listen(link.index, type, answerTests(type), (packet) => {
         const claim = claimIn(type, packet, macLength);

@@ -7,7 +7,8 @@ const causePattern = /\b(?:emerg|alert|crit|critical|error|fatal|panic)\b/i;
 const timePattern = /^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| ?[+-]\d\d:?\d\d)?\]? *(?:UTC )?/;
 const linesMax = 50;
 /** The journal takes up the last words of a program after its end; on a busy host that takes some tenths of a second. */
-const [triesMax, retryMs] = [10, 50] as const;
+const triesMax = 10;
+const retryMs = 50;
 
 /** Older output of a program that has run for long is not the cause of its end. */
 export const lastWordsMs = 5000;

@@ -8,10 +8,15 @@ import type { ByteTest } from '../kernel/socket-calls.ts';
 
 export type Sender = Pick<Link, 'hardware' | 'mac' | 'broadcastMac'>;
 
-const [ARP_REQUEST, ARP_REPLY] = [1, 2];
-const [ICMPV6, SOLICITATION, ADVERTISEMENT] = [58, 135, 136];
-const [ROUTER_FLAG, OVERRIDE_FLAG] = [0x80, 0x20];
-const [SOURCE_OPTION, TARGET_OPTION] = [1, 2];
+const ARP_REQUEST = 1;
+const ARP_REPLY = 2;
+const ICMPV6 = 58;
+const SOLICITATION = 135;
+const ADVERTISEMENT = 136;
+const ROUTER_FLAG = 0x80;
+const OVERRIDE_FLAG = 0x20;
+const SOURCE_OPTION = 1;
+const TARGET_OPTION = 2;
 const IPV6_HEADER_BYTES = 40;
 
 /**
@@ -19,7 +24,8 @@ const IPV6_HEADER_BYTES = 40;
  * advertisement. A host deletes its routes through a neighbour that advertises itself without the router flag (RFC 4861, 7.2.5).
  */
 export function announcementsOf(address: string, sender: Sender, isRouter: boolean): Packet[] {
-  const [bytes, { mac = '', broadcastMac = '' }] = [ipBytes(address), sender];
+  const bytes = ipBytes(address);
+  const { mac = '', broadcastMac = '' } = sender;
   if (!isIPv6(address)) {
     const request = arp(ARP_REQUEST, sender, bytes, broadcastMac, bytes);
     return [request, arp(ARP_REPLY, sender, bytes, mac, bytes)];
@@ -43,7 +49,8 @@ export function announcementsOf(address: string, sender: Sender, isRouter: boole
  * that is just setting the address give it up.
  */
 export function questionAbout(address: string, sender: Sender, from: string | undefined): Packet[] {
-  const [bytes, { mac = '' }] = [ipBytes(address), sender];
+  const bytes = ipBytes(address);
+  const { mac = '' } = sender;
   if (!isIPv6(address))
     return [arp(ARP_REQUEST, sender, Buffer.alloc(4), mac.replace(/\w/g, '0'), bytes)];
   if (from === undefined) return [];

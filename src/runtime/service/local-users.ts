@@ -39,7 +39,8 @@ export class LocalUsers {
     const uid = await id;
     if (uid === undefined) return [];
     if (uid === 0 || uid === process.geteuid?.()) return [groupOf('admin')];
-    const [known, age] = [this.#groups.get(uid), this.age];
+    const known = this.#groups.get(uid);
+    const age = this.age;
     if (known?.age === age) return await known.names;
     const names = groupNames(uid, known?.names);
     this.#groups.set(uid, { age, names });

@@ -266,7 +266,8 @@ export async function withPatience<T>(work: Promise<T>, patience: Patience): Pro
 }
 
 async function within<T>(patience: Patience, work: Promise<T>): Promise<T> {
-  const [{ signal }, ms] = [patience, leftMs(patience)];
+  const { signal } = patience;
+  const ms = leftMs(patience);
   const { promise, reject } = Promise.withResolvers<T>();
   const endWait = atEndOf(patience, () =>
     reject(new Error(`no answer from D-Bus within ${ms} ms`)),

@@ -101,7 +101,8 @@ export class UnitTable {
 
   /** The family as it is now. For a single unit at rest, one small question shows that its row still holds. */
   async confirm(name: string, patience: Patience): Promise<Family> {
-    const [family, path] = [this.last(name), this.#paths.get(name)];
+    const family = this.last(name);
+    const path = this.#paths.get(name);
     const isSimple =
       family?.members.length === 1 && family.sockets.length === 0 && family.main.job === undefined;
     const isKnown = isSimple && path !== undefined && this.#rows.get(path)?.answer !== undefined;

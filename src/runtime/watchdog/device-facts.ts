@@ -25,7 +25,9 @@ export interface DeviceFacts {
 
 export function deviceFacts(device: string, sys: string = sysDirectory): DeviceFacts {
   const read = (name: string): string | undefined => attributeOf(device, name, sys);
-  const [timeoutS, state, options] = [Number(read('timeout')), read('state'), read('options')];
+  const timeoutS = Number(read('timeout'));
+  const state = read('state');
+  const options = read('options');
   return {
     timeoutS: timeoutS > 0 ? timeoutS : undefined,
     isCounting: state === undefined ? undefined : state === 'active',

@@ -63,7 +63,8 @@ export async function openTreeClients({ name, ports }: Ensemble): Promise<Client
   return {
     write: (answered) => connection().send(key().write, answered),
     freshRead: (answered) => {
-      const [to, { sync, read }] = [connection(), key()];
+      const to = connection();
+      const { sync, read } = key();
       to.send(sync, () => undefined);
       to.send(read, answered);
     },

@@ -30,7 +30,9 @@ async function measure(ensemble: Ensemble, { runs, report }: BenchOptions): Prom
   const at = await settled(ensemble);
   const open = (behindLeader: number): Promise<TreeConnection> =>
     TreeConnection.open(host, ports[(at + behindLeader) % ports.length] ?? 0);
-  const [leader, one, other] = [await open(0), await open(1), await open(2)];
+  const leader = await open(0);
+  const one = await open(1);
+  const other = await open(2);
   const ways = {
     'leader to follower': [leader, one, leader, other],
     'follower to follower': [one, other, other, one],

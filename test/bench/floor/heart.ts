@@ -9,7 +9,8 @@ import { createSocket } from 'node:dgram';
 
 const PORT = 7790;
 const INTERVAL_MS = 125;
-const [HEARTBEAT, ACK] = [1, 2];
+const HEARTBEAT = 1;
+const ACK = 2;
 
 const [secret = '', own = '', ...addresses] = process.argv.slice(2);
 const key = createSecretKey(Buffer.from(secret, 'hex'));

@@ -32,7 +32,8 @@ const dialogues: Readonly<Record<Protocol, Dialogue>> = {
 
 async function ask(endpoint: Endpoint, release?: Promise<unknown>): Promise<void> {
   const { opening, rest, success } = dialogues[endpoint.protocol];
-  const [id, sentMs] = [crypto.randomUUID(), monotonicMs()];
+  const id = crypto.randomUUID();
+  const sentMs = monotonicMs();
   const socket = connect(endpoint.port, endpoint.address);
   let answer = '';
   socket.on('data', (bytes) => {
@@ -40,7 +41,8 @@ async function ask(endpoint: Endpoint, release?: Promise<unknown>): Promise<void
   });
   socket.on('error', () => {});
   socket.on('close', () => {
-    const [isGood, isHeld] = [success.test(answer), release !== undefined];
+    const isGood = success.test(answer);
+    const isHeld = release !== undefined;
     const reply: Reply = { name: endpoint.name, id, sentMs, atMs: monotonicMs(), isGood, isHeld };
     process.stdout.write(`${JSON.stringify(reply)}\n`);
   });

@@ -21,7 +21,9 @@ const outageMs = 1000;
 /** @param answers their times, ascending, of a client that asks every `everyMs` */
 export function silenceOf(answers: readonly number[], everyMs: number, span: Span): Silence {
   const { beganMs, endedMs, watchedMs } = span;
-  let [totalMs, afterMs, lastMs] = [0, 0, beganMs];
+  let totalMs = 0;
+  let afterMs = 0;
+  let lastMs = beganMs;
   for (const atMs of [...answers.filter((it) => it > beganMs && it < watchedMs), watchedMs]) {
     const gapMs = atMs - lastMs;
     if (gapMs > everyMs + lateMs) {

@@ -57,7 +57,9 @@ function replicated(lab: Lab): Promise<Roles> {
     const members: readonly { name: string; role: string }[] = JSON.parse(stdout).members;
     const having = (role: string): Host =>
       lab.host(members.find((it) => it.role === role)?.name ?? role);
-    const [primary, replica, other] = [having('leader'), having('sync_standby'), having('replica')];
+    const primary = having('leader');
+    const replica = having('sync_standby');
+    const other = having('replica');
     const streaming =
       "select application_name, sync_state from pg_stat_replication where state = 'streaming' order by 2";
     return (

@@ -50,7 +50,8 @@ async function ask(type: 'A' | 'SRV', count: number): Promise<void> {
   const client = createSocket('udp4');
   client.connect(port, '127.0.0.1');
   await once(client, 'connect');
-  let [sent, answered] = [0, 0];
+  let sent = 0;
+  let answered = 0;
   const send = (): void => {
     sent += 1;
     client.send(packet);

@@ -15,7 +15,8 @@ export const leaderFailures: ServiceMeasurement = {
   name: 'leader failures',
   async measure(cluster, options) {
     await untilListed(cluster, 'web');
-    let [asked, failed] = [0, 0];
+    let asked = 0;
+    let failed = 0;
     for (let count = 0; count < failures; count += 1) {
       await untilSteady(cluster);
       const results = await duringFailure(cluster);

@@ -20,7 +20,8 @@ it('waits for the end of a lease that is too short for a restart, but not for ev
     const leaseUntil = leftMs === undefined ? undefined : instant(atMs + leftMs);
     return handOver.completes({ leaseUntil, isClosing: false }, timing, instant(atMs));
   };
-  const [ending, renewed] = [new HandOver(), new HandOver()];
+  const ending = new HandOver();
+  const renewed = new HandOver();
   for (const handOver of [ending, renewed]) {
     handOver.begin(instant(0));
     expect(completes(handOver, 2000, 200)).toBe(false);

@@ -5,7 +5,10 @@ import { type LossEffect, type LossInput, LossRounds } from '../../../src/core/m
 import type { MembershipMessage } from '../../../src/core/membership/membership-message.ts';
 import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 
-const [l, a, b, x] = [nodeId('l'), nodeId('a'), nodeId('b'), nodeId('x')];
+const l = nodeId('l');
+const a = nodeId('a');
+const b = nodeId('b');
+const x = nodeId('x');
 
 function peer(node: NodeId, change: Partial<PeerView> = {}): PeerView {
   return {

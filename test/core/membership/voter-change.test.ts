@@ -4,7 +4,10 @@ import { DrainReport } from '../../../src/core/membership/drain-report.ts';
 import { VoterChange } from '../../../src/core/membership/voter-change.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
-const [l, a, b, c] = [nodeId('l'), nodeId('a'), nodeId('b'), nodeId('c')];
+const l = nodeId('l');
+const a = nodeId('a');
+const b = nodeId('b');
+const c = nodeId('c');
 const at = instant(0);
 
 function leader(): VoterChange {

@@ -8,7 +8,8 @@ import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../store/store-world.ts';
 import { FakeContext } from './fake-context.ts';
 
-const [delta, echo] = [nodeId('delta'), nodeId('echo')];
+const delta = nodeId('delta');
+const echo = nodeId('echo');
 const three: RaftConfiguration = { voters: [alpha, beta, gamma], learners: [delta, echo] };
 const five: RaftConfiguration = { voters: [alpha, beta, gamma, delta, echo], learners: [] };
 

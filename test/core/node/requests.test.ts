@@ -88,7 +88,8 @@ describe('a request to the leader', () => {
   });
 
   it('cleans up what could not be stopped and was taken out of the configuration', () => {
-    const [web, { world }] = [instanceId('web'), fake];
+    const web = instanceId('web');
+    const { world } = fake;
     world.start(web, beta);
     world.answer(world.order('stop', web, beta), 1);
     const config = configOf(primitive('other'));

@@ -7,7 +7,8 @@ import { Raft } from '../../../src/core/raft/raft.ts';
 import { defaultRaftSettings } from '../../../src/core/raft/settings.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
-const [a, b] = [nodeId('a'), nodeId('b')];
+const a = nodeId('a');
+const b = nodeId('b');
 const start: Instant = instant(0);
 
 /** Node a, whose log begins with a former node a that voted alone; it was admitted again at index 5. */

@@ -140,7 +140,8 @@ class Chaos {
   /** A full disk, and often the reset that people try first: what it had not taken is lost. */
   #fillDisk(): void {
     const { prng } = this.#cluster;
-    const [node, ms] = [this.#anyone(), prng.integer(50, 2000)];
+    const node = this.#anyone();
+    const ms = prng.integer(50, 2000);
     this.#cluster.fill(node, ms);
     if (prng.chance(0.7)) {
       this.#cluster.after(prng.integer(0, ms), () => this.#restartNode(node));
@@ -176,7 +177,8 @@ class Chaos {
   /** One way, both ways, or one node from all others. */
   #cut(): void {
     const { prng, nodes, cuts } = this.#cluster;
-    const [a, b] = [this.#anyone(), prng.pick(nodes)];
+    const a = this.#anyone();
+    const b = prng.pick(nodes);
     cuts.add(`${a.id}>${b.id}`);
     if (prng.chance(0.5)) cuts.add(`${b.id}>${a.id}`);
     if (prng.chance(0.4)) this.#isolate(a);

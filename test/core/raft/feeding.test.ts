@@ -9,7 +9,8 @@ import { defaultRaftSettings } from '../../../src/core/raft/settings.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { forkPrng } from '../../sim/random-streams.ts';
 
-const [leader, self] = [nodeId('alpha'), nodeId('beta')];
+const leader = nodeId('alpha');
+const self = nodeId('beta');
 const heartbeat: RaftInput = {
   kind: 'message',
   from: leader,

@@ -218,7 +218,8 @@ function acceptedInMemory(effect: RaftEffect<SnapshotData>): readonly RaftEffect
 
 /** A leader overstates, and a follower takes its own log for the leader's without having compared them. */
 function overstatesCommit(inner: RaftMachine, node: TestNode): RaftMachine {
-  let [previousIndex, previousTerm] = [0, 0];
+  let previousIndex = 0;
+  let previousTerm = 0;
   const overstated = (effect: RaftEffect<SnapshotData>): RaftEffect<SnapshotData> => {
     const last = effect.kind === 'persist' ? effect.write.append?.at(-1) : undefined;
     if (last !== undefined) [previousIndex, previousTerm] = [last.index, last.term];

@@ -16,7 +16,9 @@ type Outcome = `${'follower' | 'candidate' | 'leader'} ${5 | 6 | 7}${string}`;
 
 type Cells = Record<RaftMessage['kind'], Record<Role, Outcome>>;
 
-const [a, b, c] = [nodeId('a'), nodeId('b'), nodeId('c')];
+const a = nodeId('a');
+const b = nodeId('b');
+const c = nodeId('c');
 const start: Instant = instant(0);
 
 class Bench {

@@ -299,7 +299,8 @@ export class TestCluster {
     let i = 0;
     for (;;) {
       let child = 2 * i + 1;
-      const [left, right] = [heap[child], heap[child + 1]];
+      const left = heap[child];
+      const right = heap[child + 1];
       if (left === undefined) break;
       if (right !== undefined && isBefore(right, left)) child += 1;
       const below = heap[child];

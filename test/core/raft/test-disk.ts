@@ -75,7 +75,8 @@ export class TestDisk {
 
   createFile(text: string): SnapshotFile {
     this.#created += 1;
-    const [name, bytes] = [`own-${this.#created}`, Buffer.from(text)];
+    const name = `own-${this.#created}`;
+    const bytes = Buffer.from(text);
     this.files.set(name, bytes);
     return { name, bytes: bytes.length };
   }

@@ -65,7 +65,8 @@ test('the failure of an independent member restarts only that member', () => {
     fc.property(configs, fc.nat({ max: 4 }), (config, at) => {
       const world = newWorld(config);
       world.settle(100);
-      const [instance, [group]] = [instanceId(idOf(at)), config.resources];
+      const instance = instanceId(idOf(at));
+      const [group] = config.resources;
       const [node] = world.placesOf(instance);
       const mayRestart = group?.kind === 'group' && group.members[at]?.meta.restarts !== 0;
       if (node === undefined || !mayRestart) return;

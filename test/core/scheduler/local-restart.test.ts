@@ -60,7 +60,8 @@ function compare(world: World, { instance, node, assignment = 0 }: InstanceStatu
   const { wallMs: atMs } = world;
   const incarnation = world.incarnation(node);
   const text = world.state.snapshot();
-  const [ordered, local] = [ClusterState.restore(text), ClusterState.restore(text)];
+  const ordered = ClusterState.restore(text);
+  const local = ClusterState.restore(text);
   const apply = (state: ClusterState, command: Command): unknown =>
     state.apply(command, state.index + 1);
   const before = new Set(planOf(ordered, atMs).actions.map(keyOf));

@@ -12,7 +12,8 @@ resources:
     with: { device: /dev/sdb, directory: /srv, fstype: ext4 }`;
 
 test('a file system waits for the fencing of a node that came back and was lost before its probe', () => {
-  const [data, node] = [instanceId('data'), nodeId('alpha')];
+  const data = instanceId('data');
+  const node = nodeId('alpha');
   const world = new World(configOf(config));
   for (const name of ['alpha', 'bravo', 'charlie'].map(nodeId)) {
     world.add(name);

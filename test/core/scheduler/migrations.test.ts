@@ -3,7 +3,9 @@ import { type NodeId, nodeId } from '../../../src/model/ids.ts';
 import { fc, runs } from '../../properties.ts';
 import { hosts, MigrationWorld } from './migration-world.ts';
 
-const [alpha, bravo, charlie] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const charlie = nodeId('charlie');
 
 const wishes = ['move', 'standby', 'online', 'answer', 'answer', 'answer', 'arrive'] as const;
 const faults = ['time out', 'decline', 'decline', 'rejoin', 'refresh'] as const;

@@ -167,7 +167,8 @@ function rulesFor(resources: readonly ResourceConfig[]): fc.Arbitrary<readonly R
         ...orders
           .filter((item) => item.a < item.b)
           .map((item, at): Rule => {
-            const [first, then] = [name(item.a), name(item.b)];
+            const first = name(item.a);
+            const then = name(item.b);
             const strength = item.flag ? 'mandatory' : 'optional';
             return {
               kind: 'order',

@@ -267,7 +267,8 @@ export class Script {
   }
 
   #fitness(isFit: boolean, [copy = '', name = '', ...words]: readonly string[]): undefined {
-    const [instance, node] = [instanceId(copy), nodeId(name)];
+    const instance = instanceId(copy);
+    const node = nodeId(name);
     const isBehind = words[0] === 'behind';
     const reason = words.slice(isBehind ? 1 : 0).join(' ');
     return this.world.apply({

@@ -9,7 +9,8 @@ import type { Snapshot } from '../../../src/model/plan.ts';
 import { promotionAttribute } from '../../../src/model/status.ts';
 import { freshState, untilRest, wallMs } from '../../forecast/sample.ts';
 
-const [db, bravo] = [resourceId('db'), nodeId('bravo')];
+const db = resourceId('db');
+const bravo = nodeId('bravo');
 const nodes = ['alpha', 'bravo', 'charlie'];
 
 /** A clone whose agent, like most, gives the best score to the promoted copy. That is on alpha. */

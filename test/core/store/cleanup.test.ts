@@ -15,7 +15,9 @@ it.each([
   });
   const fencing = { ...noFencing, devices: [device('board', alpha)] };
   const world = new StoreWorld({ ...config, fencing });
-  const [instance, node, by] = [instanceId('web'), alpha, 'test'];
+  const instance = instanceId('web');
+  const node = alpha;
+  const by = 'test';
   const cleanup = { kind: 'cleanup', resource: undefined, node: undefined, by } as const;
   world.join(node);
   world.answer(world.order('probe', instance, node), 7);

@@ -68,7 +68,8 @@ describe('the failure of an instance that its node restarts', () => {
     expect(world.state.instance(web, alpha)).toMatchObject({ role: 'started', assignment: first });
   });
 
-  const [ownId, otherId] = [resourceId('web'), resourceId('db')];
+  const ownId = resourceId('web');
+  const otherId = resourceId('db');
   const once = { ...primitive('web'), meta: { restarts: 0 } };
   const ordinary: readonly (readonly [string, Partial<ClusterConfig>, number?])[] = [
     ['below feature level 20', {}, 19],

@@ -190,7 +190,8 @@ describe('a node that joins', () => {
   it('still runs the copy of a clone that was taken out of the configuration while it was away', () => {
     const made = new StoreWorld(clone('copy'));
     made.join(alpha, beta);
-    const [known, underWay] = [instanceId('copy:0'), instanceId('copy:1')];
+    const known = instanceId('copy:0');
+    const underWay = instanceId('copy:1');
     made.start(known, alpha);
     made.answer(made.order('probe', underWay, beta), 7);
     expect(made.order('start', underWay, beta)).toBeDefined();

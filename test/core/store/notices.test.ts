@@ -3,7 +3,9 @@ import { type CloneConfig, defaultMeta } from '../../../src/model/config.ts';
 import { instanceId, type NodeId, resourceId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, gamma, primitive, StoreWorld } from './store-world.ts';
 
-const [first, second, third] = [instanceId('web:0'), instanceId('web:1'), instanceId('web:2')];
+const first = instanceId('web:0');
+const second = instanceId('web:1');
+const third = instanceId('web:2');
 
 /** A clone whose copies on alpha and beta run, and hear of each other. */
 function world(notify = true): StoreWorld {

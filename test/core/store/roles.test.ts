@@ -5,7 +5,8 @@ import { instanceId, resourceId } from '../../../src/model/ids.ts';
 import { alpha, beta, configOf, gamma, primitive, StoreWorld } from './store-world.ts';
 
 const web = instanceId('web');
-const [first, second] = [instanceId('web:0'), instanceId('web:1')];
+const first = instanceId('web:0');
+const second = instanceId('web:1');
 
 const clone: CloneConfig = {
   kind: 'clone',

@@ -61,10 +61,8 @@ async function holding(holder: Holder): Promise<Holder> {
 /** The hosts of the lab share one clock. */
 async function expectHandover(first: Holder, second: Holder): Promise<void> {
   await holding(second);
-  const [[oldToken = 0, lastMs = 0] = [], [token = 0, firstMs = 0] = []] = [
-    first.signs.at(-1),
-    second.signs[0],
-  ];
+  const [oldToken = 0, lastMs = 0] = first.signs.at(-1) ?? [];
+  const [token = 0, firstMs = 0] = second.signs[0] ?? [];
   expect(firstMs).toBeGreaterThan(lastMs);
   expect(token).toBeGreaterThan(oldToken);
   second.process.kill('SIGKILL');

@@ -111,7 +111,8 @@ async function compareServers(port: number, hasWatches: boolean): Promise<void> 
   const history: string[] = [];
 
   async function compare(pair: ClientPair, request: Request): Promise<void> {
-    const [real, own] = [await pair.real.send(request), pair.own.send(request)];
+    const real = await pair.real.send(request);
+    const own = pair.own.send(request);
     const record = request.record.toString('latin1');
     history.push(`${pair.name}: ${request.operation} ${JSON.stringify(record)}`);
     const where = `seed ${seed}, step ${history.length}:\n${history.slice(-15).join('\n')}`;

@@ -6,7 +6,8 @@ import { DataTrial } from './data-trial.ts';
 test('a trial finds the lost entries and the split brain of a service without protection', async () => {
   const lab = await Lab.up({ name: `trial-${process.pid % 100_000}`, hosts: 2, owned: true });
   onTestFinished(() => lab.down());
-  const [first, second] = [lab.host('alpha'), lab.host('beta')];
+  const first = lab.host('alpha');
+  const second = lab.host('beta');
   let serving = first;
   const stored: string[] = [];
   const write = async (entry: string): Promise<string> => {

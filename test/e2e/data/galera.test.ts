@@ -81,7 +81,8 @@ describe('examples/galera', { timeout: 600_000 }, () => {
 
   it('waits for the node with the last commits after all nodes were off, and begins there', async () => {
     // The agent prefers the last node of its list if all have the same data, so that one is made to lack commits.
-    const [first, second] = [cluster.host('alpha'), cluster.host('bravo')];
+    const first = cluster.host('alpha');
+    const second = cluster.host('bravo');
     const behind = cluster.host('charlie');
     await behind.powerOff();
     await addressHost(cluster, behind);
@@ -107,7 +108,8 @@ describe('examples/galera', { timeout: 600_000 }, () => {
   });
 
   it('continues without a node that does not return, and takes it back, as the README says', async () => {
-    const [missing, other] = [cluster.host('alpha'), cluster.host('bravo')];
+    const missing = cluster.host('alpha');
+    const other = cluster.host('bravo');
     await missing.powerOff();
     await addressHost(cluster, missing);
     await trial.untilWrites();

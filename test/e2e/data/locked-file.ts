@@ -84,7 +84,8 @@ export class LockedFile implements DataClient {
       const owner = this.#verifier.toString('hex');
       const client = await connection.compound([[op.exchangeId, this.#verifier, owner, 0, 0, 0]]);
       client.bytes(8);
-      const [clientId, sequence] = [client.bytes(8), client.number()];
+      const clientId = client.bytes(8);
+      const sequence = client.number();
       client.bytes(16);
       const server = `${client.opaque()} ${client.opaque()}`;
       const channel = [0, 65_536, 65_536, 4096, 8, 1, 0];
@@ -107,7 +108,8 @@ export class LockedFile implements DataClient {
       return this.#lock;
     }
     if (former.server !== session.server) throw new Error(`another server: ${session.server}`);
-    const [noCreate, claimPrevious] = [0, 1];
+    const noCreate = 0;
+    const claimPrevious = 1;
     const open = [...openOf(session), noCreate, claimPrevious, 0];
     const opened = await ask(session, [[op.putHandle, opaque(former.handle)], open]);
     this.#lock = await lock(session, former.handle, opened.bytes(16), 'reclaim');
@@ -138,7 +140,8 @@ async function ask(session: Session, operations: readonly (readonly Xdr[])[]): P
 }
 
 function openOf({ clientId }: Session): readonly Xdr[] {
-  const [readAndWrite, denyNothing] = [3, 0];
+  const readAndWrite = 3;
+  const denyNothing = 0;
   return [op.open, 0, readAndWrite, denyNothing, clientId, 'opener'];
 }
 
@@ -149,7 +152,8 @@ async function lock(
   kind: 'new' | 'reclaim',
 ): Promise<Lock> {
   const { clientId, server } = session;
-  const [forWriting, wholeFile] = [2, [0n, 2n ** 64n - 1n]];
+  const forWriting = 2;
+  const wholeFile = [0n, 2n ** 64n - 1n];
   const newOwner = [1, 0, opened, 0, clientId, 'locker'];
   const request = [op.lock, forWriting, kind === 'reclaim' ? 1 : 0, ...wholeFile, ...newOwner];
   const answer = await ask(session, [[op.putHandle, opaque(handle)], request]);

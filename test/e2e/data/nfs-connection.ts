@@ -84,7 +84,11 @@ export class NfsConnection {
   /** Sends operations as one COMPOUND. The reader is at the first result. */
   async compound(operations: readonly (readonly Xdr[])[]): Promise<XdrReader> {
     this.#requests += 1;
-    const [call, rpcVersion, program, version, procedure] = [0, 2, 100_003, 4, 1];
+    const call = 0;
+    const rpcVersion = 2;
+    const program = 100_003;
+    const version = 4;
+    const procedure = 1;
     const credentials = [1, opaque(encode([0, 'client', nfsUser, nfsUser, 0])), 0, 0];
     const request = encode([
       ...[this.#requests, call, rpcVersion, program, version, procedure, ...credentials],

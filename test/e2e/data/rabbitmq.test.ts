@@ -11,7 +11,8 @@ import { type DataClient, DataTrial } from './data-trial.ts';
 import { hostRunning } from './host-running.ts';
 
 const address = '10.77.0.130';
-const [user, password] = ['shop', 'sesame'];
+const user = 'shop';
+const password = 'sesame';
 const patience = { timeout: 240_000, interval: 1000 };
 
 let cluster: TestCluster;
@@ -119,10 +120,8 @@ async function rejoin(host: Host): Promise<void> {
 /** Consumes all messages up to a new one. */
 async function read(): Promise<readonly string[]> {
   const last = `end-${consumed.size}`;
-  const [publisher, consumer] = [
-    new Orders('publish', address),
-    new Orders('consume', address, consumed),
-  ];
+  const publisher = new Orders('publish', address);
+  const consumer = new Orders('consume', address, consumed);
   try {
     await Promise.all([publisher.write(last), consumer.untilPrinted(last, patience.timeout)]);
   } finally {

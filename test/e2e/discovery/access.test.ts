@@ -19,7 +19,8 @@ const config = (/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? '').replace(
   '$&  nodes: [alpha]\n',
 );
 const withoutTls = config.replace(/ *tls:.*\n/, '');
-const [certificate, key] = ['/etc/ssl/etcd.pem', '/etc/holdfast/etcd.key'];
+const certificate = '/etc/ssl/etcd.pem';
+const key = '/etc/holdfast/etcd.key';
 const token = 'f3a9c1d27be04856';
 
 let cluster: TestCluster;
@@ -41,7 +42,8 @@ beforeAll(async () => {
   });
   [alpha, bravo] = [cluster.host('alpha'), cluster.host('bravo')];
   await alpha.execOrThrow(['sh', '-ec', openssl]);
-  const [agent, coordination] = [await agentUnit(), await serviceUnit('coordination')];
+  const agent = await agentUnit();
+  const coordination = await serviceUnit('coordination');
   for (const host of cluster.hosts) {
     for (const file of host === alpha ? [] : [certificate, key]) {
       await host.writeFile(file, await alpha.readFile(file));

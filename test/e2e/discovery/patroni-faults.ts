@@ -50,7 +50,8 @@ export function testPatroniFaults(store: PatroniStore): void {
     const more = discovery === undefined ? '' : `discovery: ${discovery}\n`;
     const config = `${exampleFile('coordination', 'cluster.yaml')}${more}`;
     cluster = await TestCluster.up({ name, hosts: exampleHosts, config, prepare });
-    const [agent, coordination] = [await agentUnit(), await serviceUnit('coordination')];
+    const agent = await agentUnit();
+    const coordination = await serviceUnit('coordination');
     await Promise.all(
       cluster.lab.hosts.map(async (host) => {
         if (discovery !== undefined) await startService(host, 'discovery', [agent, coordination]);

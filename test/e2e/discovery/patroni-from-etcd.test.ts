@@ -27,7 +27,8 @@ beforeAll(async () => {
     prepare: admitPatroni,
     config: 'cluster: shop\ncoordination: {}\ndiscovery: { etcd: { listen: [10.77.0.0/24] } }\n',
   });
-  const [agent, coordination] = [await agentUnit(), await serviceUnit('coordination')];
+  const agent = await agentUnit();
+  const coordination = await serviceUnit('coordination');
   await Promise.all(
     cluster.lab.hosts.map(async (host) => {
       await startService(host, 'discovery', [agent, coordination]);

@@ -18,7 +18,8 @@ it('the only voter makes way when its disk hangs and its web server dies', async
     prepare: (host) => mountLoopDisk(host, stateDirectory),
   });
   onTestFinished(() => cluster.down());
-  const [voter, other] = [cluster.host('alpha'), cluster.host('beta')];
+  const voter = cluster.host('alpha');
+  const other = cluster.host('beta');
   await moveSite(cluster, voter);
   await cluster.untilCalm();
   const observer = await cluster.lab.observe({ address: floatingIp });

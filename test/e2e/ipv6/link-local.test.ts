@@ -62,7 +62,8 @@ async function bothOnAlpha(config: string): Promise<void> {
 
 describe.each(routerKinds)('fe80::1 on two networks $kind', ({ stem }) => {
   const config = routersConfig(stem);
-  const [office, guests] = [`${stem}0`, `${stem}1`];
+  const office = `${stem}0`;
+  const guests = `${stem}1`;
   beforeEach(() => bothOnAlpha(config));
 
   it('stops, starts, moves, probes and renames one without the other', () =>
@@ -174,7 +175,8 @@ it('a drain counts, keeps and resets only the connections of its network', async
       return (await client.untilLine(/^answer: (.*)/))[1];
     };
   };
-  const [finishMoved, finishOther] = [await request(0), await request(1)];
+  const finishMoved = await request(0);
+  const finishOther = await request(1);
   const idle = await WaitingClients.open(cluster.lab, 'fe80::1%net0', 2);
   await command('resource move office beta --wait');
   expect(await finishMoved()).toBe('alpha');

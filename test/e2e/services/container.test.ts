@@ -68,7 +68,8 @@ describe('examples/container', () => {
   it('keeps the container across a restart of the agent, and still notices its end', async () => {
     const active = await cluster.activeHost();
     const pid = (): Promise<string> => active.execOrThrow(['pgrep', '-x', 'serve']);
-    const [before, agent] = [await pid(), await agentPid(active)];
+    const before = await pid();
+    const agent = await agentPid(active);
     await active.execOrThrow(['kill', '-KILL', agent]);
     await expect.poll(() => agentPid(active)).not.toMatch(new RegExp(`^(?:${agent})?$`));
     await cluster.untilCalm();

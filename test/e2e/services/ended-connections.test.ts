@@ -48,7 +48,8 @@ async function moveTo(host: Host): Promise<void> {
 
 test('connections that end on the next gateway do not return, and all others stay', async () => {
   const { cluster } = pair;
-  const [alpha, bravo] = [cluster.host('alpha'), cluster.host('bravo')];
+  const alpha = cluster.host('alpha');
+  const bravo = cluster.host('bravo');
   const copies = 'conntrackd -C /run/holdfast/conntrackd/conntrackd.conf -e';
   const outside = cluster.host('server');
   await outside.startUnit({ name: 'holder', argv: [nodePath, '-e', server] });

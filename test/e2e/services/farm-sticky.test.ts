@@ -68,7 +68,8 @@ describe('a farm with `sticky: address`', { timeout: 180_000 }, () => {
   });
 
   it('warns while a firewall keeps the balancers apart, and keeps its clients at a reload', async () => {
-    const [alpha, gamma] = [cluster.host('alpha'), cluster.host('gamma')];
+    const alpha = cluster.host('alpha');
+    const gamma = cluster.host('gamma');
     const chain = 'add table inet t; add chain inet t i { type filter hook input priority 0; }';
     const rules = ['dport', 'sport'].map(
       (end) => `add rule inet t i iifname net0 tcp ${end} 7410 drop`,

@@ -5,8 +5,10 @@ import { nodePath } from '../../lab/project.ts';
 import { holdfast, TestCluster } from '../cluster.ts';
 
 const peers = [nodePath, join(import.meta.dirname, '../udp-peers.ts')];
-const [dnsAddress, logAddress] = ['10.77.0.101', '10.77.0.102'];
-const [fourAddress, sixAddress] = ['10.77.0.103', 'fd77::103'];
+const dnsAddress = '10.77.0.101';
+const logAddress = '10.77.0.102';
+const fourAddress = '10.77.0.103';
+const sixAddress = 'fd77::103';
 const names = ['alpha', 'beta', 'gamma'];
 const patience = { timeout: 30_000 };
 

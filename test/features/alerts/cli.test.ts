@@ -48,7 +48,8 @@ test('the list says whom each tells, and in full what is wrong; status has it am
 });
 
 test('a test says from which nodes it does not work, and ends with 113', async () => {
-  const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+  const alpha = nodeId('alpha');
+  const bravo = nodeId('bravo');
   const good = { node: alpha, succeeded: true, reason: '' };
   const bad = { node: bravo, succeeded: false, reason: '/usr/sbin/sendmail is missing' };
   agent.refuse = () => ({ kind: 'alert-test', results: [good, bad] });

@@ -15,7 +15,9 @@ import type { Order, OrderAnswer } from '../../../src/model/status.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';
 
-const [alpha, bravo, charlie] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const charlie = nodeId('charlie');
 
 const box = (volumes: string, more = ''): string =>
   `{ agent: container, with: { image: box, volumes: "${volumes}" }, ${more} }`;

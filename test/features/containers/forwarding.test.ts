@@ -46,9 +46,11 @@ describe('an entry of the connection tracking', () => {
     image: 'a',
     ports: '53/udp 192.0.2.100:9000-9010:9000-9010/udp 80',
   }).spec;
-  const [client, host] = ['198.51.100.1', '192.0.2.1'];
+  const client = '198.51.100.1';
+  const host = '192.0.2.1';
   const ends = (from: string, to: string): string => {
-    const [[source, sourcePort], [target, port]] = [from.split(':'), to.split(':')];
+    const [source, sourcePort] = from.split(':');
+    const [target, port] = to.split(':');
     return `src=${source} dst=${target} sport=${sourcePort} dport=${port}`;
   };
 

@@ -77,7 +77,8 @@ describe('coordination in the file', () => {
   });
 
   test('switching it on or off is a change', () => {
-    const [off, on] = [configOf(''), configOf('coordination: {}')];
+    const off = configOf('');
+    const on = configOf('coordination: {}');
     const part = [{ kind: 'service', name: 'coordination' }];
     expect(configChanges(off, on).added).toEqual(part);
     expect(configChanges(on, off).removed).toEqual(part);

@@ -154,7 +154,8 @@ describe('the list of servers', () => {
   });
 
   test('keeps the server of a node that has no vote only because another one is down', () => {
-    const [delta, echo] = [nodeId('delta'), nodeId('echo')];
+    const delta = nodeId('delta');
+    const echo = nodeId('echo');
     const all = [alpha, bravo, charlie, delta, echo];
     const members = (presence: 'joined' | 'down') => () =>
       all.map((node, number) => member(node, node === echo ? { number, presence } : { number }));

@@ -15,7 +15,9 @@ import { raiseEffects } from '../../../src/model/raise-effects.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';
 
-const [alpha, bravo, charlie] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const charlie = nodeId('charlie');
 
 const unit = (name: string, more = ''): string =>
   `resources: { db: { agent: "systemd:${name}", ${more} } }`;

@@ -5,7 +5,9 @@ import { promotionAttribute } from '../../../src/model/status.ts';
 import { configOf } from '../../cli/support/status-fixture.ts';
 import { World } from '../../core/scheduler/world.ts';
 
-const [alpha, bravo, charlie] = [nodeId('alpha'), nodeId('bravo'), nodeId('charlie')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
+const charlie = nodeId('charlie');
 const config = configOf(`cluster: test
 resources: { r0: { agent: "ocf:linbit:drbd", with: { drbd_resource: data } } }
 clones: { disk: { of: r0, promotable: true } }`);

@@ -25,7 +25,9 @@ groups:
 rules:
   - together: { dependent: db, with: ip }
 ${more}`;
-const [alpha, beta, gamma] = [nodeId('alpha'), nodeId('beta'), nodeId('gamma')];
+const alpha = nodeId('alpha');
+const beta = nodeId('beta');
+const gamma = nodeId('gamma');
 const watchedIn = (text: string, level = DECLARED_LEVEL) =>
   watchedServers({ config: configOf(text), level });
 const web = resourceId('web');
@@ -153,10 +155,8 @@ describe('another node', () => {
   });
 
   it('reports the port of a farm even if it was never open, unless it cannot ask', () => {
-    const [closed, farm] = [
-      { ...database, wasOpen: false },
-      { ...service, mustBeOpen: true },
-    ];
+    const closed = { ...database, wasOpen: false };
+    const farm = { ...service, mustBeOpen: true };
     expect(course(beta, closed, 'dropped', farm).firstFaultMs).toBe(6000);
     expect(course(beta, closed, 'unknown', farm)).toEqual({ asked: 3, firstFaultMs: Infinity });
   });

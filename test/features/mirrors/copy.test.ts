@@ -232,7 +232,8 @@ test('a node of the largest size fits into an answer between sites, after a near
 
 test('keys arrive with their flags and without their locks, and wake blocking queries', async () => {
   startCopy('keys');
-  const [there, here] = [new KvClient([paris.port]), new KvClient([oslo.port])];
+  const there = new KvClient([paris.port]);
+  const here = new KvClient([oslo.port]);
   const { ID } = JSON.parse((await there.ask('PUT /v1/session/create')).text);
   const { index } = await here.ask('GET /v1/kv/shop/leader');
   const waiting = here.ask(`GET /v1/kv/shop/leader?index=${index}`);

@@ -9,7 +9,8 @@ const directory = mkdtempSync(join(tmpdir(), 'holdfast-settings-'));
 afterAll(() => removeScratch(directory));
 
 test('with SELinux, the file for udev and its new directory are labelled once', async () => {
-  const [file, restorecon] = [join(directory, 'sysctl.d/own.conf'), join(directory, 'restorecon')];
+  const file = join(directory, 'sysctl.d/own.conf');
+  const restorecon = join(directory, 'restorecon');
   writeFileSync(restorecon, '#!/bin/sh\nls -d "$@" >> "$0.log"\n', { mode: 0o755 });
   const settings = new OwnSettings(file, restorecon);
   const needs = [{ device: 'gw', setting: { path: 'net/ipv4/conf/gw/arp_ignore', value: '1' } }];

@@ -11,7 +11,8 @@ function pair(waitMs = 60_000): {
   readonly repeated: readonly Owners[];
   begin(node: Owners): Promise<void>;
 } {
-  const [alpha, bravo] = [new Owners(waitMs), new Owners(waitMs)];
+  const alpha = new Owners(waitMs);
+  const bravo = new Owners(waitMs);
   const repeated: Owners[] = [];
   alpha.send = (news) => bravo.hear(news);
   bravo.send = (news) => alpha.hear(news);

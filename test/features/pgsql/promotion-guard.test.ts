@@ -9,7 +9,8 @@ import { setForAgent } from '../../../src/stand-in/confirmed-attribute.ts';
 import { exampleFile } from '../../e2e/services/example.ts';
 
 const nodes = ['alpha', 'bravo', 'charlie'];
-const [postgres, alpha] = [resourceId('postgres'), nodeId('alpha')];
+const postgres = resourceId('postgres');
+const alpha = nodeId('alpha');
 const proven = 'primary=alpha caught-up=bravo doubted=';
 const unproven = 'primary=alpha caught-up= doubted=';
 

@@ -70,7 +70,8 @@ test.each([
 });
 
 test('a change of settings is one of the database, and of no resource that would restart', () => {
-  const [before, after] = [configOf(file()), configOf(file(`${addresses}, settings.jit: off`))];
+  const before = configOf(file());
+  const after = configOf(file(`${addresses}, settings.jit: off`));
   const changes = { added: [], removed: [], changed: [{ kind: 'resource', name: 'db' }] };
   expect(configChanges(before, after)).toEqual(changes);
   expect(configChanges(before, configOf(file('')))).toEqual(changes);

@@ -58,7 +58,8 @@ describe('the assignment of an address at its provider', () => {
       const world = new AssignerWorld(prng, prng.integer(2, 4));
       const owner = storm(world, prng);
       world.weather = { ...fair, isUnlocked: world.weather.isUnlocked };
-      let [wasRight, wasTaken] = [false, false];
+      let wasRight = false;
+      let wasTaken = false;
       for (let seconds = 0; seconds < 600; seconds += 2) {
         world.run(2000);
         wasTaken ||= wasRight && world.holder !== owner;
@@ -71,7 +72,8 @@ describe('the assignment of an address at its provider', () => {
         owner,
         { destination: { kind: 'here' } },
       ]);
-      const [moves, sinceMs] = [world.moves.length, world.now];
+      const moves = world.moves.length;
+      const sinceMs = world.now;
       world.run(2 * MINUTE_MS);
       expect([seed, world.moves.length, callsSince(world, sinceMs, owner) <= 9]).toEqual([
         seed,
@@ -182,7 +184,8 @@ describe('a pair in a partition, in which both nodes have the address', () => {
 
   it('moves it every five minutes, far below the rate limit', () => {
     const world = divided();
-    const [moves, sinceMs] = [world.moves.length, world.now];
+    const moves = world.moves.length;
+    const sinceMs = world.now;
     expect(callsSince(world, sinceMs - HOUR_MS)).toBeLessThan(900);
     world.run(HOUR_MS);
     expect(world.moves.length - moves).toBeLessThanOrEqual(12);

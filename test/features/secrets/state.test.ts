@@ -66,7 +66,8 @@ describe('the files of secrets', () => {
 });
 
 describe('the value of a secret', () => {
-  const [key, binary] = [Buffer.from('\ufeffone\ntwo\r\n\n'), Buffer.of(0xfe, 0xed, 0, 10)];
+  const key = Buffer.from('\ufeffone\ntwo\r\n\n');
+  const binary = Buffer.of(0xfe, 0xed, 0, 10);
 
   it('is stored byte for byte, and is a password without mark and last line breaks', () => {
     for (const bytes of [key, binary]) {

@@ -6,7 +6,8 @@ import type { NodeId } from '../../../src/model/ids.ts';
 import { VOLUME_LEVEL } from '../../../src/model/levels.ts';
 import { alpha, beta, gamma, StoreWorld } from '../../core/store/store-world.ts';
 
-export const [DB, WWW] = ['/srv/db', '/srv/www'] as const;
+export const DB = '/srv/db';
+export const WWW = '/srv/www';
 
 /** A group of `db` and `web` with these settings. */
 export function siteOf(settings: object, { group = 'site', db = 'db' } = {}): ClusterConfig {

@@ -111,7 +111,8 @@ async function untilServed(name: string, node: ClusterVoter | undefined): Promis
 
 describe('shared witness', { timeout: 4 * waitMs }, () => {
   it('votes for two clusters, and makes a majority in one when a node of it is gone', async () => {
-    const [shop, bank] = [await cluster('shop'), await cluster('bank')];
+    const shop = await cluster('shop');
+    const bank = await cluster('bank');
     const started = [...shop.nodes, ...bank.nodes].map((place) => startNode(place));
     await witness.start();
     const [first, second, other] = await Promise.all(started);
@@ -146,7 +147,8 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
   });
 
   it('serves the others when the files of one cluster are damaged', async () => {
-    const [shop] = [await cluster('shop'), await cluster('bank')];
+    const shop = await cluster('shop');
+    await cluster('bank');
     rmSync(join(witnessPlace('bank').state, 'log'), { recursive: true });
     await Promise.all(shop.nodes.map((place) => startNode(place)));
     await witness.start();
@@ -157,7 +159,8 @@ describe('shared witness', { timeout: 4 * waitMs }, () => {
   });
 
   it('closes the ports of a cluster that floods it, and serves the others', async () => {
-    const [shop] = [await cluster('shop'), await cluster('bank')];
+    const shop = await cluster('shop');
+    await cluster('bank');
     await Promise.all(shop.nodes.map((place) => startNode(place)));
     await witness.start();
     await untilServed('shop', nodes[0]);

@@ -14,7 +14,8 @@ function sources(...addresses: readonly object[]): unknown {
 }
 
 test('a floating address before the own one of a network is its source, behind it not', () => {
-  const [floating, own] = [{ local: '10.0.0.100' }, { local: '10.0.0.1' }];
+  const floating = { local: '10.0.0.100' };
+  const own = { local: '10.0.0.1' };
   expect(sources(floating, { ...own, secondary: true })).toEqual([
     { device: 'eth0', address: '10.0.0.100', resource: 'ip', own: '10.0.0.1' },
   ]);

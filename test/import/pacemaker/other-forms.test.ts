@@ -21,7 +21,8 @@ type Item = { readonly id: string };
 
 /** The names of what is not the same, among resources, rules, fence devices and alerts. */
 function differences(text: string, original: string): readonly string[] {
-  const [one, other] = [read(original).config, read(text).config];
+  const one = read(original).config;
+  const other = read(text).config;
   const compare = (a: readonly Item[] = [], b: readonly Item[] = []): readonly string[] => {
     const known = new Map(b.map((item) => [item.id, JSON.stringify(item)]));
     const names = new Set([...a, ...b].map(({ id }) => id));

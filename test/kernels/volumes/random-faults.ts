@@ -72,7 +72,8 @@ const faults: Readonly<Record<string, (round: Round) => Promise<unknown>>> = {
 /** A write that one node has confirmed between two writes of another one, which were sent before it and after it. */
 function overlap(confirmed: readonly Confirmed[]): Confirmed | undefined {
   return confirmed.find((it, at) => {
-    const [before, after] = [confirmed[at - 1], confirmed[at + 1]];
+    const before = confirmed[at - 1];
+    const after = confirmed[at + 1];
     return (
       before?.node !== it.node &&
       before?.node === after?.node &&
@@ -114,11 +115,13 @@ async function playRounds(site: Site, endsAtMs: number, deck: readonly string[])
   const { lab } = site.cluster;
   const random = new Prng(Number(process.env.HOLDFAST_SEED ?? 1));
   const wait = (minMs: number, maxMs: number) => pause(random.integer(minMs, maxMs) * lab.slow);
-  let [roles, outside] = [await site.whole(), 0];
+  let roles = await site.whole();
+  let outside = 0;
   let names: string[] = [];
   for (let round = 1; Date.now() < endsAtMs; round += 1) {
     if (names.length === 0) names = random.shuffle([...deck]);
-    const [name = '', victim] = [names.pop(), random.chance(0.5) ? roles.primary : roles.secondary];
+    const name = names.pop() ?? '';
+    const victim = random.chance(0.5) ? roles.primary : roles.secondary;
     const outsider = await Outsider.start(roles.primary, round);
     await wait(500, 1500);
     console.error(

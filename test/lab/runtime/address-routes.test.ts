@@ -6,7 +6,8 @@ import { RouteFiles } from '../../../src/runtime/routes/route-files.ts';
 import { FloatingHost } from './floating-host.ts';
 import { TwoNetworks } from './network.ts';
 
-const [v4, v6] = ['10.99.0.50', 'fd99::50'];
+const v4 = '10.99.0.50';
+const v6 = 'fd99::50';
 const both = `${v4}/24 ${v6}/64`;
 /** Routes of the host. SOURCE stands for the place of `src`. */
 const ownRoutes: readonly string[] = [

@@ -80,7 +80,8 @@ export class FloatingHost {
 
   /** Removes the addresses as the end of the lease does. The result sets them again. */
   async pause(): Promise<() => Promise<void>> {
-    const [held, gate] = [this.#held, gateNumber(5, false)];
+    const held = this.#held;
+    const gate = gateNumber(5, false);
     this.#held = [];
     this.#isPaused = true;
     this.#agent.followGate(gate, 'paused');

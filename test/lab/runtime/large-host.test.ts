@@ -84,7 +84,8 @@ test.each([v4, v6])('$address is found on another device, also one that is down'
 });
 
 test('the agent starts and stops an address without a list of the host', async () => {
-  const [namespace, nothing] = [networks.path(networks.left), () => {}];
+  const namespace = networks.path(networks.left);
+  const nothing = () => {};
   const agent = new AddressAgent({
     node: 'left',
     heart: startHeart(),
@@ -113,7 +114,9 @@ test('the agent starts and stops an address without a list of the host', async (
 });
 
 test('the copy equals a new list after each change, also when reports were lost', async () => {
-  const [kept, fresh, random] = [connect({ keepsCopy: true }), connect(), new Prng(1)];
+  const kept = connect({ keepsCopy: true });
+  const fresh = connect();
+  const random = new Prng(1);
   const changes = [
     (it) => `link add x${it} type veth peer name y${it}`,
     (it) => `link add m${it} link x${it} type macvlan`,

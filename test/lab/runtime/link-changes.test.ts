@@ -8,7 +8,8 @@ import { TwoNetworks } from './network.ts';
 import { temporaryDirectory } from './support.ts';
 
 const patience = { timeout: 20_000 };
-const [older, newer] = ['10.99.0.50', 'fd99::50'] as const;
+const older = '10.99.0.50';
+const newer = 'fd99::50';
 
 describe('floating IPs while others change their link', () => {
   let networks: TwoNetworks;

@@ -22,7 +22,8 @@ export function describeCatalogue(
   usualSystem: ImageOptions & Pick<LabOptions, 'habits'>,
   events: readonly CatalogueEvent[] = commonEvents,
 ): void {
-  const [rowNames, eventNames] = [chosen('ROWS'), chosen('EVENTS')];
+  const rowNames = chosen('ROWS');
+  const eventNames = chosen('EVENTS');
   const [keptName] = chosen('KEEP') ?? [];
   const releases = labReleases.map((name) => ({ name }));
   const release = named(releases, chosen('RELEASE') ?? [])[0]?.name ?? usualSystem.release;

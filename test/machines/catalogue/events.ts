@@ -87,7 +87,8 @@ export const events: readonly CatalogueEvent[] = [
       // A host that has reset itself is reported once, and not for each port.
       const later = owner.state === 'on' ? await connect() : [];
       for (const [at, row] of cluster.rows.entries()) {
-        const [before, during] = [earlier[at], later[at]];
+        const before = earlier[at];
+        const during = later[at];
         if (before && during) trial.note(row, { ownAddress: { before, during } });
       }
       await pause(cutAfterTakeoverMs);

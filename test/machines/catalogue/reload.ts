@@ -23,7 +23,8 @@ export const reload: CatalogueEvent = {
     const failures = async (): Promise<number> =>
       (await cluster.command('events', '--lines', '10000')).match(/ (?:died|failed)\b/g)?.length ??
       0;
-    const [runs, failed] = [await show('InvocationID', units), await failures()];
+    const runs = await show('InvocationID', units);
+    const failed = await failures();
     const value = await writeData(cluster);
     for (let done = 0; done < reloads; done += 1) {
       await owner.execOrThrow(['systemctl', 'reload', ...units], { timeoutMs: 400_000 });

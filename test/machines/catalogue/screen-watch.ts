@@ -31,7 +31,8 @@ export class ScreenWatch {
     const isGreen = isShown && (await this.#isGreen(stdout));
     const faults = this.#faults();
     for (const row of rows) {
-      const [fault, episode] = [faults.get(row), this.#soundAt.get(row) ?? 0];
+      const fault = faults.get(row);
+      const episode = this.#soundAt.get(row) ?? 0;
       if (fault !== undefined) this.#lapses.push({ row, episode, atMs, fault, isGreen });
     }
   }
@@ -62,7 +63,8 @@ function faultOf(row: Row, views: readonly HostView[]): string | undefined {
   if (row.server === undefined) return undefined;
   const hosts = views.filter((view) => view.pids(row).length > 0);
   if (hosts.length === 0) return 'the server was dead';
-  const [address, port] = [addressOf(row), row.port ?? row.udpPort];
+  const address = addressOf(row);
+  const port = row.port ?? row.udpPort;
   // The published port of a container needs no socket on the host.
   if (address === undefined || port === undefined || !servers.includes(row)) return undefined;
   const protocol = row.port === undefined ? 'udp' : 'tcp';

@@ -175,7 +175,8 @@ export class Trial {
   async #watchOwners(): Promise<void> {
     for (; !this.#isOver; await pause(lookEveryMs)) {
       if (!this.cluster.nodes.every((node) => this.#inits.has(node))) continue;
-      const [one, other] = [new HostView(this.owner), new HostView(this.successor)];
+      const one = new HostView(this.owner);
+      const other = new HostView(this.successor);
       for (const row of this.cluster.rows.filter((it) => one.holds(it) && other.holds(it))) {
         // The first host is read twice, so a move between two readings is not taken for an overlap.
         if (one.runs(row) && other.runs(row) && one.runs(row)) {

@@ -109,7 +109,8 @@ trial(
 trial(
   'case 6: resource move is a switchover, and each commit waits for a replica',
   async ({ primary, replica, other }) => {
-    const [marks, begunMs] = [await db.each(copyMark), nowMs()];
+    const marks = await db.each(copyMark);
+    const begunMs = nowMs();
     for (const { name } of [other, replica, primary]) {
       const gapMs = await db.writer.gapMs(() => db.type(`resource move db ${name} --wait`));
       console.log(`switchover to ${name}: ${gapMs} ms without a commit`);
@@ -216,7 +217,8 @@ trial('case 5: commits continue when a replica is lost', async ({ replica }) => 
 });
 
 trial('case 2: settings reach all copies, with restarts only where needed', async ({ primary }) => {
-  const [before, begunMs] = [await db.each(startTime), nowMs()];
+  const before = await db.each(startTime);
+  const begunMs = nowMs();
   await db.apply({ settings: { work_mem: '8MB' } });
   await untilSetting('work_mem', '8MB');
   expect(await db.each(startTime)).toEqual(before);

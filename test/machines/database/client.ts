@@ -54,7 +54,8 @@ class Connection {
 
 async function write(hosts: readonly string[]): Promise<void> {
   let present: { readonly connection: Connection; readonly reign: string } | undefined;
-  let [id, lastMs] = [0, 0];
+  let id = 0;
+  let lastMs = 0;
   const commitOn = async (connection: Connection): Promise<void> => {
     for (; !connection.isClosed; await pause(20)) {
       id += 1;

@@ -193,7 +193,8 @@ export class Database {
         rows.match(/\|streaming\|quorum$/gm)?.length === replicas.length,
         `pg_stat_replication: ${rows}`,
       );
-      const [replica, other] = [replicas[0], replicas.at(-1)];
+      const replica = replicas[0];
+      const other = replicas.at(-1);
       return replica && other && { primary, replica, other };
     });
   }

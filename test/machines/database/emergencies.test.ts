@@ -66,7 +66,8 @@ for (const [file, line] of [
 ]) {
   trial(`status warns of a typo in ${file}`, async ({ db, primary, replica }) => {
     // A replica would get the pg_hba.conf of its primary back.
-    const [host, path] = [file === 'pg_hba.conf' ? primary : replica, `${configDirectory}/${file}`];
+    const host = file === 'pg_hba.conf' ? primary : replica;
+    const path = `${configDirectory}/${file}`;
     await shell(host, `echo '${line}' >>${path}; systemctl reload postgresql`);
     expect(await untilWarning(db, 'would not start again')).toContain(file);
     await shell(host, `sed -i '\\|${line}|d' ${path}; systemctl reload postgresql`);

@@ -192,7 +192,8 @@ trial('two databases switch over apart, and fail over together', async () => {
     expect((await shop.next()).node).toBe(replica.name);
   });
 
-  const [starts, { id = 0, sentMs }] = [await shopStarts(), await shop.next()];
+  const starts = await shopStarts();
+  const { id = 0, sentMs } = await shop.next();
   for (const { name } of [other, replica]) {
     await db.type(`resource move db ${name} --wait`);
     expect((await db.whole()).primary.name).toBe(name);

@@ -198,7 +198,8 @@ trial('a previous primary with 1 GB returns by a rewind', async (db) => {
     400_000,
   );
   await db.whole();
-  const [mark, beforeMb] = [await copyMark(primary), await usedMb(primary)];
+  const mark = await copyMark(primary);
+  const beforeMb = await usedMb(primary);
   expect(beforeMb).toBeGreaterThan(1024);
   await shell(
     primary,

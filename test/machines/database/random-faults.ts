@@ -69,7 +69,9 @@ export async function runFaults(
   for (const name of names.flatMap((it) => it.split('+')))
     ok(name === 'any' || faults[name], `no fault "${name}": ${Object.keys(faults).join(', ')}`);
   const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1e9);
-  const [random, archive, judge] = [new Prng(seed), new Archive(db), new Judge(db)];
+  const random = new Prng(seed);
+  const archive = new Archive(db);
+  const judge = new Judge(db);
   judge.note(`HOLDFAST_SEED=${seed}`);
   await db.each(smallDisk);
   await db.form({ deb: options.deb });
@@ -86,7 +88,8 @@ export async function runFaults(
       const [replica, other] = random.chance(0.5)
         ? [roles.replica, roles.other]
         : [roles.other, roles.replica];
-      const [victim, ms] = [random.pick([primary, replica]), random.integer(0, 12_000)];
+      const victim = random.pick([primary, replica]);
+      const ms = random.integer(0, 12_000);
       const name = deck.pop() ?? '';
       judge.note(
         `round ${count} ${name} (primary ${primary.name}, replica ${replica.name}, victim ${victim.name}, ${ms} ms)`,

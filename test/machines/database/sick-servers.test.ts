@@ -77,7 +77,8 @@ trial(
 );
 
 trial('a replay that hangs is reported, and its server is restarted', async ({ db, replica }) => {
-  const [mark, before] = [await copyMark(replica), await startTime(replica)];
+  const mark = await copyMark(replica);
+  const before = await startTime(replica);
   await freeze(replica, 'startup');
   await db.untilProblem(/its replay of WAL hangs/);
   await waitFor('the replica has started again', async () => (await startTime(replica)) !== before);

@@ -26,7 +26,8 @@ test('a database works through an upgrade from the last release, and on the way 
     await db.apply({ clients: undefined });
     const { primary, replica, other } = await db.open();
     await turnTlsOff(replica);
-    const [marks, times] = [await db.each(copyMark), await db.each(startTime)];
+    const marks = await db.each(copyMark);
+    const times = await db.each(startTime);
     await install(replica, current);
     await db.whole();
     expect(await db.each(startTime)).toEqual(times);

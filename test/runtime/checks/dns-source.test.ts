@@ -24,7 +24,8 @@ function askAt(server: Socket): Promise<Finding> {
 }
 
 test('a DNS check names the address from which a reply comes instead', async () => {
-  const [server, other] = [await bound('127.0.0.2'), await bound('127.0.0.3')];
+  const server = await bound('127.0.0.2');
+  const other = await bound('127.0.0.3');
   server.on('message', (query, from) => other.send(query, from.port, from.address));
   expect(await askAt(server)).toEqual({
     kind: 'failed',

@@ -58,7 +58,9 @@ function after(state: StoredState, { raft, ...facts }: LogWrite): StoredState {
 }
 
 test('a power failure at any point loses no acknowledged write, and leaves none in part', async () => {
-  const [made, directory, found] = [join(root, 'made'), join(root, 'log'), join(root, 'found')];
+  const made = join(root, 'made');
+  const directory = join(root, 'log');
+  const found = join(root, 'found');
   await LogStore.create(made, identity, { floor: 0 });
   const states = [await storedState(made)];
   for (const [at, write] of writes.entries()) states.push(after(states[at] as StoredState, write));

@@ -314,7 +314,8 @@ async function exchange(a: Host, b: Host, sequence: number): Promise<void> {
 
 /** Alpha and beta, which have heard each other under the shared key. */
 async function acquainted(ofPair?: DatagramKey): Promise<readonly [Host, Host]> {
-  const [a, b] = [await host(alpha), await host(beta)];
+  const a = await host(alpha);
+  const b = await host(beta);
   giveKeys(a, b, key, ofPair);
   giveKeys(b, a, key, ofPair);
   await exchange(a, b, 1);
@@ -357,7 +358,8 @@ describe('a change of the key', () => {
   });
 
   it('reaches a node that was off, and still has the shared key', async () => {
-    const [a, b] = [await host(alpha), await host(beta)];
+    const a = await host(alpha);
+    const b = await host(beta);
     giveKeys(a, b, undefined, pairKey);
     giveKeys(b, a, key, pairKey);
     await exchange(a, b, 1);
@@ -408,7 +410,8 @@ describe('a change of the key', () => {
   });
 
   it('leaves a heart that starts later with the newest key alone', async () => {
-    const [a, b] = [await host(alpha), await host(beta)];
+    const a = await host(alpha);
+    const b = await host(beta);
     const datagramKeys = [
       { generation: 2, secretBase64: randomBytes(32).toString('base64') },
       { generation: 1, secretBase64: secret.toString('base64') },

@@ -50,7 +50,8 @@ describe('a better link', () => {
   });
 
   it('is not chosen for a single lost packet, nor if it loses packets as well', () => {
-    const [first, second] = [up(net0, 0.2), up(net1, 0.2)];
+    const first = up(net0, 0.2);
+    const second = up(net1, 0.2);
     expect(betterLink(net0, [{ ...first, lossPercent: 2 }, second])).toBeUndefined();
     expect(
       betterLink(net0, [

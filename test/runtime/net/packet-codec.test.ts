@@ -139,7 +139,8 @@ describe('packet codec', () => {
       behind: undefined,
       waitingMs: undefined,
     };
-    const [plain, stated] = [encoded(heartbeat), encoded({ ...heartbeat, progress })];
+    const plain = encoded(heartbeat);
+    const stated = encoded({ ...heartbeat, progress });
     expect(stated.subarray(0, 33)).toEqual(plain.subarray(0, 33));
     expect(stated.length).toBe(plain.length + 14);
     expect(stated.length).toBe(35 + 2 * stated.readUInt16BE(33));
@@ -150,7 +151,8 @@ describe('packet codec', () => {
   it('fits the longest progress into the longest heartbeat of 1000 nodes', () => {
     const all = Array.from({ length: 1000 }, (_, at) => nodeId(`n${1000 + at}`));
     const many = new NodeNumbers(all.map((node, at): [NodeId, number] => [node, at + 1]));
-    const [index, ms] = [2 ** 48 - 1, 2 ** 44 - 1];
+    const index = 2 ** 48 - 1;
+    const ms = 2 ** 44 - 1;
     const progress = {
       applied: index,
       testimony: { index, agoMs: ms },

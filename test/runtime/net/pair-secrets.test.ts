@@ -88,7 +88,9 @@ class Agent {
 const fileOfAlpha = (): string => join(directory, 'alpha', 'known-peers.json');
 
 it('both members of a pair derive one secret, and each pair has another', async () => {
-  const [a, b, w] = [new Agent(alpha), new Agent(beta), new Agent(witness)];
+  const a = new Agent(alpha);
+  const b = new Agent(beta);
+  const w = new Agent(witness);
   const secret = await a.meet(beta);
   expect(await b.meet(alpha)).toBe(secret);
   expect(new Set([secret, await w.meet(alpha), await w.meet(beta)]).size).toBe(3);

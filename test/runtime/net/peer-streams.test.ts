@@ -17,7 +17,8 @@ import {
 } from './stream-hosts.ts';
 import { until } from './until.ts';
 
-const [alpha, beta] = [nodeId('alpha'), nodeId('beta')];
+const alpha = nodeId('alpha');
+const beta = nodeId('beta');
 const hosts: ReadonlyMap<NodeId, readonly string[]> = new Map([
   [alpha, ['127.0.2.1', '127.0.3.1']],
   [beta, ['127.0.2.2', '127.0.3.2']],
@@ -89,10 +90,8 @@ describe('streams between servers of the coordination service', () => {
     ['of a former node of the same name', 'certificate-replaced'],
     ['made with the CA key alone', 'no-identity'],
   ])('with the certificate of a process %s: %s', async (whose, event) => {
-    const [ofAlpha, ofBeta] = [
-      await makeCredentials(authority, alpha),
-      await makeCredentials(authority, beta),
-    ];
+    const ofAlpha = await makeCredentials(authority, alpha);
+    const ofBeta = await makeCredentials(authority, beta);
     const pinned = new Map([
       [alpha, ofAlpha],
       [beta, ofBeta],
@@ -107,7 +106,8 @@ describe('streams between servers of the coordination service', () => {
   });
 
   test('carry messages of Raft and batches, in order', async () => {
-    const [a, b] = [await start(alpha), await start(beta)];
+    const a = await start(alpha);
+    const b = await start(beta);
     await until(() => a.events.length > 0 && b.events.length > 0);
     const messages: readonly PeerMessage[] = [
       { kind: 'batch', group: Buffer.from('operations') },
@@ -127,7 +127,8 @@ describe('streams between servers of the coordination service', () => {
       [alpha, beta],
       [beta, alpha],
     ] as const) {
-      const [stays, ends] = [await start(first), await start(second)];
+      const stays = await start(first);
+      const ends = await start(second);
       await until(() => stays.events.length > 0 && ends.events.length > 0);
       const begunMs = performance.now();
       await ends.streams.close();

@@ -60,7 +60,8 @@ describe('a message of Raft in bytes', () => {
     };
     for (const message of messages) {
       const longer = { ...message, ...added[message.kind] };
-      const [old, bytes] = [encodeRaftMessage(message), encodeRaftMessage(longer)];
+      const old = encodeRaftMessage(message);
+      const bytes = encodeRaftMessage(longer);
       expect(decodeRaftMessage(bytes)).toEqual(longer);
       expect(bytes.subarray(0, old.length).equals(old)).toBe(true);
     }

@@ -51,7 +51,8 @@ describe('places on the port of a member', () => {
   });
 
   it('stay free for members when strangers have all of theirs', async () => {
-    const [alpha, beta] = [await start('alpha'), await start('beta')];
+    const alpha = await start('alpha');
+    const beta = await start('beta');
     for (let count = 0; count < 60; count += 1) {
       for (const host of hosts) call(host, `127.0.9.${count + 1}`, count % 2);
     }

@@ -453,7 +453,8 @@ describe('streams and certificates', () => {
     ['that of no member', 'not-a-member'],
   ])('judge a certificate of a former CA that is %s', async (what, refusal) => {
     const later = await makeCredentials(await createLaterAuthority(clusterUuid, 1), 'beta');
-    const [a, b] = [await host('alpha'), await StreamHost.start('beta', later)];
+    const a = await host('alpha');
+    const b = await StreamHost.start('beta', later);
     onTestFinished(() => b.streams.close());
     const pinned =
       refusal === undefined ? await of('alpha') : await makeCredentials(authority, 'alpha');

@@ -21,7 +21,10 @@ const host = '127.0.0.2';
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-web-'));
 const servers: Server[] = [];
 const tunnels: string[] = [];
-let [trusted, unknown, misnamed, proxy] = ['', '', '', ''];
+let trusted = '';
+let unknown = '';
+let misnamed = '';
+let proxy = '';
 
 async function listen(server: Server, at = host) {
   servers.push(server);

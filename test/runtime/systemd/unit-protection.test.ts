@@ -86,7 +86,8 @@ async function start(unit: string, given: Patience = patience): Promise<void> {
 }
 
 describe('a unit that consists of parts', () => {
-  const [whole, part] = ['postgresql.service', 'postgresql@main.service'];
+  const whole = 'postgresql.service';
+  const part = 'postgresql@main.service';
 
   test('starts on a standby as little as its parts do', async () => {
     await protection.prepare(new Map([[whole, 5]]));

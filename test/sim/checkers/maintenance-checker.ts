@@ -27,14 +27,16 @@ export class MaintenanceChecker extends Observer {
     this.#killed.delete(instance);
     if (!byLease.includes(why)) return;
     const simulation = this.#simulation;
-    const [state, { id }] = [newestState(simulation), simulation.host(host)];
+    const state = newestState(simulation);
+    const { id } = simulation.host(host);
     const status = state?.instance(instance, id);
     if (state === undefined || status === undefined || !works(status)) return;
     if (status.outside?.run !== undefined && !status.outside.isPending)
       simulation.found('safety', 'hands-off', `${instance} is released on ${id}: ${why}`);
     if (!isExclusive(instance) || status.outside || !isLeftAlone(state.config, instance, id))
       return;
-    const [kernel, { configVersion }] = [simulation.world.kernel(host), state];
+    const kernel = simulation.world.kernel(host);
+    const { configVersion } = state;
     this.#killed.set(
       instance,
       () =>

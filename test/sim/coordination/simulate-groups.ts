@@ -16,7 +16,11 @@ const bugSeeds = 20;
 function runSeeds({ first, seeds, minutes, isTraced }: Options): boolean {
   const began = performance.now();
   const log = isTraced ? (line: string): void => console.log(line) : undefined;
-  let [answers, disconnects, expired, virtualMs, failed] = [0, 0, 0, 0, 0];
+  let answers = 0;
+  let disconnects = 0;
+  let expired = 0;
+  let virtualMs = 0;
+  let failed = 0;
   const isOver = (seed: number): boolean =>
     minutes === undefined ? seed >= first + seeds : performance.now() - began >= minutes * 60_000;
   let seed = first;

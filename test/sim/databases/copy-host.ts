@@ -25,7 +25,9 @@ export const SERVER = 'pg-server';
 export const BAD_VALUE = 'bad';
 const RECORD_BYTES = 256 << 10;
 /** As on a real host: a clearance is valid, a replica is stalled, and a commit hangs. */
-const [VALID_MS, STALL_MS, HANG_MS] = [5000, 5000, 3500];
+const VALID_MS = 5000;
+const STALL_MS = 5000;
+const HANG_MS = 3500;
 
 const replications = new WeakMap<Surroundings, Replication>();
 

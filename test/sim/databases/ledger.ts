@@ -30,11 +30,9 @@ export class Ledger {
   }
 
   confirm(node: NodeId, { records, label }: Data, position: number, isLone: boolean): void {
-    const [term, record, newest] = [
-      lastTerm(label?.lineage ?? []),
-      records[position - 1],
-      this.#newest,
-    ];
+    const term = lastTerm(label?.lineage ?? []);
+    const record = records[position - 1];
+    const newest = this.#newest;
     if (record === undefined || term < this.forgivenBefore) return;
     record.isConfirmed = true;
     this.commits += 1;
@@ -74,7 +72,8 @@ export class Ledger {
   checkLabel(node: NodeId, data: Data): void {
     const { label, records, strayedAt: upTo = data.flushed } = data;
     if (label === undefined) return;
-    const [term, known] = [lastTerm(label.lineage), this.#checked.get(data)];
+    const term = lastTerm(label.lineage);
+    const known = this.#checked.get(data);
     for (let at = known?.term === term ? known.upTo : 0; at < upTo; at += 1) {
       const name = `record ${at + 1} of term ${tipOf(label.lineage, at + 1).term}`;
       if (!this.#named.has(name)) this.#named.set(name, records[at]);

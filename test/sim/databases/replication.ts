@@ -55,7 +55,8 @@ export class Replication {
     if (data?.source === undefined || process === undefined || !copy.isRunning) return;
     const { data: theirs, process: to } = this.reach(copy, data.source) ?? {};
     if (theirs === undefined || to === undefined) return;
-    const [end, atMs] = [data.records.length, this.#around.queue.now];
+    const end = data.records.length;
+    const atMs = this.#around.queue.now;
     const fits = agreeUpTo(data, theirs, end);
     if (!fits && data.label?.set === data.source.label.set)
       throw new Violation(

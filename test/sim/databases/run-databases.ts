@@ -78,7 +78,8 @@ function recover(cluster: DatabaseCluster, company: Company): void {
   const { simulation, replication } = cluster;
   let lack: string | undefined;
   for (let ms = 0; ms < RECOVERY_MS; ms += ROUND_MS) {
-    const [{ commits }, { version }] = [replication.ledger, cluster.set];
+    const { commits } = replication.ledger;
+    const { version } = cluster.set;
     simulation.powerOnAll();
     cluster.configure({});
     if (!simulation.runFor(ROUND_MS)) return;

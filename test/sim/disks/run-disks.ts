@@ -94,7 +94,8 @@ class Episode {
 
   /** What docs/guides/fencing.md promises while enough disks work, and for a node that keeps its lease. */
   #needless(): string | undefined {
-    const [fault, isCalm] = [this.#fault, this.#trouble !== 'any'];
+    const fault = this.#fault;
+    const isCalm = this.#trouble !== 'any';
     if (fault === 'nothing' || (fault === 'no-quorum' && isCalm)) {
       return this.#target.isUp ? undefined : 'a host was reset for no reason';
     }
@@ -153,7 +154,8 @@ class Episode {
       () => this.#changeDevice(),
     ];
     for (let count = prng.integer(0, 6); count > 0; count -= 1) {
-      const [event, disk] = [prng.pick(events), prng.pick(disks)];
+      const event = prng.pick(events);
+      const disk = prng.pick(disks);
       queue.call(prng.chance(0.15) ? 0 : prng.integer(1, 8000), () => event(disk));
     }
   }
@@ -171,7 +173,8 @@ class Episode {
 
   #fail(): void {
     const { prng, queue } = this.#world;
-    const [target, fault] = [this.#target, this.#fault];
+    const target = this.#target;
+    const fault = this.#fault;
     const span = (): number => prng.integer(100, this.#watchdogMs + 500);
     const again = (action: () => void, everyMs: () => number): void => {
       action();

@@ -90,7 +90,8 @@ groups:
       change: (it) => ({ ...it, alerts }),
     }).start();
     const { world, alertSink } = cluster.simulation;
-    const [here, gone] = [cluster.host(index), cluster.host(1 - index)];
+    const here = cluster.host(index);
+    const gone = cluster.host(1 - index);
     const loseBoth = () => {
       gone.powerOff();
       cluster.run(3000);

@@ -80,7 +80,8 @@ describe('an idle node that is behind', () => {
 
   it.each(faults)('does not delay the election when the leader fails: %s', (_name, fault) => {
     const cluster = start({ seed: 541 });
-    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    const leader = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, leader);
     fault(cluster.simulation, gray);
     cluster.run(MARK_MS);
@@ -91,7 +92,9 @@ describe('an idle node that is behind', () => {
 
   it('gives its vote to a learner, so that the cluster still survives a failure', () => {
     const cluster = start({ seed: 532, nodes: 4 });
-    const [owner, gray, leader] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const owner = cluster.host(0);
+    const gray = cluster.host(1);
+    const leader = cluster.host(2);
     lead(cluster, leader);
     grayFaults['port blocked'](cluster.simulation, gray);
     cluster.calmly(() => cluster.run(MARK_MS + 2000));
@@ -102,7 +105,8 @@ describe('an idle node that is behind', () => {
 
   it('is marked in a pair too, and gets a resource without another node as soon as it works', () => {
     const cluster = start({ seed: 533, nodes: 2 });
-    const [voter, learner] = [cluster.host(0), cluster.host(1)];
+    const voter = cluster.host(0);
+    const learner = cluster.host(1);
     const repair = grayFaults['disk hangs'](cluster.simulation, learner);
     cluster.calmly(() => cluster.run(MARK_MS));
     expect(markedOf(cluster, voter)).toEqual([learner.id]);
@@ -117,7 +121,8 @@ describe('an idle node that is behind', () => {
   it('continues alone in a pair although it has the mark', () => {
     const resources = [frontGroup({ overlap: 'allowed' })];
     const cluster = new Cluster({ seed: 542, nodes: 2, resources }).start();
-    const [voter, learner] = [cluster.host(0), cluster.host(1)];
+    const voter = cluster.host(0);
+    const learner = cluster.host(1);
     const repair = grayFaults['port blocked'](cluster.simulation, learner);
     cluster.run(MARK_MS);
     // The learner has its own mark only if it has got the log since.
@@ -130,7 +135,8 @@ describe('an idle node that is behind', () => {
 
   it('loses the mark with a cleanup, but only when it works', () => {
     const cluster = start({ seed: 543, nodes: 3 });
-    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    const leader = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, leader);
     const repair = grayFaults['disk hangs'](cluster.simulation, gray);
     cluster.run(MARK_MS);
@@ -169,7 +175,8 @@ describe('an idle node that is behind', () => {
 describe('a node that is behind and runs a service', () => {
   it.each(['disk hangs', 'port blocked'] as const)('keeps it while the votes move: %s', (name) => {
     const cluster = start({ seed: 544 });
-    const [gray, leader] = [cluster.host(0), cluster.host(1)];
+    const gray = cluster.host(0);
+    const leader = cluster.host(1);
     lead(cluster, leader);
     cluster.calmly(() => {
       const repair = grayFaults[name](cluster.simulation, gray);
@@ -200,7 +207,8 @@ describe('in a large cluster', () => {
 describe('a leader that cannot do its work', () => {
   it.each(faults)('is replaced, and the next one marks it: %s', (_name, fault) => {
     const cluster = start({ seed: 536, nodes: 3 });
-    const [owner, gray] = [cluster.host(0), cluster.host(1)];
+    const owner = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, gray);
     fault(cluster.simulation, gray);
     cluster.run(MARK_MS);
@@ -212,7 +220,8 @@ describe('a leader that cannot do its work', () => {
 
   it('is replaced if a large change for it is lost, and the change is made', () => {
     const cluster = start({ seed: 537, nodes: 3 });
-    const [asked, gray] = [cluster.host(0), cluster.host(1)];
+    const asked = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, gray);
     grayFaults['large packets lost'](cluster.simulation, gray);
     const more = ['a', 'b', 'c', 'd', 'e'].map((name) => primitive(name, { kind: 'process' }));
@@ -224,7 +233,8 @@ describe('a leader that cannot do its work', () => {
 
   it.each([3, 5])('makes way if only it cannot feed a member, of %i', (nodes) => {
     const cluster = start({ seed: 538, nodes });
-    const [owner, leader] = [cluster.host(0), cluster.host(1)];
+    const owner = cluster.host(0);
+    const leader = cluster.host(1);
     lead(cluster, leader);
     blockPortBetween(cluster.simulation, owner, leader);
     cluster.calmly(() => cluster.run(30_000));
@@ -234,7 +244,9 @@ describe('a leader that cannot do its work', () => {
 
   it('stays if no voter reaches the member', () => {
     const cluster = start({ seed: 539, nodes: 3 });
-    const [one, other, third] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const one = cluster.host(0);
+    const other = cluster.host(1);
+    const third = cluster.host(2);
     const before = countOf(cluster, 'leader-elected');
     blockPortBetween(cluster.simulation, one, other);
     blockPortBetween(cluster.simulation, one, third);

@@ -20,7 +20,8 @@ describe.each([
   (role, after, isWarm) => {
     function halved() {
       const pair = new Pair({ isWarm });
-      const [gone, left] = [pair[role], pair.otherThan(pair[role])];
+      const gone = pair[role];
+      const left = pair.otherThan(pair[role]);
       pair.order(left, { kind: 'move', resource: 'front', to: gone.id });
       pair.run(3000);
       expect(pair.ownerOf('vip')).toBe(gone);
@@ -101,7 +102,8 @@ describe('a node of a pair that was removed and returns', () => {
     'starts nothing, also when it is alone later (%s)',
     (role) => {
       const pair = new Pair({ twoHistories: true });
-      const [gone, left] = [pair[role], pair.otherThan(pair[role])];
+      const gone = pair[role];
+      const left = pair.otherThan(pair[role]);
       gone.powerOff();
       pair.run(3000);
       recover(pair, left, gone);
@@ -226,7 +228,8 @@ describe('a recovery while holdfast runs', () => {
     'works for two nodes that fence each other (after a boot: %s)',
     (boots) => {
       const cluster = new Cluster({ nodes: 2, protection: 'pair' }).start();
-      const [gone, left] = [cluster.host(0), cluster.host(1)];
+      const gone = cluster.host(0);
+      const left = cluster.host(1);
       if (boots) left.powerOff();
       gone.powerOff();
       if (boots) left.powerOn();

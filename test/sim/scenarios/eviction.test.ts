@@ -142,7 +142,8 @@ describe('a service that dies on a node that cannot work', () => {
 describe('a node that cannot work', () => {
   it.each(quietFaults)('keeps services that work, until an order waits: %s', (_name, fault) => {
     const cluster = start(1, { seed: 1066 });
-    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    const leader = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, leader);
     fault(cluster.simulation, gray);
     cluster.calmly(() => cluster.run(30_000));
@@ -153,7 +154,8 @@ describe('a node that cannot work', () => {
 
   it('has its silence in the history if it fails during its eviction', () => {
     const cluster = start(1, { seed: 1066 });
-    const [leader, gray] = [cluster.host(0), cluster.host(1)];
+    const leader = cluster.host(0);
+    const gray = cluster.host(1);
     lead(cluster, leader);
     blockPort(cluster.simulation, gray);
     kill(cluster, gray, 'db');

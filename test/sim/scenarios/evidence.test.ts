@@ -34,7 +34,8 @@ function failOver(cluster: Disarmable, from: Host, to: Host): void {
 describe('the evidence of a cluster that watches', () => {
   it('has a failover after a power-off, with the time that the cluster needs when it acts', () => {
     const cluster = watching();
-    const [alpha, bravo] = [cluster.host(0), cluster.host(1)];
+    const alpha = cluster.host(0);
+    const bravo = cluster.host(1);
     failOver(cluster, alpha, bravo);
     alpha.powerOn();
     cluster.run(8000);
@@ -78,7 +79,8 @@ describe('the evidence of a cluster that watches', () => {
     'does not say that a service runs on the node of a pair that is off (%i)',
     (off) => {
       const cluster = watching({ nodes: 2 });
-      const [from, to] = [cluster.host(off), cluster.host(1 - off)];
+      const from = cluster.host(off);
+      const to = cluster.host(1 - off);
       cluster.stopByHand(cluster.host(0));
       cluster.startByHand(from);
       cluster.run(5000);

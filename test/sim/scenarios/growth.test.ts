@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { callsFor } from '../support/growth.ts';
 
 test('ten times the services cost the agents at most twelve times the work', async () => {
-  const [few, many] = [await callsFor(10), await callsFor(100)];
+  const few = await callsFor(10);
+  const many = await callsFor(100);
   const total = (calls) => calls.values().reduce((sum, count) => sum + count, 0);
   for (const event of Object.keys(few)) {
     const busiest = [...many[event]].sort(([, a], [, b]) => b - a).slice(0, 15);

@@ -28,7 +28,8 @@ describe('one of 100 services on a node', () => {
     crowd(owner, 'own', 99);
     for (const host of cluster.simulation.hosts) crowd(host, 'others', others);
     cluster.run(1100);
-    const [own, other] = [port(owner).counts, port(cluster.otherThan(owner)).counts];
+    const own = port(owner).counts;
+    const other = port(cluster.otherThan(owner)).counts;
     const checksIn = (ms: number): readonly number[] => {
       for (const counts of [own, other]) counts.clear();
       cluster.run(ms);

@@ -178,7 +178,8 @@ describe('the history of three nodes', () => {
     for (const isSurvivor of [true, false]) {
       const night = new Night({ seed, nodes: 3 });
       const { cluster } = night;
-      const [survivor, ...others] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+      const survivor = cluster.host(0);
+      const others = [cluster.host(1), cluster.host(2)];
       night.moveTo(isSurvivor ? survivor : others[0]);
       for (const host of others) host.powerOff();
       cluster.run(20_000);

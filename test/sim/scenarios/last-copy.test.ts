@@ -18,7 +18,9 @@ import type { Cluster } from '../support/cluster.ts';
 import { Changes } from '../support/disarmed.ts';
 
 const UNSAFE = 107;
-const [ALPHA, BRAVO, CHARLIE] = [0, 1, 2];
+const ALPHA = 0;
+const BRAVO = 1;
+const CHARLIE = 2;
 
 /** README's pair with the address on alpha, and three more voters, so that no quorum is at stake. */
 const pair = (score = '100', group = 'warm-standby: true, overlap: allowed') => `

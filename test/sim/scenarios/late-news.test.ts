@@ -208,7 +208,8 @@ describe('a node that hears no other one', () => {
     const resources = [primitive(db, { kind: 'process' })];
     const options = { detectMinMs: 2000 };
     const cluster = new Cluster({ nodes: 3, witness: true, resources, options }).start();
-    const [leader, witness] = [cluster.leader(), cluster.host(2)];
+    const leader = cluster.leader();
+    const witness = cluster.host(2);
     const owner = cluster.otherThan(leader, witness);
     moveTo(cluster, owner);
     // Neither an event nor a monitor finds the failure in time.

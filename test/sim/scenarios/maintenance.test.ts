@@ -162,7 +162,8 @@ it('an address that a node of a pair has set alone counts as released only when 
   cluster.simulation.powerOnAll();
   cluster.until(() => cluster.places().length === 2);
   cluster.run(3000);
-  const [leader, other] = [cluster.leader(), cluster.host(1 - cluster.leader().index)];
+  const leader = cluster.leader();
+  const other = cluster.host(1 - cluster.leader().index);
   const heal = cluster.faults.isolate(leader.index);
   cluster.simulation.waitFor(3000, () => cluster.ownersOf('web').length === 2, 10);
   leader.stallHeart(4000);
@@ -264,7 +265,8 @@ it.each([true, false])('a node leaves with keepReleased: %s', (keepReleased) => 
 describe('a node that is missing at the end', () => {
   it('holds up only what it ran, until it is confirmed off', () => {
     const cluster = inMaintenance();
-    const [owner, other] = [cluster.ownerOf('web'), cluster.ownerOf('db')];
+    const owner = cluster.ownerOf('web');
+    const other = cluster.ownerOf('db');
     owner.powerOff();
     cluster.run(8000);
     maintain(cluster, false);

@@ -13,9 +13,14 @@ import type { Cluster } from '../support/cluster.ts';
 import { Changes } from '../support/disarmed.ts';
 import { SiteClusters } from '../tickets/site-clusters.ts';
 
-const [TIMEOUT, UNSAFE, UNSATISFIED] = [124, 107, 113];
-const [INVALID, NOT_FOUND] = [65, 105];
-const [ALPHA, BRAVO, CHARLIE] = [0, 1, 2];
+const TIMEOUT = 124;
+const UNSAFE = 107;
+const UNSATISFIED = 113;
+const INVALID = 65;
+const NOT_FOUND = 105;
+const ALPHA = 0;
+const BRAVO = 1;
+const CHARLIE = 2;
 const options = 'options: { loss-limit: 0, detect: { min: 1s } }\n';
 const db = 'db: { agent: "systemd:db" }';
 const ledger = 'ledger: { agent: "systemd:ledger" }';

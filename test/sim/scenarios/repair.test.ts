@@ -50,7 +50,9 @@ describe('a node with a damaged log', () => {
 
   it('waits for the node that has a confirmed change, and both screens say why', () => {
     const cluster = new Cluster({ nodes: 3 }).start();
-    const [alpha, bravo, charlie] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const alpha = cluster.host(0);
+    const bravo = cluster.host(1);
+    const charlie = cluster.host(2);
     charlie.powerOff();
     cluster.run(4000);
     setStickiness(cluster, 77);

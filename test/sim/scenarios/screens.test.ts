@@ -639,7 +639,8 @@ describe('a node that was frozen', () => {
 
   it('counts its freeze into the silence of such a peer, also when it has stopped waiting', () => {
     const cluster = new Cluster({ nodes: 3, resources: [unit] }).start();
-    const [host, peer] = [cluster.host(0), cluster.host(1)];
+    const host = cluster.host(0);
+    const peer = cluster.host(1);
     host.freeze();
     peer.powerOff();
     cluster.run(8000);

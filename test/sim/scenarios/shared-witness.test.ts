@@ -185,7 +185,9 @@ describe('a shared witness with a sealed log', () => {
 
   it('lends a vote to a node with the role learner while no other node is there', () => {
     start(7, 4);
-    const [first, second, learner] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const first = cluster.host(0);
+    const second = cluster.host(1);
+    const learner = cluster.host(2);
     const role = { [learner.id]: { ...defaultNode, role: 'learner' as const } };
     cluster.configure(({ nodes }) => ({ nodes: { ...nodes, ...role } }), first);
     const votes = (): boolean => cluster.status(3)?.raft.voters.includes(learner.id) === true;
@@ -219,7 +221,9 @@ describe('a shared witness with a sealed log', () => {
     machines = new SealingMachines(hostNames[2] ?? '', 50);
     const resources = [primitive('db', { kind: 'process' })];
     cluster = new Cluster({ seed: 1, nodes: 3, witness: true, resources, machines });
-    const [first, newcomer, witness] = [cluster.host(0), cluster.host(1), cluster.host(2)];
+    const first = cluster.host(0);
+    const newcomer = cluster.host(1);
+    const witness = cluster.host(2);
     machines.newcomers.add(newcomer.id);
     machines.isReportHeld = true;
     first.powerOn();

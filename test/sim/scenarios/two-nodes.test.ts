@@ -92,7 +92,8 @@ describe('two nodes', () => {
 
   it('who was alone waits after a boot as well, until the other one says that it is not', () => {
     const cluster = pair(6);
-    const [gone, alone] = [cluster.host(0), cluster.host(1)];
+    const gone = cluster.host(0);
+    const alone = cluster.host(1);
     gone.powerOff();
     cluster.untilActive(services, FENCED_MS);
     cluster.run(1000);
@@ -107,7 +108,8 @@ describe('two nodes', () => {
 
   it('an override lets one go on whose peer is off for good, and is refused while that is heard', () => {
     const cluster = pair(7);
-    const [gone, left] = [cluster.host(0), cluster.host(1)];
+    const gone = cluster.host(0);
+    const left = cluster.host(1);
     const override = { kind: 'override', peer: gone.id, by: 'root' } as const;
     expect(cluster.ask(left.index, override)).toMatchObject({ kind: 'error', code: 'unsafe' });
     gone.powerOff();

@@ -157,7 +157,8 @@ describe('update of a clone', { timeout: 120_000 }, () => {
     async (flaw, cause) => {
       await begin(clone('v1', 'interleave: true'));
       const { simulation } = served.cluster;
-      const [began, former] = [simulation.now, served.status.configVersion];
+      const began = simulation.now;
+      const former = served.status.configVersion;
       expect(await apply(clone(flaw, 'interleave: true'))).toMatchObject({ exitCode: 0 });
       until(() => updates()[0]?.halt !== undefined && String(versions()) === 'v1,v1,v1');
       expect(simulation.now - began).toBeLessThan(30_000);

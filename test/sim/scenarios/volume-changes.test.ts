@@ -52,7 +52,8 @@ describe('the owner', () => {
 describe('a copy of the directories', () => {
   it('that fails leaves the service running, and is repeated', () => {
     const [site] = started({ site: {} });
-    const [owner, process] = [site.ownerOf('db'), site.process()];
+    const owner = site.ownerOf('db');
+    const process = site.process();
     owner.hasRoom = false;
     site.change({ replicate: paths });
     site.run(10_000);

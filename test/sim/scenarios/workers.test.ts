@@ -130,7 +130,8 @@ describe('deliberate bugs of a voter that passes the log on', () => {
   function replaceEntries(): void {
     const cluster = new LargeCluster({ nodes: 20 });
     cluster.start();
-    const [leader, workers] = [cluster.leader(), cluster.workers()];
+    const leader = cluster.leader();
+    const workers = cluster.workers();
     const asked = (): number => cluster.counts.messages[workers[0]?.index ?? 0] ?? 0;
     cluster.run(500);
     const before = asked();

@@ -9,7 +9,8 @@ export const zones: readonly string[] = [
   'America/Sao_Paulo',
 ];
 
-const [fromMs, untilMs] = [Date.UTC(2017, 0, 1), Date.UTC(2027, 0, 1)];
+const fromMs = Date.UTC(2017, 0, 1);
+const untilMs = Date.UTC(2027, 0, 1);
 
 /** Every change of the clocks of these zones in ten years. */
 export const clockChanges: readonly { readonly zone: string; readonly atMs: number }[] =

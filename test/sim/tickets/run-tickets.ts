@@ -74,7 +74,8 @@ export function runTickets(
   for (let count = 0; count < FAILURES_PER_SEED && world.failure === undefined; count += 1) {
     const site = (prng.chance(0.9) && group.holder) || prng.pick(group.sites);
     const { holdMs } = site.times;
-    const [leadMs, ms] = [between(prng, 0, 6000), holdMs * between(prng, 0.2, 2)];
+    const leadMs = between(prng, 0, 6000);
+    const ms = holdMs * between(prng, 0.2, 2);
     for (let left = prng.integer(0, 5); left > 0; left -= 1) {
       queue.after(between(prng, 0, leadMs + ms), () =>
         begin(all, prng.pick(kinds), prng.pick(group.sites), holdMs * between(prng, 0.05, 2)),

@@ -151,7 +151,8 @@ export class SimSite implements Voter {
 
   /** Returns what gives it the log of this moment, while it is off. Its configuration stays. */
   snapshot(): () => void {
-    const [state, local] = [structuredClone(this.state), this.#local];
+    const state = structuredClone(this.state);
+    const local = this.#local;
     return () => this.#replaceLog(state, local);
   }
 
@@ -321,7 +322,9 @@ export class SimSite implements Voter {
     if (this.#view !== undefined && this.#view.tickets[0]?.readiness.unfit === this.unfit) {
       return this.#view;
     }
-    const [config, local, place] = [this.#config, this.#local, this.#place];
+    const config = this.#config;
+    const local = this.#local;
+    const place = this.#place;
     const isManual = config.failover === 'manual';
     const isRunning = place?.step === 'run' && local === 'granted';
     const facts = {

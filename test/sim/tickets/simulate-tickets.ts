@@ -11,7 +11,11 @@ Lets sites fail that share an automatic ticket: ${FAILURES_PER_SEED} failures in
 
 function runSeeds(first: number, seeds: number, isTraced: boolean): number {
   const began = process.cpuUsage();
-  let [takeovers, confirmations, virtualMs, failed, doubles] = [0, 0, 0, 0, 0];
+  let takeovers = 0;
+  let confirmations = 0;
+  let virtualMs = 0;
+  let failed = 0;
+  let doubles = 0;
   const excused = { false: 0, warned: 0, snapshot: 0 };
   for (let seed = first; seed < first + seeds; seed += 1) {
     const run = runTickets(seed, undefined, isTraced ? console.log : undefined);

@@ -89,7 +89,8 @@ export function taskStatements(
     const screen = { width: 200, paint: (_mood: string, text: string): string => text };
     const [, line = ''] = taskLines([{ task, status: own, nextMs: undefined }], status, screen);
     const [, state = ''] = line.split(/ {2,}/);
-    const [said, resource] = [`task list: "${task.id} ${state}"`, taskInstance(task.id)];
+    const said = `task list: "${task.id} ${state}"`;
+    const resource = taskInstance(task.id);
     if (own?.run === undefined) return [{ said, claim: { kind: 'nowhere', resource } }];
     const [, node] = /^runs on (\S+)/.exec(state) ?? [];
     if (node === undefined || status.wallMs - own.run.sinceMs < ANSWER_AGE_MS) return [];

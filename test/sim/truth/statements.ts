@@ -288,7 +288,8 @@ function metricStatements(
   return [...samples].flatMap(([line, name, labels = '', value]) => {
     const label = (key: string): string =>
       new RegExp(`\\b${key}="([^"]*)"`).exec(labels)?.[1] ?? '';
-    const [resource, node] = [label('resource'), label('node')];
+    const resource = label('resource');
+    const node = label('node');
     const claims: Claim[] = [];
     if (name === 'node_online') claims.push({ kind: value === '1' ? 'up' : 'away', node });
     if (name === 'resource_state') claims.push(...stateClaims(status, resource, label('state')));

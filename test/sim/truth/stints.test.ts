@@ -3,7 +3,8 @@ import type { ClusterEvent, Happening } from '../../../src/model/event.ts';
 import { instanceId, nodeId } from '../../../src/model/ids.ts';
 import { Stints } from './stints.ts';
 
-const [db, alpha] = [instanceId('db'), nodeId('alpha')];
+const db = instanceId('db');
+const alpha = nodeId('alpha');
 const AHEAD_MS = 1_000_000;
 
 /** The resource runs until second 30. The events say that its node was lost at second 10. */

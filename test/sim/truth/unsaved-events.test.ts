@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { UnsavedEvents } from './unsaved-events.ts';
 
 test('a power failure loses only the time since the first event that the disk lacks', () => {
-  const [first, second] = [{ report: 1 }, { report: 2 }];
+  const first = { report: 1 };
+  const second = { report: 2 };
   const lostMs = (onDisk: readonly { report: number }[]): number => {
     const events = new UnsavedEvents();
     events.written([first], 1000);

@@ -23,7 +23,8 @@ export function startAndAdd(client: Client): void {
   const { simulation, prng } = client;
   const isBehind = ({ id }: Host): boolean =>
     newestState(simulation)?.member(id)?.behind !== undefined;
-  const [host, number] = [simulation.hosts.find(isBehind) ?? client.anyHost(), client.nextNumber()];
+  const host = simulation.hosts.find(isBehind) ?? client.anyHost();
+  const number = client.nextNumber();
   const name = `found${number}`;
   const body = resourceBody(prng.pick(['systemd', 'ocf', 'address']), number);
   const read = readConfig(JSON.stringify({ cluster: 'own', resources: { [name]: body } }));

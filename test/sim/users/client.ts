@@ -64,7 +64,8 @@ export class Client {
     this.#version.read(host.index, ({ config: present, version: ifVersion }) => {
       const nodes = host.agent?.state?.members().map(({ node }) => node) ?? [];
       if (nodes.length === 0) return;
-      const [draft, number] = [new Draft(present), this.nextNumber()];
+      const draft = new Draft(present);
+      const number = this.nextNumber();
       const what = edit({ draft, prng, nodes, number, history: this.#history });
       if (what === undefined) return;
       const cluster = { config: present, level: host.agent?.state?.level, size: nodes.length };

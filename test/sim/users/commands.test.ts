@@ -35,7 +35,8 @@ it.each(Object.entries(edits))('each edit of %s can give another valid file', (_
   const history = [new Draft(sampleConfig([])).text(nodes), new Draft(config).text(nodes)];
   const unproven = new Set(list);
   for (let number = 20; number < 200 && unproven.size > 0; number += 2) {
-    const [draft, edit] = [new Draft(config), prng.pick(list)];
+    const draft = new Draft(config);
+    const edit = prng.pick(list);
     const what = edit({ draft, prng, nodes, number, history });
     const read = readConfig(draft.text(nodes));
     if (what === undefined || read.kind === 'invalid') continue;

@@ -104,7 +104,8 @@ function named(section: string, make: (editing: Editing) => Body, choices: Choic
 }
 
 const addResource: Edit = ({ draft, prng, number }) => {
-  const [name, kind] = [`new${number}`, prng.pick(agentKinds)];
+  const name = `new${number}`;
+  const kind = prng.pick(agentKinds);
   const shape = kind === 'address' ? 'single' : prng.pick(['single', 'single', 'clone', 'group']);
   const resources = draft.section('resources');
   resources[name] = resourceBody(kind, number);
@@ -165,7 +166,8 @@ const shapes: readonly Edit[] = [
 ];
 
 const addRule = onOne(tops, (resource, { draft, prng, nodes }) => {
-  const [node, other] = [prng.pick(nodes), prng.pick(draft.tops)];
+  const node = prng.pick(nodes);
+  const other = prng.pick(draft.tops);
   const rule = prng.pick<Body>([
     { prefer: { resource, node } },
     { avoid: { resource, when: 'rack = a' } },

@@ -12,8 +12,10 @@ import type { Users } from './users.ts';
 
 const STEPS = 8;
 const LOOK_MS = 100;
-/** The time in which the cluster notices the loss of a host, and that of a failure of all checks. */
-const [LOSS_MS, BLIP_MS] = [5000, 4000];
+/** The time in which the cluster notices the loss of a host. */
+const LOSS_MS = 5000;
+/** The same for a failure of all checks. */
+const BLIP_MS = 4000;
 
 /** Bad files, secrets and versions, and infinite scores. None of them is a reason to end a service that works. */
 export class Mistakes {
@@ -94,7 +96,8 @@ export class Mistakes {
   }
 
   #spoilFiles(): void {
-    const [service, share] = [this.#service(), this.#prng.pick([0, 0.5, 1])];
+    const service = this.#service();
+    const share = this.#prng.pick([0, 0.5, 1]);
     const { hosts } = this.#simulation;
     const bad = hosts.filter(() => this.#prng.chance(share));
     this.#simulation.note(`the files of ${service} are bad on [${bad.map(({ id }) => id)}]`);

@@ -166,7 +166,8 @@ function arriveInMaintenance(users: Users, checker: MaintenanceChecker): boolean
 /** Waits until the hosts run the configuration, and reports what differs. Returns whether the cluster has settled. */
 function arrive(users: Users): boolean {
   const { simulation } = users;
-  let [idleMs, equalMs] = [0, 0];
+  let idleMs = 0;
+  let equalMs = 0;
   let seen: number | undefined;
   let busy: string | undefined;
   let found: readonly Difference[] = [];

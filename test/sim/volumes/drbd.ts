@@ -248,7 +248,8 @@ export class Drbd {
   }
 
   #seek(): void {
-    const [target, peer] = [this.#target, this.#target?.device()];
+    const target = this.#target;
+    const peer = this.#target?.device();
     this.#patienceMs = between(this.#prng, 100, 1000);
     if (target === undefined || peer === undefined || peer.#connection !== undefined) return;
     const other = peer.#target;
@@ -314,7 +315,8 @@ function handshake(
 }
 
 function beginResync(source: Drbd, target: Drbd): Connection['resync'] {
-  const [from, to] = [source.backing, target.backing];
+  const from = source.backing;
+  const to = target.backing;
   const isFull = from.needsFullSync || to.needsFullSync || from.generation !== to.generation;
   const all = isFull ? [...from.blocks, ...to.blocks, ...unused] : [];
   const left = [...new Set([...all, ...from.marked, ...to.marked])];

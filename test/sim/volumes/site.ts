@@ -48,10 +48,8 @@ export class Site {
     if (writable.length > 1 && !this.forced.has(volume))
       throw new Violation('safety', 'two-mounts', `two hosts can write to ${volume}`);
     // The limit of the rule: the disk of the primary has failed, and the other copy has lost its cache.
-    const [failed, dropped] = [
-      copies.find(({ backing }) => backing?.hasFailed),
-      copies.find(({ backing }) => backing?.hasDropped && !backing.hasFailed),
-    ];
+    const failed = copies.find(({ backing }) => backing?.hasFailed);
+    const dropped = copies.find(({ backing }) => backing?.hasDropped && !backing.hasFailed);
     if (failed === undefined || dropped?.backing === undefined) return;
     dropped.backing.hasDropped = false;
     for (const path of this.uses.values()) this.ledger.forgive(path);

@@ -91,7 +91,8 @@ export class Steps {
   }
 
   *#perform(layout: Layout, step: Step): Script {
-    const [copy, port] = [this.#copy, this.#port];
+    const copy = this.#copy;
+    const port = this.#port;
     if (step.kind === 'look') return;
     yield* port.pause(10, 80);
     switch (step.kind) {
@@ -234,7 +235,8 @@ export class Steps {
 
   /** As `mountDirectories`. */
   *#arrange(ordered: readonly string[], hasPlainData: boolean): Script {
-    const [copy, port] = [this.#copy, this.#port];
+    const copy = this.#copy;
+    const port = this.#port;
     const present = directoriesIn(this.#blocks);
     const entering = ordered.filter((path) => !present.has(path));
     const departing = hasPlainData ? [...present].filter(([path]) => !ordered.includes(path)) : [];
@@ -287,7 +289,8 @@ export class Steps {
   }
 
   *#grow({ sizeMb }: Layout): Script {
-    const [copy, port] = [this.#copy, this.#port];
+    const copy = this.#copy;
+    const port = this.#port;
     yield* port.pause(50, 300);
     if (copy.note !== undefined && copy.note.storageMb < sizeMb)
       copy.note = { ...copy.note, storageMb: sizeMb };

@@ -14,7 +14,10 @@ import { Steps } from './steps.ts';
 import { Writers } from './writers.ts';
 
 /** As on a real host. */
-const [STEP_MS, PROMOTION_MS, DEVICE_WATCH_MS, MOUNT_WATCH_MS] = [60_000, 60_000, 200, 1000];
+const STEP_MS = 60_000;
+const PROMOTION_MS = 60_000;
+const DEVICE_WATCH_MS = 200;
+const MOUNT_WATCH_MS = 1000;
 
 const sites = new WeakMap<Surroundings, Site>();
 
@@ -215,7 +218,9 @@ export class VolumePort implements SimulatedPort<StepCall> {
   *#operate(operation: Operation, { done, ended }: OperationOutlets): Script {
     const { action, instance, parameters } = operation;
     const { volume: id = '' } = parameters;
-    const [copy, steps, volume] = [this.#copyOf(id), this.#stepsOf(id), this.volume(id)];
+    const copy = this.#copyOf(id);
+    const steps = this.#stepsOf(id);
+    const volume = this.volume(id);
     const isKnown = volume?.name === primitiveOf(instance);
     if (action === 'monitor' && isKnown && volume.holder !== this.id)
       return done(7, 'another node has it');
@@ -254,7 +259,8 @@ export class VolumePort implements SimulatedPort<StepCall> {
 
   *#start({ parameters }: Operation, id: string): Script {
     for (const endsAtMs = this.now + PROMOTION_MS; this.now < endsAtMs; yield) {
-      const [volume, { device }] = [this.volume(id), this.#copyOf(id)];
+      const volume = this.volume(id);
+      const { device } = this.#copyOf(id);
       const isOrdered = this.#agent?.state
         ?.facts()
         .orders.some((it) => it.node === this.id && primitiveOf(it.instance) === volume?.name);

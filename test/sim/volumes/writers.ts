@@ -72,7 +72,8 @@ export class Writers {
   }
 
   findPlain(path: string): Opened {
-    const [{ index: host, id }, plain] = [this.#port, this.#port.plain(path)];
+    const { index: host, id } = this.#port;
+    const plain = this.#port.plain(path);
     return { host, where: `${path} on ${id}`, isPlain: true, records: () => plain };
   }
 

@@ -50,7 +50,8 @@ export default class ClusterReplaceCa extends ClusterCommand {
       status = await this.#untilCopied();
     }
     const made = dryRun ? undefined : status.authority;
-    const [holders, away] = [made?.holders ?? presentKeepers(status), awayNodes(status)];
+    const holders = made?.holders ?? presentKeepers(status);
+    const away = awayNodes(status);
     const has = dryRun ? 'would get' : 'has';
     this.log(`cluster ${status.cluster} ${has} a new CA, with its key on ${listText(holders)}`);
     this.log(`earlier join tokens ${dryRun ? 'would ' : ''}no longer work`);

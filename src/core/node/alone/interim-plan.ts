@@ -77,7 +77,8 @@ export class InterimPlan {
     // The cluster restarts what it knows as running, copy by copy.
     const known = state.instance(instance, self)?.assignment !== undefined;
     if (known && !this.isOutside) return false;
-    const [started, next] = [this.state.definition(instance, self), state.present(instance, self)];
+    const started = this.state.definition(instance, self);
+    const next = state.present(instance, self);
     if (next === undefined || !this.#mayOverlap(instance, state)) return true;
     return started !== undefined && changeOf(started, next) !== 'none';
   }

@@ -50,7 +50,9 @@ const REFUSED_LOOK_MS = 1000;
 /** While a series of orders is carried out, a new plan is made at most this often. */
 const SERIES_LOOK_MS = 100;
 /** A plan takes time for each instance on each node, so the rest after it grows with their number. A few need none. */
-const [REST_EACH_MS, REST_MIN_MS, REST_MAX_MS] = [0.5, 25, 1000] as const;
+const REST_EACH_MS = 0.5;
+const REST_MIN_MS = 25;
+const REST_MAX_MS = 1000;
 
 /** What a node does while it leads: it schedules, and it maintains the voter set. */
 export class Leadership implements NodePart {

@@ -201,7 +201,8 @@ export class OwnStatement implements NodePart {
   }
 
   get #ableAt(): Instant | undefined {
-    const [disk, feed] = [this.disk.times.passedAt, this.feed.times.passedAt];
+    const disk = this.disk.times.passedAt;
+    const feed = this.feed.times.passedAt;
     return disk === undefined || feed === undefined ? undefined : earliest(disk, feed);
   }
 

@@ -54,7 +54,9 @@ export function workerSummary(context: NodeContext): WorkerSummary | undefined {
 function sort(peers: readonly PeerView[], { raft, state, now }: NodeContext): Sorted {
   const { voters } = raft.configurationStatus().configuration;
   const exceptions: PeerView[] = [];
-  let [index, until, limitMs] = [0, now, 0];
+  let index = 0;
+  let until = now;
+  let limitMs = 0;
   for (const peer of peers) {
     const { node, heard, progress, ageLimitMs = 0 } = peer;
     if (voters.includes(node)) continue;

@@ -61,7 +61,8 @@ function takeoversOf(
   );
   const without = { ...snapshot, status: { ...status, members } };
   const seen = consider(without);
-  const [placements, guard] = [placementsOf(without, seen), new Guard(seen)];
+  const placements = placementsOf(without, seen);
+  const guard = new Guard(seen);
   return addresses.map(({ id: resource }): Takeover => {
     const verdict = placements(resource)
       .flatMap((placement) => explainNodes(placement, config.resources))

@@ -16,7 +16,8 @@ import type { NodePart } from '../node-part.ts';
 /** A copy may wait long for its turn, and its files may change in that time. */
 const RECHECK_MS = 10_000;
 /** The pause after a lack doubles between these, because an attempt may ask a registry. */
-const [RETRY_MIN_MS, RETRY_MAX_MS] = [2000, 30_000];
+const RETRY_MIN_MS = 2000;
+const RETRY_MAX_MS = 30_000;
 
 interface Work {
   readonly key: string;

@@ -36,8 +36,10 @@ const ADDRESS_MS = 250;
 const EACH_ADDRESS_MS = 25;
 /** After a probe that runs a program, the next one waits this many times as long, up to `PROBE_MS`. */
 const REST_FACTOR = 3;
-/** Number of such probes at a time, so that one that hangs does not hold up the others; and for the last round. */
-const [PROGRAMS_MAX, LAST_PROGRAMS_MAX] = [2, 8] as const;
+/** Number of such probes at a time, so that one that hangs does not hold up the others. */
+const PROGRAMS_MAX = 2;
+/** The same for the last round. */
+const LAST_PROGRAMS_MAX = 8;
 /** The table is searched for unknown rows at most this often. After a start of the agent, most monitors have answered by then. */
 const SURVEY_MS = 500;
 /** An instance with another operation is tried again after this time. */
@@ -165,7 +167,8 @@ export class Prober implements NodePart {
   #begin(instance: InstanceId, context: NodeContext): void {
     const { errands, releases, gaps, mayStart } = this.#sources;
     const { state, self, incarnation, now } = context;
-    const [observed, work] = [this.#observed.get(instance), workOf(state, instance, self)];
+    const observed = this.#observed.get(instance);
+    const work = workOf(state, instance, self);
     if (work === undefined || (observed === undefined && !gaps.has(instance, context))) return;
     const isBusy = errands.isBusy(instance) || releases.isReleasing(instance);
     // The result of any other operation fills a gap too.

@@ -111,7 +111,8 @@ export class ReturningCopies {
 /** Its node was lost during its turn in an update, so its definition is unproven. */
 function hasOtherRevision(state: ClusterState, instance: InstanceId, node: NodeId): boolean {
   if (updateOf(state.facts(), instance) === undefined) return false;
-  const [started, next] = [state.definition(instance, node), state.present(instance, node)];
+  const started = state.definition(instance, node);
+  const next = state.present(instance, node);
   return started !== undefined && next !== undefined && changeOf(started, next) !== 'none';
 }
 

@@ -60,7 +60,8 @@ interface Obstacle {
 }
 
 const LAST_NODES_MAX = 50;
-const [BY_RULE, BY_NODE] = [-2, -1];
+const BY_RULE = -2;
+const BY_NODE = -1;
 /** Bans by which the user has said that a resource is not meant to run on a node. */
 const writtenBans: readonly Reason['rule'][] = ['location', 'not-allowed', 'data-elsewhere'];
 

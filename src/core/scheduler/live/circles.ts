@@ -27,7 +27,8 @@ export function decideSteadily(situation: Situation, input: PolicyInput): Decisi
   const singles = new Set<string>(
     situation.instances.flatMap(({ id, home }) => (home === undefined ? [id] : [])),
   );
-  const [present, first] = [healthyLayout(situation), layoutOf(decision, singles)];
+  const present = healthyLayout(situation);
+  const first = layoutOf(decision, singles);
   if (leaving(present, first).length === 0) return decision;
   // An instance that cannot start has a node and takes room there, but gets no stickiness.
   const stuck = new Set(

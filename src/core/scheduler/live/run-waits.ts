@@ -65,7 +65,8 @@ class RunWaits {
 
   #waitForRival(draft: Draft, rival: RunRecord): void {
     const { instance, node } = rival;
-    const [resource, wanted] = [primitiveOf(instance), primitiveOf(draft.instance)];
+    const resource = primitiveOf(instance);
+    const wanted = primitiveOf(draft.instance);
     const { presence, behind } = this.#nodeOf(rival);
     // M6: a node that is behind gets no probe, which would show the role of its copy.
     const isRoleUnknown = draft.action === 'promote' && behind !== undefined && isOutside(rival);

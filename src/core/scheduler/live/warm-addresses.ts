@@ -35,7 +35,8 @@ export interface WarmUnits {
 
 export function warmUnits({ config, spans }: Situation): readonly WarmUnits[] {
   return config.resources.filter(isWarm).flatMap(({ id }) => {
-    const [addresses, servers] = [spans.get(id)?.unit, spans.get(copiesName(id))?.unit];
+    const addresses = spans.get(id)?.unit;
+    const servers = spans.get(copiesName(id))?.unit;
     return addresses === undefined || servers === undefined ? [] : [{ addresses, servers }];
   });
 }

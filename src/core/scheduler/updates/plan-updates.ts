@@ -40,7 +40,8 @@ export function planUpdates(
   const commands: UpdateCommand[] = [];
   const times: number[] = [];
   const inputs = all.flatMap((update) => {
-    const [unit, rule] = [unitOf(situation, update), updateRules(config).get(update.resource)];
+    const unit = unitOf(situation, update);
+    const rule = updateRules(config).get(update.resource);
     if (unit === undefined || rule === undefined) return [];
     const copies = updateCopies(considered, update, unit, actions);
     return [{ situation, update, unit, rule, copies, isForecast }];

@@ -66,7 +66,8 @@ export function probeAgain(
 /** Gives a record to each node on which a person may have started the primitive. A unit needs none, because its start asks (M4). */
 function suspect(state: State, id: ResourceId): void {
   const { config, level, members, runs, disarmed } = state;
-  const [instance, agent] = [instanceId(id), primitiveById(config, id)?.agent];
+  const instance = instanceId(id);
+  const agent = primitiveById(config, id)?.agent;
   if (config === undefined || agent === undefined || !isConfigured(config, instance)) return;
   if (kindOf(agent).seesOnlyOwn || unitOf(agent) !== undefined || mayRunTwice(config, id, level))
     return;

@@ -19,7 +19,9 @@ import { noteInterrupted } from './former-restoration.ts';
 export function noteKilled(state: State, status: InstanceStatus): void {
   if (state.level < RELEASE_LEVEL) return noteInterrupted(state, status);
   const { instance, node, role, outside } = status;
-  const [key, assignment, isPromoted] = [keyOf(status), runNumberOf(status), role === 'promoted'];
+  const key = keyOf(status);
+  const assignment = runNumberOf(status);
+  const isPromoted = role === 'promoted';
   const isCovered = outside
     ? outside.isPending
     : isExclusive(instance) || isPromoted || state.runs.last(key)?.custody === 'gate';

@@ -22,7 +22,8 @@ export function unitClaimed(
 ): Outcome {
   const { instance, node, incarnation, atMs } = command;
   const { config, level, hazards, members, runs, instances } = state;
-  const [status, member] = [instances.get(keyOf(command)), members.get(node)];
+  const status = instances.get(keyOf(command));
+  const member = members.get(node);
   if (member?.presence !== 'joined' || member.incarnation !== incarnation) return unchanged;
   if (config === undefined || status?.role !== 'stopped' || hasOrder(state, instance, node))
     return unchanged;

@@ -45,7 +45,8 @@ function leaves(
   const same = primitiveById(next, failed.id);
   if (same === undefined)
     return allPrimitives(next).some((it) => !primitiveById(config, it.id) && isFailed(it));
-  const [before, after] = [topOf(config, failed.id), topOf(next, failed.id)];
+  const before = topOf(config, failed.id);
+  const after = topOf(next, failed.id);
   if (!isFailed(same) || before === undefined || after === undefined) return false;
   if (hasCopies(before) !== hasCopies(after)) return true;
   const isRenamed =

@@ -35,7 +35,8 @@ export function instanceRevisions(
 /** Whether a running instance is restarted or reloaded now: in its turn, or because it has failed it and goes back. */
 export function isChangedNow(state: State, known: InstanceRevision): boolean {
   const { instance, node, revision, due, lacks } = known;
-  const [update, copy] = [updateOf(state, instance), copyOf(instance)];
+  const update = updateOf(state, instance);
+  const copy = copyOf(instance);
   const isRunning = state.instances.get(instanceKey(instance, node))?.assignment !== undefined;
   if (!update || !isRunning || state.members.get(node)?.presence !== 'joined') return false;
   if (update.isReleased) return due !== undefined;
@@ -54,7 +55,8 @@ export function revisionOfRun(state: State, update: StoredUpdate, run: Run): Ins
     const wanted = definitionOn(state, instance, node, revision);
     return own && wanted ? changeOf(own, wanted, run.reloadable) : 'none';
   };
-  const [next, goal] = [revisionOf(update, copy), goalOf(update, copy)];
+  const next = revisionOf(update, copy);
+  const goal = goalOf(update, copy);
   const known = [next, ...Object.keys(update.definitions).map(Number)];
   const place = { instance, node, revision: known.find((it) => changeTo(it) === 'none') ?? next };
   const restarts = update.restarts.filter((restart) => isDue(restart, run, began));

@@ -40,9 +40,7 @@ function isNewStart(
   { action, instance, node }: Order,
 ): boolean {
   if (!starting.includes(action)) return false;
-  const [old, next] = [
-    definitionOn(state, instance, node, former),
-    definitionOn(state, instance, node),
-  ];
+  const old = definitionOn(state, instance, node, former);
+  const next = definitionOn(state, instance, node);
   return old !== undefined && next !== undefined && changeOf(old, next) !== 'none';
 }

@@ -29,7 +29,8 @@ export function unprepared({ level, index }: State, update: StoredUpdate): Store
 export function prepared(state: State, { resource, asked, node, lack }: PreparedCommand): Outcome {
   const update = updateFor(state, resource);
   if (update?.preparation?.asked !== asked) return unchanged;
-  const [old, report] = [reportOf(update.preparation, node), { node, ...(lack && { lack }) }];
+  const old = reportOf(update.preparation, node);
+  const report = { node, ...(lack && { lack }) };
   if (canonicalJson([old]) === canonicalJson([report])) return unchanged;
   const reports = [...update.preparation.reports.filter((it) => it !== old), report];
   putUpdate(state, { ...update, preparation: { asked, reports } });

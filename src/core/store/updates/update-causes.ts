@@ -81,7 +81,8 @@ export function followConfiguration(state: State, before: State): void {
 
 /** The copies of a clone or a group that gets another name keep running, so their update continues under that name. */
 function followNames(state: State, before: State): void {
-  const [rules, formerRules] = [rulesOf(state), rulesOf(before)];
+  const rules = rulesOf(state);
+  const formerRules = rulesOf(before);
   for (const update of state.updates ?? []) {
     const former = formerRules.get(update.resource);
     if (former === undefined || rules.has(update.resource)) continue;
@@ -105,7 +106,8 @@ function isOnlyRenamed(
   const failed = update.definitions[update.revision] ?? [];
   const wanted = definitionsOf(rule.primitives);
   const unnamed = (all: readonly Definition[]): unknown => all.map(({ id: _, ...rest }) => rest);
-  const [names, formerNames] = [wanted.map(({ id }) => id), failed.map(({ id }) => id)];
+  const names = wanted.map(({ id }) => id);
+  const formerNames = failed.map(({ id }) => id);
   return (
     !isSame(names, formerNames) &&
     isSame(unnamed(failed), unnamed(wanted)) &&

@@ -11,9 +11,12 @@ const FAILOVER_MAX_MS = 600_000;
 const AGENT_START_MS = 30_000;
 /**
  * The proposed lease time is twice the silence, because a pause between heartbeats, which is a quarter of that time, may add to
- * it at each end. It has steps of 100 ms, and the limit of the setting.
+ * it at each end.
  */
-const [RESERVE, STEP_MS, DETECT_LIMIT_MS] = [2, 100, 60_000] as const;
+const RESERVE = 2;
+/** The proposal has these steps, and the limit of the setting. */
+const STEP_MS = 100;
+const DETECT_LIMIT_MS = 60_000;
 
 type Of<K extends Note['kind']> = Extract<Note, { readonly kind: K }>;
 

@@ -27,7 +27,8 @@ export async function alertSettings(
 /** None of these values is YAML: a time format begins with a sign that means something there. */
 function asWritten(word: string): string {
   const at = word.indexOf('=');
-  const [key, value] = [word.slice(0, at), word.slice(at + 1)];
+  const key = word.slice(0, at);
+  const value = word.slice(at + 1);
   if (at < 1 || value === '' || /^(?:with|secrets)(?:\.|$)/.test(key)) return word;
   if (!lists.has(key)) return `${key}=${JSON.stringify(value)}`;
   return /^\[.*\]$/.test(value) ? word : `${key}=${JSON.stringify(value.split(','))}`;

@@ -70,8 +70,10 @@ export interface ContainersOptions extends CheckAround {
 const pollMs = 5;
 /** A container without a health check counts as started after this time. */
 const settleMs = 50;
-/** Share of the stop timeout that the container has to end by itself, and share after which the stop answers. */
-const [politeShare, answerShare] = [0.8, 0.95] as const;
+/** Share of the stop timeout that the container has to end by itself. */
+const politeShare = 0.8;
+/** Share of the stop timeout after which the stop answers. */
+const answerShare = 0.95;
 
 /**
  * The agent `container` (ADR 94). `podman run` starts conmon and the container inside a cell, so both end with the gate.

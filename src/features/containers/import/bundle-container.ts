@@ -22,7 +22,7 @@ export function replicaAddresses(
   if (firstAddress === undefined) return [];
   const [a, b, third = 0, fourth = 0] = firstAddress.split('.').map(Number);
   const addresses = [firstAddress];
-  for (let [c, d] = [third, fourth]; addresses.length < replicas; ) {
+  for (let c = third, d = fourth; addresses.length < replicas; ) {
     [c, d] = d > 253 ? [c + 1, 1] : [c, d + 1];
     addresses.push(`${a}.${b}.${c}.${d}`);
   }

@@ -128,7 +128,8 @@ function longMount(text: string): Mount {
   const fields = text.split(',').map((field) => field.split(/=(.*)/s));
   const field = (...keys: readonly string[]): string | undefined =>
     fields.flatMap(([key = '', value = 'true']) => (keys.includes(key) ? [value] : []))[0];
-  const [type = 'volume', source] = [field('type'), field('source', 'src')];
+  const type = field('type') ?? 'volume';
+  const source = field('source', 'src');
   const target = field('target', 'destination', 'dest', 'dst') ?? '';
   if (type !== 'volume' && type !== 'bind') return mount('other', '', target);
   if (type === 'volume' && source === undefined) return mount('anonymous', '', target);

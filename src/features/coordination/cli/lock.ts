@@ -8,7 +8,8 @@ import { LockedRun } from './locked-run.ts';
 import { commandError, TreeCommand } from './tree-command.ts';
 
 const TTL_MS = 15_000;
-const [TTL_MIN_MS, TTL_MAX_MS] = [2000, 3_600_000];
+const TTL_MIN_MS = 2000;
+const TTL_MAX_MS = 3_600_000;
 const namePattern = /^\w[\w.:@-]{0,199}$/;
 
 type LockFlags = Record<'timeout' | 'ttl' | 'grace', number | undefined>;

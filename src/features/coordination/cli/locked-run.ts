@@ -103,7 +103,8 @@ export class LockedRun {
   async #keep(first: Held, command: GuardedCommand): Promise<string | undefined> {
     const { ttlMs } = this.#options;
     const { signal } = this.#done;
-    let [held, restMs] = [first, ttlMs / 10];
+    let held = first;
+    let restMs = ttlMs / 10;
     // A command that has finished in time has lost nothing, however long the last renewal takes.
     const isLate = (): boolean => (this.#exitedAt ?? performance.now()) >= this.#endOf(held);
     while (!signal.aborted && !isLate()) {

@@ -101,7 +101,8 @@ export class TreeLock {
   /** The folder goes by itself when it is empty, possibly between these steps. */
   async #join(tree: TreeClient): Promise<void> {
     const { ttlMs, owner } = this.#options;
-    const [path, data] = [this.#path, Buffer.from(owner)];
+    const path = this.#path;
+    const data = Buffer.from(owner);
     if (await transact(tree, [{ kind: 'create', path, data, lifetime: { ttlMs } }])) return;
     await unless(['exists', 'denied'], tree.create(locksPath, undefined));
     await tree.stat(locksPath);

@@ -74,7 +74,8 @@ export async function* watchTree(
     for (const one of changed) {
       changed.delete(one);
       const node = await unless(hidden, tree.data(one));
-      const [before, state] = [seen.get(one) ?? '', node === undefined ? '' : stateOf(node.stat)];
+      const before = seen.get(one) ?? '';
+      const state = node === undefined ? '' : stateOf(node.stat);
       if (node === undefined && one !== path) seen.delete(one);
       else seen.set(one, state);
       if (state !== before) yield changeOf(one, node, before, state);
@@ -118,7 +119,8 @@ function changeOf(
 function kindOf(before: string | undefined, now: string): TreeChange['kind'] {
   if (before === undefined) return now === '' ? 'missing' : 'present';
   if (now === '') return 'deleted';
-  const [[oldCreated, oldChanged], [created, changed]] = [before.split(' '), now.split(' ')];
+  const [oldCreated, oldChanged] = before.split(' ');
+  const [created, changed] = now.split(' ');
   if (oldCreated !== created) return 'created';
   return oldChanged === changed ? 'children' : 'changed';
 }

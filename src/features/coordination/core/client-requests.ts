@@ -104,7 +104,8 @@ export class ClientRequests {
   /** Answers a request with an error when it is its turn. Of its frame there is only the beginning. */
   refuse(client: Client, head: Buffer, now: Instant): void {
     const reader = this.#reader.reset(head);
-    const [xid, operation] = [reader.int(), reader.int()];
+    const xid = reader.int();
+    const operation = reader.int();
     const refusal = code.unreadable;
     client.queue.push({ xid, operation, since: now, stage: 'waiting', frame: noFrame, refusal });
     if (isBarrier(operation)) client.barriers += 1;

@@ -25,7 +25,8 @@ export function proofOf(
     return reader.isBroken ? undefined : saslProof(token, nonce, settings);
   }
   reader.int();
-  const [scheme, credential] = [reader.text(), reader.data() ?? ''];
+  const scheme = reader.text();
+  const credential = reader.data() ?? '';
   if (reader.isBroken) return undefined;
   // The address is known without a proof.
   if (scheme === 'ip') return { identities: [] };

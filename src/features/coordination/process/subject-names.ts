@@ -63,7 +63,8 @@ function attributeText(attribute: Element): string | undefined {
   const [type, value] = partsOf(attribute);
   if (type === undefined || value === undefined) return undefined;
   const number = dottedNumber(type.content);
-  const [word, encoding] = [words[number], encodings[value.tag]];
+  const word = words[number];
+  const encoding = encodings[value.tag];
   if (word === undefined || encoding === undefined) {
     return `${word ?? number}=#${value.whole.toString('hex')}`;
   }

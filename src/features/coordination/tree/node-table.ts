@@ -175,7 +175,8 @@ export class NodeTable {
   remove(node: number): void {
     this.changing(node);
     const links = this.#links;
-    const [next, previous] = [links.get(node, link.next), links.get(node, link.previous)];
+    const next = links.get(node, link.next);
+    const previous = links.get(node, link.previous);
     if (next !== 0) links.set(next, link.previous, previous);
     if (previous !== 0) links.set(previous, link.next, next);
     else links.set(links.get(node, link.parent), link.firstChild, next);

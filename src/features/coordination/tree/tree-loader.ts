@@ -91,12 +91,10 @@ export class TreeLoader {
   }
 
   #readSession(input: WireReader): void {
-    const [id, run, attachment, timeoutMs] = [
-      input.long(),
-      input.long(),
-      input.long(),
-      input.int(),
-    ];
+    const id = input.long();
+    const run = input.long();
+    const attachment = input.long();
+    const timeoutMs = input.int();
     const session = new SessionState(id, input.text());
     session.run = run;
     session.attachment = attachment;
@@ -107,7 +105,9 @@ export class TreeLoader {
   }
 
   #readRest(input: WireReader): void {
-    const [node, restMs, since] = [input.int(), input.long(), input.long()];
+    const node = input.int();
+    const restMs = input.long();
+    const since = input.long();
     this.#rests.push(() => this.#state.due.add(node, restMs, since < 0 ? undefined : since));
   }
 

@@ -29,7 +29,8 @@ export async function waitForCopies(
   awaitedIn: (status: StatusReport) => readonly Unfinished[],
   { head = '', progress }: WaitTexts,
 ): Promise<void> {
-  const [watch, seen] = [new UpdateWatch(), new Set<string>()];
+  const watch = new UpdateWatch();
+  const seen = new Set<string>();
   let texts: readonly string[] = [];
   let stuckSinceMs: number | undefined;
   const look = (now: StatusReport | undefined): 'done' | 'progress' | undefined => {

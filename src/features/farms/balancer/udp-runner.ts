@@ -68,7 +68,8 @@ export class UdpRunner implements Runner {
     void askBackEnds(this.#place.health).then((backEnds) => {
       this.#backEnds = backEnds;
     });
-    const [backEnds, trouble] = [this.#backEnds, this.#trouble];
+    const backEnds = this.#backEnds;
+    const trouble = this.#trouble;
     this.#silentLooks = backEnds === undefined ? this.#silentLooks + 1 : 0;
     if (trouble === undefined) return undefined;
     if (backEnds === undefined && this.#silentLooks < SILENT_LOOKS) return undefined;

@@ -7,7 +7,8 @@ type FarmLists = Pick<FarmConfig, 'to' | 'drained' | 'shares'>;
 
 /** Whether two texts name the same back end. */
 export function isSameBackEnd(one: string, other: string): boolean {
-  const [a, b] = [readAddressPort(one), readAddressPort(other)];
+  const a = readAddressPort(one);
+  const b = readAddressPort(other);
   return a !== undefined && a.port === b?.port && a.address === b.address;
 }
 

@@ -52,12 +52,14 @@ export function readView(answer: string): BalancerView | undefined {
   const sections = new Map<string, Map<string, SeenServer>>();
   const statOf = new Map<string, Row>();
   for (const row of stats) {
-    const [section = '', server = ''] = [row.get('pxname'), row.get('svname')];
+    const section = row.get('pxname') ?? '';
+    const server = row.get('svname') ?? '';
     if (server === 'BACKEND') sections.set(section, new Map());
     else statOf.set(`${section}/${server}`, row);
   }
   for (const row of states) {
-    const [section = '', name = ''] = [row.get('be_name'), row.get('srv_name')];
+    const section = row.get('be_name') ?? '';
+    const name = row.get('srv_name') ?? '';
     const stat = statOf.get(`${section}/${name}`);
     const works = row.get('srv_op_state') !== '0';
     const words = [stat?.get('check_desc'), stat?.get('last_chk')].filter((text) => text);

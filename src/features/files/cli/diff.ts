@@ -96,7 +96,8 @@ export default class FilesDiff extends ClusterCommand {
       ),
     ]);
     const differences = found.map(({ path, text, changedOn }): Difference => {
-      const [a, b] = [old.get(path), fresh.get(path)];
+      const a = old.get(path);
+      const b = fresh.get(path);
       return { path, text, changedOn, lines: a && b && unifiedLines(diffLines(a, b), 2) };
     });
     return { ...view, differences: [...differences, ...linkDifferences(source, { node, tree })] };

@@ -39,7 +39,8 @@ export function linkDifferences(source: Side, target: Side): readonly Difference
 }
 
 function newerOf(a: Side, b: Side): readonly Side[] {
-  const [one, other] = [a.tree.base, b.tree.base];
+  const one = a.tree.base;
+  const other = b.tree.base;
   if (one === undefined || other === undefined || one.digest === other.digest) return [];
   if (descendsFrom(one, other) === descendsFrom(other, one)) return [];
   return [descendsFrom(one, other) ? a : b];

@@ -99,7 +99,8 @@ export default class FilesPush extends ClusterCommand {
     this.#announce(source, others, named, flags['dry-run']);
     if (flags['dry-run']) return { resource, from, changed: false, results: [] };
     const { digest, base } = source.tree;
-    const [id, { overwrite }] = [randomUUID(), flags];
+    const id = randomUUID();
+    const { overwrite } = flags;
     const wish = { resource, id, follows, from, digest, base, overwrite, nodes };
     await guarded(client, asked, () => client.changeSection('files', 'push', wish));
     return { resource, from, changed: true, results: await this.#follow(resource, id) };

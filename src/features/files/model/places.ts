@@ -17,7 +17,8 @@ export function isServing(
 ): boolean {
   const roleOf = (id: ResourceId): InstanceStatus['role'] =>
     here.find((it) => primitiveOf(it.instance) === id && it.role !== 'stopped')?.role ?? 'stopped';
-  const [top, warm] = [chainTo(config.resources, resource).at(-1), warmGroupOf(config, resource)];
+  const top = chainTo(config.resources, resource).at(-1);
+  const warm = warmGroupOf(config, resource);
   if (top === undefined || roleOf(resource) === 'stopped') return false;
   if (warm !== undefined) return addressesOf(warm).some(({ id }) => roleOf(id) !== 'stopped');
   if (top.kind !== 'clone') return true;

@@ -91,7 +91,8 @@ export function changesBetween(
   before: readonly Entry[],
   after: readonly Entry[],
 ): readonly Change[] {
-  const [old, fresh] = [byPath(before), byPath(after)];
+  const old = byPath(before);
+  const fresh = byPath(after);
   return [...new Set([...old.keys(), ...fresh.keys()])]
     .toSorted(compareText)
     .map((path) => ({ path, before: old.get(path), after: fresh.get(path) }))
@@ -111,7 +112,8 @@ export function ownChanges(
   source: { readonly entries: readonly Entry[]; readonly base?: Base | undefined },
 ): readonly string[] {
   const paths = changesBetween(target.entries, source.entries).map(({ path }) => path);
-  const [own, theirs] = [target.base, source.base];
+  const own = target.base;
+  const theirs = source.base;
   if (theirs?.digest === target.digest) return [];
   if (own === undefined || theirs === undefined) return paths;
   if (!descendsFrom(theirs, own)) return paths;

@@ -107,7 +107,8 @@ export class Checker {
   async #compare(
     isThorough: boolean,
   ): Promise<Checked & { readonly isHanging?: boolean | undefined }> {
-    const [last, atMs] = [this.#read, performance.now()];
+    const last = this.#read;
+    const atMs = performance.now();
     try {
       for (const path of this.subject.paths) await new UserPaths().reach(path);
       // Only after a reading is it known that the paths are within the limits.

@@ -33,7 +33,8 @@ import { Watch } from './watch.ts';
 /** A probe waits this long for the first check, so that the first placement knows its result. */
 const PROBE_WAIT_MS = 1000;
 /** The pause after a turn that has failed doubles between these. */
-const [RETRY_MIN_MS, RETRY_MAX_MS] = [2000, 60_000];
+const RETRY_MIN_MS = 2000;
+const RETRY_MAX_MS = 60_000;
 const REPEAT_MS = 1000;
 
 /** The files of all resources on this node: their checks, and its turns in pushes. */

@@ -65,7 +65,9 @@ export class Reporter {
   }
 
   #isNew(key: string, value: unknown): boolean {
-    const [last, text, atMs] = [this.#sent.get(key), textOf(value), performance.now()];
+    const last = this.#sent.get(key);
+    const text = textOf(value);
+    const atMs = performance.now();
     if (last?.text === text && atMs - last.atMs < REPEAT_MS) return false;
     this.#sent.set(key, { text, atMs });
     return true;

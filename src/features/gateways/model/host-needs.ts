@@ -53,6 +53,7 @@ function forwarding({ parent, isIpv6 }: AddressPlace): readonly HostNeed[] {
   });
   if (isIpv6)
     return [need('net/ipv6/conf/all/forwarding', `net/ipv6/conf/${parent}/force_forwarding`, '1')];
-  const [ofHost, ofDevice] = ['net/ipv4/ip_forward', `net/ipv4/conf/${parent}/forwarding`];
+  const ofHost = 'net/ipv4/ip_forward';
+  const ofDevice = `net/ipv4/conf/${parent}/forwarding`;
   return [need(ofHost, ofDevice, '1'), need(ofDevice, ofHost, '0')];
 }

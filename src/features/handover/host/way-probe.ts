@@ -8,7 +8,9 @@ import { internetChecksum, ipBytes } from '../../../runtime/kernel/address-bytes
 import { etherTypes, type PacketSocket } from '../../../runtime/kernel/packet-socket.ts';
 import type { Place } from './duty-tables.ts';
 
-const [ICMP, ICMPV6, ECHO_REPLY_V6] = [1, 58, 129];
+const ICMP = 1;
+const ICMPV6 = 58;
+const ECHO_REPLY_V6 = 129;
 
 export function sendProbe(socket: PacketSocket, index: number, to: string, place: Place): void {
   const { type, source, target } = endsOf(place);

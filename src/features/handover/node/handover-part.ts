@@ -169,7 +169,8 @@ export class HandoverPart implements NodePart {
   }
 
   #followSides(resource: ResourceId, seen: Whereabouts, context: NodeContext): void {
-    const [departure, arrival] = [this.#departures.get(resource), this.#arrivals.get(resource)];
+    const departure = this.#departures.get(resource);
+    const arrival = this.#arrivals.get(resource);
     departure?.follow(seen, context);
     if (departure?.isOver) {
       this.#departures.delete(resource);
@@ -224,7 +225,8 @@ export class HandoverPart implements NodePart {
 
   /** For a handover that ends because this host cannot pass its connections on. */
   #cutOf({ resource, node, mode, left }: Handover, { self, state }: NodeContext): Cut {
-    const [trouble, failure] = [this.#troubleIn(mode), this.#failures.get(resource)];
+    const trouble = this.#troubleIn(mode);
+    const failure = this.#failures.get(resource);
     const cause = trouble ? `${self} ${trouble}` : failure && `on ${self}, ${failure}`;
     const isKnown = node !== self && mode === 'pass' && state.level >= DRAIN_FIRST_LEVEL;
     return isKnown && cause ? { cut: left, cause } : {};

@@ -71,7 +71,8 @@ export class Asker {
     const { id, question, repeat, peer, lateMs, instance } = asking;
     const { signal } = running.stop;
     const { key } = running;
-    const [began, busyBefore] = [performance.now(), busyMs()];
+    const began = performance.now();
+    const busyBefore = busyMs();
     const answer = (found: Omit<HealthAnswer, 'key' | 'id' | 'agoMs'>): void => {
       const times = { agoMs: performance.now() - began, busyMs: busyMs() - busyBefore };
       this.#feed(healthProtocol.answer({ key, id, ...times, ...found }));

@@ -51,7 +51,8 @@ export class MemberSigns {
     if (threads.length === 0) return undefined;
     const isAll = ids.length <= THREADS_MAX;
     if (isAll && threads.every(({ state }) => state === 'T' || state === 't')) return 'stopped';
-    const [atMs, before] = [performance.now(), this.#samples.get(instance)];
+    const atMs = performance.now();
+    const before = this.#samples.get(instance);
     const awakeMs = threads.reduce((sum, { pid }) => sum + awakeTimeMs(pid), 0);
     const isAwaited = queued.length > 0 && holdersOf(queued, pids).size > 0;
     // A thread that waits for a slow disk does not run either, and some kernels do not count the time.

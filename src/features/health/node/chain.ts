@@ -101,7 +101,8 @@ export class Chain {
 
   /** The wait for the members that a repair stops. Without a suspect, the server has a wait of its own. */
   patience(reach: Reach): Patience | undefined {
-    const [first, loaded] = [this.#first(reach), this.#loaded()];
+    const first = this.#first(reach);
+    const loaded = this.#loaded();
     const unsuspected = this.#links.slice(first, this.#suspect < 0 ? this.#server : this.#suspect);
     const isOnlyServer = first === this.#server && this.#suspect <= first;
     const usual = isOnlyServer ? undefined : this.#worth(this.stoppedBy(reach));

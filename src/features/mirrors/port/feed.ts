@@ -73,7 +73,8 @@ export class Feed {
   async #make(number: number): Promise<MadePage> {
     this.#round ??= await this.#beginRound(number === 0);
     const { items, begunAt } = this.#round;
-    const [nodes, deleted]: [SentNode[], string[]] = [[], []];
+    const nodes: SentNode[] = [];
+    const deleted: string[] = [];
     for (let bytes = 0; bytes < PAGE_BYTES; ) {
       const { done, value } = await items.next();
       if (done) {

@@ -87,10 +87,8 @@ export class Firewalld {
     const mode = await this.#call(...config, 'IPv6_rpfilter2');
     const forwards = readSetting('net/ipv6/conf/all/forwarding') === '1';
     if (mode?.startsWith('loose') || (mode === 'strict-forward' && !forwards)) return undefined;
-    const [file, line] = [
-      '/etc/firewalld/firewalld.conf',
-      `IPv6_rpfilter=${mode ? 'loose' : 'no'}`,
-    ];
+    const file = '/etc/firewalld/firewalld.conf';
+    const line = `IPv6_rpfilter=${mode ? 'loose' : 'no'}`;
     return {
       text: `firewalld has IPv6_rpfilter=${mode ?? 'yes'}`,
       fix: `sed -i --follow-symlinks -e '$a ${line}' -e '/^IPv6_rpfilter/d' ${file} && firewall-cmd --reload`,

@@ -32,7 +32,8 @@ export class Zones {
     if (own === undefined || (own !== '' && own !== this.#bound.get(device))) return undefined;
     const [below, usual] = await Promise.all([firewalld.zoneOf(parent), firewalld.defaultZone()]);
     if (below === undefined || usual === undefined) return undefined;
-    const [present, wanted] = [own || usual, below || usual];
+    const present = own || usual;
+    const wanted = below || usual;
     if (present === wanted) return undefined;
     // A device from an earlier release or from keepalived may have clients that rely on the default zone.
     if (this.#bound.has(device) || (mayBind && (await firewalld.covers(wanted, present))))

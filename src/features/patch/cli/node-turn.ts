@@ -243,7 +243,8 @@ class Step {
   }
 
   async #standby(standby: boolean | 'soft'): Promise<void> {
-    const [verb, options] = [standby ? 'standby' : 'online', { waitMs: undefined, dryRun: false }];
+    const verb = standby ? 'standby' : 'online';
+    const options = { waitMs: undefined, dryRun: false };
     const change = () => switchNode(this.#client, this.#node, verb, { standby }, options);
     this.#index = (await this.#ask(change)).index;
   }

@@ -89,7 +89,8 @@ export async function divergenceOfReplica(
   copy: PgsqlCopy,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
-  const [run, server] = [await runnerFor(copy, signal), await findServer(copy.dataDirectory)];
+  const run = await runnerFor(copy, signal);
+  const server = await findServer(copy.dataDirectory);
   if (typeof run === 'string' || typeof server === 'string') return undefined;
   const local = `host='${server.socketDirectory}' port=${server.port} dbname=template1 replication=database`;
   // The position is read first: one of a later timeline would look like a divergence.

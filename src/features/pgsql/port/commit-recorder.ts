@@ -55,7 +55,8 @@ export class CommitRecorder {
 
   /** Asks PostgreSQL only while a replica is catching up. Never rejects. */
   async look(): Promise<void> {
-    const [before, copy] = [this.#own(), this.#copy];
+    const before = this.#own();
+    const copy = this.#copy;
     if (!this.#store() || !before || !copy || this.#isAsking || !this.#isPromoted()) return;
     const isAwaited = [...before.statuses].some(
       ([node, status]) =>
@@ -91,7 +92,8 @@ export class CommitRecorder {
   /** Whether the log has the present record. If not, it is sent, but never while another one is on its way. */
   #store(change: Partial<CommitRecord> = {}): boolean {
     const { ask, self, state } = this.#around;
-    const [commits, name] = [this.#own(), recordAttribute(this.#resource)];
+    const commits = this.#own();
+    const name = recordAttribute(this.#resource);
     const stored = state().facts().kept?.['']?.[name];
     if (this.#sent === stored || commits === undefined) this.#sent = undefined;
     if (commits === undefined) return true;

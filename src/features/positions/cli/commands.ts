@@ -121,7 +121,8 @@ class PositionReset extends PositionCommand {
 
   async run(): Promise<{ readonly changed: boolean; readonly before: Position | null }> {
     const { args, flags } = await this.parse(PositionReset);
-    const [name, value] = [args.name, flags.to];
+    const name = args.name;
+    const value = flags.to;
     const status = await this.upgradedStatus();
     if (value !== undefined) {
       checkValue(value);

@@ -74,7 +74,8 @@ export async function replaceCopy(
   named: string,
   choice: 'replace' | 'discard',
 ): Promise<void> {
-  const [{ name }, { node }] = [database, copyNamed(database, named)];
+  const { name } = database;
+  const { node } = copyNamed(database, named);
   checkTended(database, status);
   if (database.primary === node) {
     const hint = `name a replica: holdfast resource reinit ${name} NODE`;
@@ -153,7 +154,8 @@ function copyNamed({ name, copies }: DatabaseReport, node: string): CopyRow {
 }
 
 function runningCopy(database: DatabaseReport, node: string): CopyRow {
-  const [{ name }, copy] = [database, copyNamed(database, node)];
+  const { name } = database;
+  const copy = copyNamed(database, node);
   if (copy.isStarted) return copy;
   throw new UserError(
     'unsafe',
@@ -163,7 +165,8 @@ function runningCopy(database: DatabaseReport, node: string): CopyRow {
 }
 
 function onlyChoice(database: DatabaseReport): NodeId {
-  const [{ name }, nodes] = [database, choicesOf(database)];
+  const { name } = database;
+  const nodes = choicesOf(database);
   const [only, second] = nodes;
   if (only !== undefined && second === undefined) return only;
   const have = only ? `${listText(nodes)} have` : 'no running copy has';

@@ -68,7 +68,8 @@ function withTimeout(operation: unknown = {}): unknown {
 }
 
 function addressRules(database: DatabaseConfig): readonly Plain[] {
-  const [{ name }, address] = [database, partId(database, 'address')];
+  const { name } = database;
+  const address = partId(database, 'address');
   const order = (first: string, then: string): Plain => ({
     id: `${address}-${then}`,
     first: `${first} ${name}`,

@@ -33,7 +33,8 @@ export function expandDatabases(written: Plain, root: Place): Expanded {
     const keys = acceptedKeys(body, place);
     const obstacles = [...takenNames(written, database, root), ...holders(written, database, root)];
     for (const [at, message, hint] of obstacles) at.addKey(message, hint);
-    const [clones, rules] = [file.clones ?? {}, file.rules ?? []];
+    const clones = file.clones ?? {};
+    const rules = file.rules ?? [];
     if (obstacles.length > 0 || !isRecord(clones) || !Array.isArray(rules)) {
       // The file is refused. As a plain resource it causes no further messages.
       file = withResources(file, name, { [name]: keys });
@@ -76,7 +77,8 @@ function acceptedKeys(body: Plain, place: Place): Plain {
 function refuseOtherUses(file: Plain, root: Place): void {
   for (const section of ['resources', 'templates']) {
     for (const [name, body] of entriesOf(file[section])) {
-      const [agent, place] = [fieldOf(body, 'agent'), root.in(section, name, 'agent')];
+      const agent = fieldOf(body, 'agent');
+      const place = root.in(section, name, 'agent');
       if (typeof agent !== 'string' || !/^postgresql(:|$)/.test(agent)) continue;
       if (section === 'templates') {
         place.add('a template cannot have the agent postgresql', 'write it in the resource');
@@ -91,7 +93,8 @@ function refuseOtherUses(file: Plain, root: Place): void {
 type Obstacle = readonly [place: Place, message: string, hint: string];
 
 function takenNames(file: Plain, database: DatabaseConfig, root: Place): readonly Obstacle[] {
-  const [{ name }, primitives] = [database, partsOfDatabase(database)];
+  const { name } = database;
+  const primitives = partsOfDatabase(database);
   const long = [...primitives, ...ruleNamesOf(database)].find((part) => !isName(part));
   if (long !== undefined) {
     const message = `is too long for the name of its part ${long}`;

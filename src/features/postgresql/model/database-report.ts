@@ -59,7 +59,8 @@ export function databaseReports(
   return (status.replicaSets ?? []).flatMap((set) => {
     const database = databaseOf(config, set.resource);
     if (database === undefined) return [];
-    const [primary, prospect] = [servingNode(set, around), prospectOf(set, around)];
+    const primary = servingNode(set, around);
+    const prospect = prospectOf(set, around);
     return {
       name: database.name,
       parts: partsOfDatabase(database),

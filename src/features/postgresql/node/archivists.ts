@@ -88,7 +88,8 @@ export class Archivists implements NodePart {
     proposals.drop(key);
     if (change === undefined) return;
     const isSettled = (state: ClusterState): boolean => {
-      const [set, member] = [setIn(state, resource), state.member(node)];
+      const set = setIn(state, resource);
+      const member = state.member(node);
       if (member?.presence !== 'joined' || member.incarnation !== incarnation) return true;
       if (set === undefined || state.level < ARCHIVE_LEVEL) return true;
       const next = changedArchive(set, node, change, atMs);

@@ -59,7 +59,8 @@ function changed(
 ): ReplicaSet | string {
   const { election, resource } = set;
   const leads = election === undefined && set.primary?.node === node;
-  const [name, serving] = [databaseName(resource), servingNode(set, aroundOf(state))];
+  const name = databaseName(resource);
+  const serving = servingNode(set, aroundOf(state));
   switch (change.kind) {
     case 'report':
       return reported(state, set, node, change.report);

@@ -23,7 +23,8 @@ function sharedDroplet(
   second: ResourceId,
 ): readonly LateProblem[] {
   const namesOf = (id: ResourceId) => chainTo(resources, id).map((resource) => resource.id);
-  const [ones, others] = [namesOf(first), namesOf(second)];
+  const ones = namesOf(first);
+  const others = namesOf(second);
   const isApart = rules.some(
     (rule) =>
       rule.kind === 'colocation' &&

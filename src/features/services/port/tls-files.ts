@@ -19,7 +19,8 @@ export function readHttpsFile(
 /** Throws if the files cannot be read, or do not belong together. */
 export function tlsOf(paths: TlsPaths, files: UserFiles): EtcdTls {
   const read = (path = ''): string => files.text(path);
-  const [certificate, key] = [read(paths.certificate), read(paths.key)];
+  const certificate = read(paths.certificate);
+  const key = read(paths.key);
   const authority = paths.authority === undefined ? undefined : read(paths.authority);
   try {
     createSecureContext({ cert: certificate, key });

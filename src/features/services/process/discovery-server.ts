@@ -186,7 +186,9 @@ export class DiscoveryServer {
   /** Each part answers its own paths. */
   #parts(): readonly HttpPart[] {
     const { node } = this.#file;
-    const [copy, own, link] = [this.#copy, this.#own, this.#link];
+    const copy = this.#copy;
+    const own = this.#own;
+    const link = this.#link;
     const consul = consulPart({
       node,
       copy,

@@ -15,7 +15,8 @@ export function outdatedNotes(state: ClusterState): readonly ElsewhereNote[] {
   const { tickets = [] } = state.facts();
   return [...state.sections.of(sites).records.keys()].flatMap((ticket) => {
     const status = tickets.find((item) => item.ticket === ticket);
-    const [noted, elsewhere] = [status?.elsewhere, elsewhereOf(state, ticket)];
+    const noted = status?.elsewhere;
+    const elsewhere = elsewhereOf(state, ticket);
     const isSame =
       (noted === undefined) === (elsewhere === undefined) && noted?.site === elsewhere?.site;
     return isSame || status?.granted === true ? [] : [{ ticket, elsewhere }];

@@ -115,7 +115,8 @@ export class SiteLeader {
       if (leftMs !== undefined) course.nodeKnows(leftMs, now);
       const { leaseUntil, stopBy } = course.term(situation, claim);
       if (leaseUntil <= now) return [];
-      const [startWithinMs, stopWithinMs] = [msBetween(now, leaseUntil), msBetween(now, stopBy)];
+      const startWithinMs = msBetween(now, leaseUntil);
+      const stopWithinMs = msBetween(now, stopBy);
       return [{ ticket, epoch, startWithinMs, stopWithinMs }];
     });
     return { tickets };

@@ -91,7 +91,8 @@ export class TicketGuard {
     for (const { ticket, epoch, startWithinMs, stopWithinMs = FOREVER_MS } of answer.tickets) {
       if (uses.find((use) => use.ticket === ticket)?.claim?.epoch !== epoch) continue;
       const known = this.#leases.get(ticket);
-      const [start, stop] = [addMs(sentAt, startWithinMs), addMs(sentAt, stopWithinMs)];
+      const start = addMs(sentAt, startWithinMs);
+      const stop = addMs(sentAt, stopWithinMs);
       const isContinued = known?.epoch === epoch && !isEndless(known, sentAt);
       const at = isContinued ? latest(known.at, stop) : stop;
       const startUntil = isContinued ? latest(known.startUntil ?? start, start) : start;

@@ -39,7 +39,8 @@ function finder(
   const parsed = parseSchedule(schedule);
   if (typeof parsed === 'string') return () => undefined;
   if (parsed.kind === 'interval') return (afterMs) => nextOfInterval(parsed.everyMs, afterMs);
-  const [pattern, clock] = [new Pattern(parsed.pattern, isFormer), clockOf(timeZone)];
+  const pattern = new Pattern(parsed.pattern, isFormer);
+  const clock = clockOf(timeZone);
   return (afterMs) => pattern.next(clock, afterMs);
 }
 

@@ -59,7 +59,8 @@ export class ZoneClock {
 
   /** The minute of a day from which on the clocks have this difference to UTC. */
   #firstWith(offsetMs: number, day: number): number {
-    let [low, high] = [0, DAY_MS / MINUTE_MS];
+    let low = 0;
+    let high = DAY_MS / MINUTE_MS;
     while (high - low > 1) {
       const middle = Math.floor((low + high) / 2);
       if (this.#offset(day + middle * MINUTE_MS) === offsetMs) high = middle;

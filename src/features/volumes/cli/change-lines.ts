@@ -8,7 +8,8 @@ export function changeLines(
   before: ClusterConfig | undefined,
   after: ClusterConfig,
 ): readonly string[] {
-  const [former, present] = [before ? wantedVolumes(before) : [], wantedVolumes(after)];
+  const former = before ? wantedVolumes(before) : [];
+  const present = wantedVolumes(after);
   const entering = present.flatMap(({ owner, paths }) => {
     const added = paths.filter((path) => !former.some((it) => it.paths.includes(path)));
     const restart = `${owner.id} will restart once, after ${listText(added)} ${added.length === 1 ? 'has' : 'have'} been copied into its volume`;

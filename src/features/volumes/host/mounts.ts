@@ -25,7 +25,8 @@ export function mountFault(
   minor: number,
   paths: readonly string[],
 ): string | undefined {
-  const [mounts, device] = [mountsOf(minor), deviceIn(readDevices(), minor)];
+  const mounts = mountsOf(minor);
+  const device = deviceIn(readDevices(), minor);
   const missing = [...paths, `${volumeDirectory}/${id}`].find(
     (path) => !mounts.some(({ target }) => target === path),
   );

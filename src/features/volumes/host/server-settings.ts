@@ -43,7 +43,8 @@ async function entriesOf(pattern: string, depth: number): Promise<readonly Entry
   const text = depth > DEPTH_MAX ? '' : await shellOutput(['-c', script, 'sh', pattern]);
   const lines = [...text.matchAll(/^[ \t]*([\w-]+)[ \t]+(.*\S)/gm)];
   const entries = lines.map(async ([, word = '', rest = '']): Promise<readonly Entry[]> => {
-    const [key, value] = [word.toLowerCase(), unquoted(rest)];
+    const key = word.toLowerCase();
+    const value = unquoted(rest);
     if (key === 'include') return await entriesOf(value, depth + 1);
     return key === 'include_dir' ? await entriesOf(`${value}/*.conf`, depth + 1) : [[key, value]];
   });

@@ -190,7 +190,8 @@ export class VolumeHost {
   async #look(layout: Layout): Promise<Look> {
     const { id, sizeMb } = layout;
     const minor = minorOf(layout);
-    const [note, paths] = [readNote(id), startedPaths(id)];
+    const note = readNote(id);
+    const paths = startedPaths(id);
     const space = paths && (await statfs(`${volumeDirectory}/${id}`));
     const device = deviceIn(readDevices(), minor);
     if (device?.link === 'connected' && device.disk === 'current') this.#error = undefined;

@@ -144,7 +144,8 @@ function accountRefusal({ node, facts }: Checked, other: Checked): Refusal | und
   const { path, owners } = facts.directories.find((it) => it.owners.some(differs)) ?? {};
   const owner = owners?.find(differs);
   if (owner === undefined) return undefined;
-  const [id, theirs] = [facts.accounts[owner], other.facts.accounts[owner]];
+  const id = facts.accounts[owner];
+  const theirs = other.facts.accounts[owner];
   return {
     text: `the ${owner} has files in ${path}, and its id is ${id} on ${node} but ${theirs ?? 'missing'} on ${other.node}`,
     hint: accountRepair(other.node, owner, id, theirs),

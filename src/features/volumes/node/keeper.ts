@@ -85,7 +85,8 @@ export class Keeper {
     if (volume.current.length === 2 && link === 'connected' && disk === 'current')
       this.#watchedIn = view.incarnation;
     const move = nextMove(view, seen.look, this.#watchedIn === view.incarnation);
-    const [asked, { grant }] = [this.#asked, volume];
+    const asked = this.#asked;
+    const { grant } = volume;
     if (asked?.seen !== volume.index) this.#asked = undefined;
     const isOwn =
       grant?.node === self && grant.seen === asked?.seen && grant.request === asked.request;
@@ -118,7 +119,8 @@ export class Keeper {
       return undefined;
     }
     if (move.ask === undefined) return move.step;
-    const [request, seen] = [move.ask, volume.index];
+    const request = move.ask;
+    const seen = volume.index;
     this.#asked = { request, seen };
     this.#propose('ask', { kind: 'ask', request, seen, route }, view, context);
     return undefined;

@@ -92,7 +92,8 @@ export function volumeMetrics(status: StatusReport): readonly SectionMetric[] {
   const copies = allCopies(status);
   return gauges.flatMap(([name, help, of]) =>
     copies.flatMap((copy) => {
-      const [value, labels] = [of(copy), { resource: copy.volume.owner, node: copy.node }];
+      const value = of(copy);
+      const labels = { resource: copy.volume.owner, node: copy.node };
       return value === undefined ? [] : { name, help, labels, value: Number(value) };
     }),
   );

@@ -66,7 +66,8 @@ export function readScript(text: string, metadataOf: MetadataOf): Element {
       const split = splitOptions(call.words);
       files.add(split.options.get('-f'));
       noteReplacement(draft, split.words, files);
-      const [file, isChange] = [split.options.get('-f'), carryOut(draft, call, split, metadataOf)];
+      const file = split.options.get('-f');
+      const isChange = carryOut(draft, call, split, metadataOf);
       if (isChange) aims.add(file);
       if (split.words[1] === 'cib-push') unpushed.delete(split.words[2] ?? '');
       if (isChange && file?.includes(UNKNOWN) === false && !unpushed.has(file))

@@ -59,7 +59,8 @@ function create(
   const named = (word: string): string | undefined =>
     options.get(`--${word}`) ?? wordsAfter(parts, word)[0];
   refuseUnclearPlace(inner, named);
-  const [parameters, meta] = [pairsOf(own[0]?.words ?? []), pairsOf(wordsAfter(own, 'meta'))];
+  const parameters = pairsOf(own[0]?.words ?? []);
+  const meta = pairsOf(wordsAfter(own, 'meta'));
   const isForClone = options.has('--master') || options.has('--clone');
   const ofClone = Object.keys(meta).filter((name) => isForClone && isCloneSetting(name));
   const resource = draft.make('primitive', { id, ...agent });
@@ -296,7 +297,8 @@ export const resourceCommands: Readonly<Record<string, PcsCommand>> = {
   },
   'resource group add'(draft, [id, ...names], { options }): void {
     const members = names.map((name) => draft.get(name, ['primitive']));
-    const [before, after] = [options.get('--before'), options.get('--after')];
+    const before = options.get('--before');
+    const after = options.get('--after');
     addToGroup(draft, required(id, 'the group'), members, before, after);
   },
   'resource group delete': ungroup,

@@ -133,7 +133,8 @@ class ScriptReader {
   }
 
   #apart(body: Body, isConditional: boolean): boolean {
-    const [functions, frames] = [this.#functions, this.#frames];
+    const functions = this.#functions;
+    const frames = this.#frames;
     this.#spend(functions.size);
     [this.#functions, this.#frames] = [new Map(functions), []];
     const succeeds = this.#variables.apart(() => this.read(body, isConditional));

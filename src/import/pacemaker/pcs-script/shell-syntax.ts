@@ -126,7 +126,8 @@ class Parser {
   }
 
   #function(line: number): Statement {
-    const [name, from] = [this.#text(), this.#at + 1];
+    const name = this.#text();
+    const from = this.#at + 1;
     this.#at = from;
     this.#take('()');
     this.#skipBreaks();

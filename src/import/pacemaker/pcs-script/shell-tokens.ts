@@ -90,7 +90,8 @@ class Scanner {
 
   #readDocuments(): void {
     for (const { end, at } of this.#documents.splice(0)) {
-      const [line, last] = [this.#line, end.raw.replace(/['"\\]/g, '')];
+      const line = this.#line;
+      const last = end.raw.replace(/['"\\]/g, '');
       let raw = '';
       while (this.#at < this.#text.length) {
         const row = this.#take(/[^\n]*\n?/y)?.[0] ?? '';
@@ -135,7 +136,8 @@ class Scanner {
   }
 
   #word(isRedirection: boolean): Word {
-    const [from, line] = [this.#at, this.#line];
+    const from = this.#at;
+    const line = this.#line;
     const pieces: Piece[] = [...this.#test()];
     for (let more = this.#pieces(); more !== undefined; more = this.#pieces()) {
       for (const piece of more) pieces.push(piece);
@@ -204,7 +206,8 @@ class Scanner {
 
   /** The text up to the end of the bracket that opens next. */
   #inBrackets(): string {
-    const [from, line] = [this.#at, this.#line];
+    const from = this.#at;
+    const line = this.#line;
     const opener = this.#take(/[$<>]?([({[])/y)?.[1] ?? '(';
     const closer = ')}]'['({['.indexOf(opener)];
     for (let depth = 1; depth > 0; ) {

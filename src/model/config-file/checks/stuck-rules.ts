@@ -116,7 +116,8 @@ function blocksOwnCheck(
     const check = checks.get(name);
     const canWith = (result: boolean, value: string | undefined): boolean =>
       canBe(result, when, { nowMs, valuesOf: (asked) => (asked === name ? [value] : undefined) });
-    const [needsResult, needsSuccess] = [canWith(bansIf, undefined), canWith(bansIf, 'failed')];
+    const needsResult = canWith(bansIf, undefined);
+    const needsSuccess = canWith(bansIf, 'failed');
     if (check === undefined || !canWith(!bansIf, 'ok') || !(needsResult || needsSuccess)) continue;
     const stopped = stoppedWith(config, placedWith(config, resource));
     const own = `run ${check.id} on every node, in a clone of its own`;

@@ -54,7 +54,8 @@ function addMap(target: YAMLMap, added: YAMLMap, place: readonly string[]): void
   for (const pair of added.items) {
     const key = String(pair.key);
     const at = target.items.findIndex((item) => String(item.key) === key);
-    const [old, value] = [target.items[at]?.value, pair.value];
+    const old = target.items[at]?.value;
+    const value = pair.value;
     const isEmpty = !isNode(value) || (isScalar(value) && value.value === null);
     if (at >= 0 && (isSameNode(old, value) || isEmpty)) continue;
     if (isMap(old) && isMap(value) && !isNamed) addMap(old, value, [...place, key]);

@@ -48,7 +48,8 @@ function changesAt(
 ): readonly Change[] {
   if (isSame(base, theirs) || isSame(ours, theirs)) return [];
   if (isRecord(ours) && (isRecord(theirs) || (theirs === undefined && path.length === 1))) {
-    const [old, other] = [isRecord(base) ? base : {}, isRecord(theirs) ? theirs : {}];
+    const old = isRecord(base) ? base : {};
+    const other = isRecord(theirs) ? theirs : {};
     return [...new Set([...Object.keys(old), ...Object.keys(other)])].flatMap((key) =>
       changesAt([...path, key], old[key], ours[key], other[key]),
     );

@@ -31,7 +31,8 @@ const sharedNames: ReadonlySet<string> = new Set([
 export function claimProblems(whole: string, claimant: Claimant): readonly LateProblem[] {
   const present = parseChecked(whole);
   const added = parseChecked(claimant.text);
-  const [before, file]: readonly unknown[] = [present.toJS(), added.toJS()];
+  const before: unknown = present.toJS();
+  const file: unknown = added.toJS();
   const owners = ownersIn(before);
   const taken = new Map(thingsIn(before).map((thing) => [nameOf(thing), thing]));
   const otherOwner = (thing: Thing | undefined): string | undefined => {

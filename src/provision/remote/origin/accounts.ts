@@ -39,7 +39,8 @@ export function accountFaults(
   return wanted.flatMap(({ kind, name, id }): readonly Fault[] => {
     const own = present.filter((it) => it.kind === kind);
     if (own.some((it) => it.name === name && it.id === id)) return [];
-    const [holder, namesake] = [own.find((it) => it.id === id), own.find((it) => it.name === name)];
+    const holder = own.find((it) => it.id === id);
+    const namesake = own.find((it) => it.name === name);
     const steps = [
       holder && renumbering(holder, nextFree()),
       namesake && renumbering(namesake, id),

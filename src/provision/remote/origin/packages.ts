@@ -41,7 +41,8 @@ export function packagesToAdd(
   first: InstalledPackages,
   second: InstalledPackages,
 ): readonly string[] {
-  const [inFirst, inSecond] = [providersIn(first), providersIn(second)];
+  const inFirst = providersIn(first);
+  const inSecond = providersIn(second);
   const named = new Set(wanted.filter((name) => first.has(name) && !second.has(name)));
   const reached = new Set(named);
   for (const name of reached) {

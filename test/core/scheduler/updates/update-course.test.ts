@@ -57,7 +57,8 @@ class Bench {
   }
 
   change(version: string, rest: string = this.#rest): void {
-    const [config, ifVersion] = [configOf(version, rest), this.state.configVersion];
+    const config = configOf(version, rest);
+    const ifVersion = this.state.configVersion;
     this.apply({ kind: 'configure', config, ifVersion, source: undefined, by: '', what: '' });
   }
 

@@ -121,7 +121,8 @@ test.each(paths.slice(1))('no request of an anonymous client reaches %s', (root)
 
 test('watches show no change of the keys: not from above, from before, or after a new connection', () => {
   const server = existingTree();
-  const [above, before] = [new Client(server, 'network'), new Client(server, 'network')];
+  const above = new Client(server, 'network');
+  const before = new Client(server, 'network');
   before.ask(read(op.getData, '/etcd/a', true), addWatch('/consul', true));
   guarded({}, server);
   above.ask(addWatch('/', true));
@@ -180,6 +181,7 @@ test('a proof of a key counts only on its own connection, also if it is older th
 
 test('refused requests keep their place among the answers', () => {
   const client = new Client(guarded({ remoteWrites: true }), 'network');
-  const [allowed, refused] = [setData('/app/a', 'x'), setData('/etcd/a', 'x')];
+  const allowed = setData('/app/a', 'x');
+  const refused = setData('/etcd/a', 'x');
   expect(client.ask(allowed, refused, allowed, refused)).toEqual([0, -102, 0, -102]);
 });

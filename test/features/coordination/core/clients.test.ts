@@ -23,7 +23,8 @@ function xids(server: SoloServer, connection: number): readonly number[] {
 describe('a connect request', () => {
   test('gets a session with a timeout within the limits', () => {
     const server = new SoloServer();
-    const [short, long] = [server.connect(0, noPassword, 10), server.connect(0, noPassword, 1e6)];
+    const short = server.connect(0, noPassword, 10);
+    const long = server.connect(0, noPassword, 1e6);
     const first = server.connected(short);
     expect(first).toMatchObject({ timeoutMs: 4000, password: 'password-1......', bytes: 37 });
     expect(first.session).toBeGreaterThan(0);
@@ -164,7 +165,8 @@ describe('auth', () => {
 
   test('of the super user allows everything', () => {
     const server = new SoloServer({ ...testSettings, superDigest: digest });
-    const [owner, other] = [server.connect(), server.connect()];
+    const owner = server.connect();
+    const other = server.connect();
     for (const connection of [owner, other]) server.connected(connection);
     server.send(owner, 1, op.create, (out) => {
       out.data('/closed');
@@ -211,7 +213,8 @@ describe('auth', () => {
 describe('a session', () => {
   test('ends with closeSession, and its ephemeral nodes with it', () => {
     const server = new SoloServer();
-    const [leaver, other] = [server.connect(), server.connect()];
+    const leaver = server.connect();
+    const other = server.connect();
     for (const connection of [leaver, other]) server.connected(connection);
     server.send(leaver, 1, op.create, createRecord('/e', '', 1));
     server.settle();
@@ -225,7 +228,9 @@ describe('a session', () => {
 
   test('ends when its client is silent for its timeout, connected or not', () => {
     const server = new SoloServer();
-    const [silent, gone, lively] = [server.connect(), server.connect(), server.connect()];
+    const silent = server.connect();
+    const gone = server.connect();
+    const lively = server.connect();
     server.feed({ kind: 'client-closed', connection: gone });
     for (let second = 0; second < 12; second += 1) {
       server.pass(1000);

@@ -56,7 +56,8 @@ describe('a client with SASL', () => {
 
   test('has the rights of its user once both sides have proved the password', () => {
     const server = new SoloServer(settings);
-    const [ann, other] = [server.connect(), server.connect()];
+    const ann = server.connect();
+    const other = server.connect();
     for (const connection of [ann, other]) server.connected(connection);
     const nonce = challenged(server, ann);
     send(server, ann, response(nonce, { authzid: 'ann' }));

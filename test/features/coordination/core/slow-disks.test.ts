@@ -9,7 +9,8 @@ test.each([
   [charlie, alpha],
 ])('a write that %s has confirmed is read at %s, before its slow disk has it', (one, other) => {
   const group = new SmallGroup(false);
-  const [writer, reader] = [group.connect({ server: one }), group.connect({ server: other })];
+  const writer = group.connect({ server: one });
+  const reader = group.connect({ server: other });
   group.slowDisk(other, 1000);
   expect(writer.ask(op.create, createRecord('/a', 'x', 0))?.error).toBe(0);
   expect(reader.ask(op.getData, readRecord('/a', false))?.error).toBe(0);

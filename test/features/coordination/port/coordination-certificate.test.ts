@@ -34,7 +34,8 @@ afterEach(() => removeScratch(root));
 
 /** A node that has just joined; only alpha has the CA key. */
 async function start(name: string): Promise<CoordinationCertificate> {
-  const [self, directory] = [nodeId(name), join(root, name)];
+  const self = nodeId(name);
+  const directory = join(root, name);
   storeCredentials(directory, await makeCredentials(authority, name));
   if (name === 'alpha') storeAuthority(directory, authority);
   const agent = new CoordinationCertificate({
@@ -62,7 +63,8 @@ describe('the certificate of a coordination process', () => {
   });
 
   it('is used until a new CA has signed another one', async () => {
-    const [agent, directory] = [await start('alpha'), join(root, 'alpha')];
+    const agent = await start('alpha');
+    const directory = join(root, 'alpha');
     const chosen = new ServerCredentials(directory);
     agent.look();
     const { certificatePem } = await until(() => own('alpha'));

@@ -16,7 +16,9 @@ test('clients get a lock in the order in which they asked, with growing tokens',
   const servers = [{ host: '127.0.0.1', port: server.port }];
   const lockOf = (owner: string): TreeLock =>
     new TreeLock({ name: 'backup', servers, user: undefined, ttlMs: 600_000, owner });
-  const [a, b, c] = [lockOf('a'), lockOf('b'), lockOf('c')];
+  const a = lockOf('a');
+  const b = lockOf('b');
+  const c = lockOf('c');
 
   const first = (await a.attempt()) as Held;
   for (const other of [b, c]) expect(await other.attempt()).toEqual({ kind: 'taken', owner: 'a' });

@@ -42,7 +42,8 @@ async function client(): Promise<TestClient> {
 
 describe('a client', () => {
   test('writes, reads, and gets the events of its watches', async () => {
-    const [writer, reader] = [await client(), await client()];
+    const writer = await client();
+    const reader = await client();
     await writer.create('/app', 'one');
     const changed = new Promise<string>((resolve) => {
       void reader
@@ -59,7 +60,8 @@ describe('a client', () => {
   });
 
   test('loses its ephemeral nodes with its session', async () => {
-    const [owner, other] = [await client(), await client()];
+    const owner = await client();
+    const other = await client();
     await other.create('/members', '');
     await owner.create('/members/one', '', zookeeper.CreateMode.EPHEMERAL);
     expect(await other.children('/members')).toEqual(['one']);
@@ -139,10 +141,8 @@ describe('bad input harms only its own client', () => {
     const sender = new BareConnection(server.port);
     sender.sendFrame(connectFrame(0, 5000, 0, '\0'.repeat(16)));
     await expect.poll(() => sender.received.length, soon).toBe(41);
-    const [large, small] = [
-      requestFrame(7, op.create, createRecord('/large', 'x'.repeat(2 << 20), 0)),
-      requestFrame(8, op.create, createRecord('/small', 'x', 0)),
-    ];
+    const large = requestFrame(7, op.create, createRecord('/large', 'x'.repeat(2 << 20), 0));
+    const small = requestFrame(8, op.create, createRecord('/small', 'x', 0));
     sender.sendFrame(large);
     sender.sendFrame(small);
     await expect.poll(() => sender.received.length, soon).toBe(41 + 20 + 20 + 10);

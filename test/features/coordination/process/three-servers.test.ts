@@ -37,7 +37,8 @@ async function withMode(mode: string): Promise<ServerProcess> {
 
 describe('three servers', () => {
   test('go on when the leader is killed, without a lost connection at the others', async () => {
-    const [leader, follower] = [await withMode('leader'), await withMode('follower')];
+    const leader = await withMode('leader');
+    const follower = await withMode('follower');
     const client = new TestClient([follower.port]);
     await client.connect();
     await client.create('/counter', '0');
@@ -94,7 +95,9 @@ test('in read-only mode, a server without a majority answers reads until there i
   reader.sendFrame(connectFrame(0, 5000, 0, '\0'.repeat(16), true));
   reader.sendFrame(requestFrame(1, op.getData, readRecord('/kept', false)));
   reader.sendFrame(requestFrame(2, op.setData, setDataRecord('/kept', 'x', -1)));
-  const [connected, read, refused] = [41, 20 + 8 + 68, 20];
+  const connected = 41;
+  const read = 20 + 8 + 68;
+  const refused = 20;
   await expect.poll(() => reader.received.length, soon).toBe(connected + read + refused);
   service.start(second);
   const answers = framesOf(await reader.untilClosed())

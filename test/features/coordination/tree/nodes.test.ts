@@ -117,7 +117,8 @@ describe('creating nodes', () => {
 describe('nodes that end by themselves', () => {
   test('ephemeral nodes end with their session, all with one zxid', () => {
     const server = new TestServer();
-    const [owner, other] = [server.open(), server.open()];
+    const owner = server.open();
+    const other = server.open();
     for (const path of ['/a', '/b']) owner.send(create(path, { flags: flag.ephemeral }));
     expect(statOf(other, '/a').ephemeralOwner).toBe(owner.session.id);
     const { zxid } = server.tree;

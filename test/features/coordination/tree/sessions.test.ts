@@ -37,7 +37,8 @@ describe('sessions', () => {
 
   test('an expired session takes its ephemeral nodes with it and refuses late requests', () => {
     const server = new TestServer();
-    const [client, other] = [server.open(), server.open()];
+    const client = server.open();
+    const other = server.open();
     const { id, attachment } = client.session;
     client.send(create('/lock', { flags: flag.ephemeral }));
     other.send(read(op.exists, '/lock', true));

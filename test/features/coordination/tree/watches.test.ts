@@ -35,7 +35,8 @@ describe('watches', () => {
 
   test('persistent ones stay, recursive ones see all below but no lists of children', () => {
     const server = new TestServer();
-    const [plain, deep] = [server.open(), server.open()];
+    const plain = server.open();
+    const deep = server.open();
     plain.send(addWatch('/a', false));
     deep.send(addWatch('/a', true));
     for (const path of ['/a', '/a/b', '/a/b/c', '/ab']) plain.send(create(path));
@@ -72,7 +73,8 @@ describe('watches', () => {
 
   test('only clients that may read a node hear of it', () => {
     const server = new TestServer();
-    const [owner, other] = [server.open([{ scheme: 'sasl', id: 'ann' }]), server.open()];
+    const owner = server.open([{ scheme: 'sasl', id: 'ann' }]);
+    const other = server.open();
     for (const client of [owner, other]) client.send(addWatch('/', true));
     owner.send(create('/mine', { acl: [{ rights: 31, scheme: 'sasl', id: 'ann' }] }));
     owner.send(setData('/mine', 'x'));

@@ -107,7 +107,8 @@ describe('connections from before a reload', () => {
   }
 
   test('keep a back end from being drained, and end after its removal', async () => {
-    const [first, second] = [await echoing(), await echoing()];
+    const first = await echoing();
+    const second = await echoing();
     await balancer.want(farmWith(0, 'mode: tcp'), [server(first, 1), server(second, 1)]);
     balancer.start();
     await untilFollowed();
@@ -158,7 +159,8 @@ test('the check asks for its path as it is written, and a back end that fails it
         else if (health === 200 || !isStalled) response.writeHead(health).end();
       }),
     );
-  const [good, bad] = [await web('good', 200), await web('bad', 500)];
+  const good = await web('good', 200);
+  const bad = await web('bad', 500);
   const check = `check: { http: ${JSON.stringify(path)}, every: 2s }`;
   const servers = [server(bad, 1), server(good, 1)];
   expect(await balancer.want(farmWith(0, check), servers)).toBeUndefined();
@@ -179,7 +181,8 @@ test.each(['one file', 'a file and its key', 'a directory'])(
   async (form) => {
     const directory = join(balancer.directory, 'ssl');
     mkdirSync(directory);
-    const [file, page] = [join(directory, 'shop.pem'), join(balancer.directory, 'sorry.html')];
+    const file = join(directory, 'shop.pem');
+    const page = join(balancer.directory, 'sorry.html');
     const pair = (): string[] => selfSigned('shop').split(/(?=-----BEGIN)/);
     const put = (key = '', certificate = ''): void => {
       writeFileSync(file, form === 'one file' ? certificate + key : certificate);
@@ -188,7 +191,8 @@ test.each(['one file', 'a file and its key', 'a directory'])(
     const named = form === 'a directory' ? directory : file;
     const farm = farmWith(0, `tls: { certificate: ${named}, port: ${port} }`, `page: ${page}`);
     const want = (): Promise<string | undefined> => balancer.want(farm, [server(1, 1)]);
-    const [[key, certificate], [otherKey, other]] = [pair(), pair()];
+    const [key, certificate] = pair();
+    const [otherKey, other] = pair();
     writeFileSync(page, 'back soon');
     put(key, certificate);
     expect(await want()).toBeUndefined();

@@ -24,7 +24,8 @@ describe('a balancer is reported', () => {
   });
 
   it('not because a reason reads differently', () => {
-    const [now, logged] = [balancer('down', 'in 2 ms'), balancer('down', 'in 3 ms')];
+    const now = balancer('down', 'in 2 ms');
+    const logged = balancer('down', 'in 3 ms');
     expect(new ReportSchedule().next(now, logged)).toBeUndefined();
   });
 });

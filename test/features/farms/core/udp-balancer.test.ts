@@ -11,7 +11,9 @@ import { wantedServers } from '../../../../src/features/farms/core/wanted-server
 import { newerSettings } from '../../../../src/model/config-file/newer-settings.ts';
 import { sampleFarm } from './sample-farm.ts';
 
-const [a, b, c] = ['192.0.2.11:53', '192.0.2.12:53', '192.0.2.13:53'] as const;
+const a = '192.0.2.11:53';
+const b = '192.0.2.12:53';
+const c = '192.0.2.13:53';
 
 function planOf(...more: readonly string[]): UdpPlan {
   const to = more.some((line) => line.startsWith('to:')) ? [] : [`to: [${a}, ${b}]`];
@@ -101,7 +103,8 @@ describe('the rules for nft', () => {
       [...tableText(plan, plan.servers.slice(0, count)).matchAll(/\d : ([\d.]+) /g)].map(
         ([, address]) => `${address}:53`,
       );
-    const [before, after] = [slots(3), slots(2)];
+    const before = slots(3);
+    const after = slots(2);
     expect(before.filter((name, i) => name !== after[i] && name !== c)).toEqual([]);
     const shares = [a, b, c].map((name) => before.filter((it) => it === name).length / 64);
     expect(shares.map(Math.round)).toEqual([2, 1, 1]);

@@ -21,7 +21,8 @@ import {
 import { nodeId, resourceId } from '../../../../src/model/ids.ts';
 
 const segmentBytes = 2 ** 24;
-const [alpha, bravo] = [nodeId('alpha'), nodeId('bravo')];
+const alpha = nodeId('alpha');
+const bravo = nodeId('bravo');
 const start = 5.5 * segmentBytes;
 const lineage = [
   { term: 1, start: 0 },

@@ -23,8 +23,10 @@ test('ranges behave as sets of numbers, and equal sets have equal ranges', () =>
   const all = Array.from({ length: 16 }, (_, at) => at - 4);
   for (let round = 0; round < 500; round += 1) {
     const some = () => new Set(all.filter(() => prng.chance(0.5)));
-    const [one, other] = [some(), some()];
-    const [a, b] = [rangesOf(prng.shuffle([...one])), rangesOf([...other])];
+    const one = some();
+    const other = some();
+    const a = rangesOf(prng.shuffle([...one]));
+    const b = rangesOf([...other]);
     expect(all.filter((it) => includes(a, it))).toEqual([...one]);
     expect(sizeOf(a)).toBe(one.size);
     expect(union(a, b)).toEqual(rangesOf([...one.union(other)]));

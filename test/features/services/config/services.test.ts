@@ -122,10 +122,8 @@ describe('services in the file', () => {
   });
 
   test('each service is a part of its own, also beside a process of the same name', () => {
-    const [before, after] = [
-      configOf('coordination: {}'),
-      configOf('coordination: {}\nservices:\n  coordination: { of: web }\n'),
-    ];
+    const before = configOf('coordination: {}');
+    const after = configOf('coordination: {}\nservices:\n  coordination: { of: web }\n');
     expect(configChanges(before, after)).toEqual({
       added: [{ kind: 'service', name: 'coordination' }],
       changed: [],

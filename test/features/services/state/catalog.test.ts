@@ -3,7 +3,8 @@ import { instanceId, type NodeId } from '../../../../src/model/ids.ts';
 import { alpha, beta, gamma } from '../../../core/store/store-world.ts';
 import { heartbeat, ServicesWorld } from './services-world.ts';
 
-const [ip, web] = [instanceId('ip'), instanceId('web')];
+const ip = instanceId('ip');
+const web = instanceId('web');
 const asked = { rule: 'intended-stop', resource: 'web' } as never;
 
 let world: ServicesWorld;
@@ -112,7 +113,8 @@ describe('a service that the cluster runs', () => {
   });
 
   test('marks promoted copies, and one of them alone is a service too', () => {
-    const [first, second] = [instanceId('db:0'), instanceId('db:1')];
+    const first = instanceId('db:0');
+    const second = instanceId('db:1');
     world.start(first, alpha);
     world.start(second, beta);
     expect(world.linesOf('primary')).toEqual([]);

@@ -34,7 +34,8 @@ test.each(zones)(
     const changes = clockChanges.filter((change) => change.zone === zone);
     expect(changes.length).toBeGreaterThan(3);
     for (const { atMs } of changes) {
-      const [fromMs, untilMs] = [atMs - 26 * HOUR_MS, atMs + 26 * HOUR_MS];
+      const fromMs = atMs - 26 * HOUR_MS;
+      const untilMs = atMs + 26 * HOUR_MS;
       for (const pattern of patternsIn(zone)) {
         const expected = duesBetween(pattern, fromMs, untilMs);
         expect(expected.length).toBeGreaterThanOrEqual(2);

@@ -26,8 +26,10 @@ describe('a set of parts', () => {
   test('behaves as a set', () => {
     fc.assert(
       fc.property(numbers, numbers, fc.integer({ min: 0, max: 31 }), (one, other, count) => {
-        const [a, b] = [new Set(one), new Set(other)];
-        const [first, second] = [partSet(one), partSet(other)];
+        const a = new Set(one);
+        const b = new Set(other);
+        const first = partSet(one);
+        const second = partSet(other);
         expect(partNumbers(first)).toEqual(sorted(a));
         expect(partCount(first)).toBe(a.size);
         expect(partNumbers(unitedParts(first, second))).toEqual(sorted(a.union(b)));

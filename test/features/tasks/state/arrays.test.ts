@@ -59,7 +59,8 @@ describe('a task with instances', () => {
     const cluster = begun();
     cluster.parts('alpha', {}, 4);
     cluster.parts('bravo', {}, 2);
-    const [alpha, bravo] = [member('alpha'), member('bravo')];
+    const alpha = member('alpha');
+    const bravo = member('bravo');
     cluster.members = [{ ...alpha, presence: 'lost' }, bravo];
     cluster.until(noon + 5000);
     const { number: run = 0 } = cluster.status().run ?? {};
@@ -133,7 +134,8 @@ describe('a task with instances', () => {
 
   test('waits while no node may run it, and uses nodes that join', () => {
     const cluster = new TaskCluster('  job: { run: "true", instances: 10 }', noon);
-    const [alpha, bravo] = [member('alpha'), member('bravo')];
+    const alpha = member('alpha');
+    const bravo = member('bravo');
     cluster.members = [alpha];
     cluster.node = undefined;
     cluster.apply({ kind: 'run', task, by: 'ann' });

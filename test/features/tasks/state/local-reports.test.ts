@@ -21,7 +21,8 @@ function report(
   outcome?: TaskRunEnd['outcome'],
   dueMs = NOON + HOUR_MS,
 ): Outcome {
-  const [task, node] = [resourceId('job'), nodeId('bravo')];
+  const task = resourceId('job');
+  const node = nodeId('bravo');
   const end = outcome && { outcome, reason: 'the end', durationMs: 5 };
   const run = {
     task,

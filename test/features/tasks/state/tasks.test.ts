@@ -114,7 +114,8 @@ describe('a run that ends badly', () => {
     const cluster = hourly();
     cluster.until(noon);
     const first = cluster.status().run?.number ?? 0;
-    const [alpha, bravo] = [member('alpha'), member('bravo')];
+    const alpha = member('alpha');
+    const bravo = member('bravo');
     cluster.node = nodeId('bravo');
     cluster.members = [{ ...alpha, presence: 'lost' }, bravo];
     cluster.until(noon + 1000);

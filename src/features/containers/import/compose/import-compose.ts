@@ -88,7 +88,8 @@ export function importCompose(input: ComposeInput): ComposeWithSecrets {
   const rules = services.flatMap((service) =>
     (dependencies.get(service) ?? []).flatMap((dependency) => {
       const other = services.find(({ key }) => key === dependency.service);
-      const [first, then] = [other && ids.get(other), ids.get(service)];
+      const first = other && ids.get(other);
+      const then = ids.get(service);
       if (first && then) return [orderRule(first, then, dependency, ruleIds)];
       if (dependency.isRequired) {
         placeOf(service).decide(`it starts without ${dependency.service}, which is left out`);
@@ -152,7 +153,8 @@ function readProject(input: ComposeInput, whole: Place): Project {
     place.decide(`the variable ${name} has no value, and counts as empty`);
   const given = (name: string): string | undefined =>
     Object.hasOwn(environment, name) ? environment[name] : undefined;
-  const [budget, passwords] = [new TextBudget(), new KnownPasswords()];
+  const budget = new TextBudget();
+  const passwords = new KnownPasswords();
   const inFile = new Map(
     variables &&
       readVariables(variables.name, variables.text, {

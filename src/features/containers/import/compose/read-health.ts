@@ -10,7 +10,10 @@ export interface Health {
 }
 
 /** The defaults of Docker. */
-const [intervalMs, timeoutMs, retries, graceMs] = [30_000, 30_000, '3', 10_000] as const;
+const intervalMs = 30_000;
+const timeoutMs = 30_000;
+const retries = '3';
+const graceMs = 10_000;
 const startMs = 60_000;
 
 /** `isAwaited`: another service waits until it is healthy, so without a check of its own that of its image counts. */

@@ -124,7 +124,8 @@ function isInUse(item: Value, services: readonly Value[]): boolean {
 function shortPort(item: Value): Port {
   const [ports = '', protocol] = item.text().trim().split('/');
   const parts = ports.split(':');
-  const [inner = '', outer] = [parts.pop(), parts.pop()];
+  const inner = parts.pop() ?? '';
+  const outer = parts.pop();
   return { address: parts.join(':'), outer, inner, protocol: protocol?.toLowerCase() };
 }
 

@@ -249,7 +249,8 @@ function pastedHint(text: string): string | undefined {
 
 /** The library would search the whole document for each alias. */
 function aliasTargets(document: Document): ReadonlyMap<Alias, unknown> {
-  const [anchors, targets] = [new Map<string, unknown>(), new Map<Alias, unknown>()];
+  const anchors = new Map<string, unknown>();
+  const targets = new Map<Alias, unknown>();
   visit(document, {
     Alias: (_, alias) => void targets.set(alias, anchors.get(alias.source)),
     Value: (_, node) => void (node.anchor && anchors.set(node.anchor, node)),

@@ -84,7 +84,7 @@ export function readVariables(
   const text = content.replace(/^\ufeff/, '').replaceAll('\r\n', '\n');
   const found = new Map<string, string>();
   const valueFor = (name: string): string | undefined => scope.valueOf(name) ?? found.get(name);
-  for (let [offset, line] = [0, 1]; offset < text.length; ) {
+  for (let offset = 0, line = 1; offset < text.length; ) {
     entryPattern.lastIndex = offset;
     const match = /^[ \t]*(?:#.*)?(?:\n|$)/.exec(text.slice(offset)) ?? entryPattern.exec(text);
     const at = { file, line };

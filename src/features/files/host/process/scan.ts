@@ -133,7 +133,8 @@ export class TreeReader {
 }
 
 function entryOf(path: string, kind: Entry['kind'], facts: Stats, content: string): Entry {
-  const [owner, group] = [nameOf('passwd', facts.uid), nameOf('group', facts.gid)];
+  const owner = nameOf('passwd', facts.uid);
+  const group = nameOf('group', facts.gid);
   const mode = kind === 'link' ? 0o777 : facts.mode & 0o7777;
   return { path, kind, mode, owner, group, content, size: 0, mtimeMs: Math.floor(facts.mtimeMs) };
 }

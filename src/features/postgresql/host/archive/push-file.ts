@@ -38,7 +38,8 @@ export async function pushFile(
     term === undefined
       ? `${installation.dataDirectory}/pg_wal/${name}`
       : savedPath({ term, name, isDone: false });
-  const [path, fetched] = [`${place}/sending/${name}`, `${place}/sending/fetched`];
+  const path = `${place}/sending/${name}`;
+  const fetched = `${place}/sending/fetched`;
   try {
     const variables = exportsIn(await installation.sh(stageScript, [place, source], { signal }));
     if (term === undefined && !isSameData(mark, dataMark(server))) throw new Outdated();

@@ -15,7 +15,8 @@ export function guardedRestore(
   position: number,
   oldest: string,
 ): string | undefined {
-  const [first, end] = [segmentAt(archive, position), numberOf(archive, `00000000${oldest}`) ?? 0];
+  const first = segmentAt(archive, position);
+  const end = numberOf(archive, `00000000${oldest}`) ?? 0;
   if (first >= end || common(archive.owed, [[first, end]]).length > 0) return undefined;
   const starts = archive.timelines.map(({ start }) => segmentAt(archive, start));
   const edges = [...new Set([first, ...starts.filter((it) => it > first && it < end), end])];

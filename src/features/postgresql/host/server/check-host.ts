@@ -49,7 +49,8 @@ export async function checkHost(cluster: string | undefined): Promise<HostCheck 
 }
 
 async function checkServer({ version }: Installation, session: Session): Promise<ServerCheck> {
-  const [live, facts] = [await session.ask<Live>(liveQuery), await session.ask<Facts>(factsQuery)];
+  const live = await session.ask<Live>(liveQuery);
+  const facts = await session.ask<Facts>(factsQuery);
   return {
     ...(await session.ask<
       Pick<ServerCheck, 'settings' | 'otherSenders' | 'otherSlots' | 'plainSlots'>

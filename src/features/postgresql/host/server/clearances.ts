@@ -56,7 +56,8 @@ export class Clearances {
 
   async #check({ repair, source }: Check): Promise<void> {
     const server = this.#server;
-    const [begunMs, isKept] = [performance.now(), this.#isKept];
+    const begunMs = performance.now();
+    const isKept = this.#isKept;
     let lack: string | undefined;
     if (repair === 'copy') {
       const [disks, size] = await Promise.all([

@@ -202,7 +202,8 @@ export class CopyHost {
 
   /** Without `cluster`, the unit of the resource is that of all servers. */
   async #sharedUnit(): Promise<string | undefined> {
-    const [installation, atMs] = [this.#steps?.server.installation, performance.now()];
+    const installation = this.#steps?.server.installation;
+    const atMs = performance.now();
     if (this.#server !== undefined || installation === undefined) return undefined;
     if (atMs - this.#others.atMs > LIST_MS)
       this.#others = { names: await otherServers(installation).catch(() => []), atMs };
@@ -259,7 +260,8 @@ export class CopyHost {
   }
 
   async #switchUnit(action: 'start' | 'stop', isPrepared = false): Promise<void> {
-    const [steps, owning] = [this.#steps, this.#owning];
+    const steps = this.#steps;
+    const owning = this.#owning;
     if (steps === undefined || !this.#around.isOwned()) return;
     if (owning === undefined) throw new Error('it waits for its first monitor');
     const perform: Perform = () =>

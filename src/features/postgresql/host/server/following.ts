@@ -180,7 +180,8 @@ export class Following {
   ): Promise<boolean | undefined> {
     const server = this.#server;
     const query = walHashQuery(position, segmentBytes);
-    const [theirs, own] = [await server.askOf(source, query), await server.session.ask(query)];
+    const theirs = await server.askOf(source, query);
+    const own = await server.session.ask(query);
     return theirs === null || own === null ? undefined : theirs === own;
   }
 

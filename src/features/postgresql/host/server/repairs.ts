@@ -24,7 +24,8 @@ export async function runRepair(
   progress: Progress,
   onOutput?: (piece: string, end: () => void) => void,
 ): Promise<void> {
-  const [own, stalled] = [new AbortController(), new AbortController()];
+  const own = new AbortController();
+  const stalled = new AbortController();
   let timer = setTimeout(() => stalled.abort(), SILENCE_MS);
   const hear = (piece: string): void => {
     const percent = [...piece.matchAll(/\((\d+)%\)/g)].at(-1)?.[1];

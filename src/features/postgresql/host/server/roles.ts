@@ -58,7 +58,8 @@ function rolesQuery(password: string, isSuperuser: boolean): string {
 
 /** RFC 5803. A statement may end up in the log of the server, so it must not contain the password. */
 function scramVerifier(password: string): string {
-  const [salt, rounds] = [randomBytes(16), 4096];
+  const salt = randomBytes(16);
+  const rounds = 4096;
   const salted = pbkdf2Sync(password.normalize('NFKC'), salt, rounds, 32, 'sha256');
   const key = (name: string): Buffer => createHmac('sha256', salted).update(name).digest();
   const stored = createHash('sha256').update(key('Client Key')).digest('base64');

@@ -24,7 +24,8 @@ const DEPTH_MAX = 10;
 const tokenPattern = /#.*|(?:"[^"\n]*"|[^\s,"#])+/g;
 const includePattern = /^\s*(include(?:_dir|_if_exists)?)\s+("[^"]*"|[^\s#]+)\s*(?:#.*)?$/;
 const HEAD = 'The access rules of the primary, encrypted by holdfast: ';
-const [NONCE_BYTES, TAG_BYTES] = [12, 16];
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
 
 /**
  * The text of a file without the lines of holdfast, and with the contents of each include and `@file` in its place. So it has the

@@ -30,7 +30,8 @@ export async function shareRules(server: Server, live: Live, leads: boolean): Pr
   const password = await around.password(false);
   if (password === undefined || note.label === undefined) return;
   // A database that is created again begins with the files of its first primary.
-  const [secret, term] = [`${note.label.set} ${password}`, lastTerm(note.label.lineage)];
+  const secret = `${note.label.set} ${password}`;
+  const term = lastTerm(note.label.lineage);
   const text = await session.ask<string | null>(`select to_json(${publishedRules})`);
   const published = decryptRules(text ?? '', secret);
   const paths = await server.files.rulePaths();

@@ -42,7 +42,8 @@ export class Tending {
 
   /** Call it after each step on data of the set. */
   async tend(live: Live | undefined, duty: Duty): Promise<void> {
-    const [atMs, isFirst] = [performance.now(), duty === 'leads' && !this.#roles.exist];
+    const atMs = performance.now();
+    const isFirst = duty === 'leads' && !this.#roles.exist;
     if (atMs - this.#atMs < (live ? ROUND_MS : BLIND_MS) && !isFirst) return;
     this.#atMs = atMs;
     await (live ? this.#tendServer(live, duty, atMs) : this.#tendFiles()).then(

@@ -85,7 +85,8 @@ class Work {
   }
 
   duty(): Duty {
-    const [archive, primary] = [this.#archive, this.#primary];
+    const archive = this.#archive;
+    const primary = this.#primary;
     const archived = rangesOf(this.#found.filter((it) => it.isArchived).map(({ file }) => file));
     const done = common(archive.owed, union(archived, this.#removed(), this.#givenUp()));
     const archiver = primary && { stall: primary.stall, backup: this.#backup(primary) };
@@ -103,7 +104,9 @@ class Work {
   }
 
   #find(): readonly Found[] {
-    const [archive, survey, { set }] = [this.#archive, this.#survey, this.#scene];
+    const archive = this.#archive;
+    const survey = this.#survey;
+    const { set } = this.#scene;
     const pushed = new Set(survey.pushed);
     const saved = survey.saved.flatMap(({ term, name, isDone }): Found | readonly Found[] => {
       const file = numberOf(archive, name);
@@ -121,7 +124,8 @@ class Work {
 
   /** A primary removes a segment of its own term only after its archiver has finished it. */
   #removed(): Ranges {
-    const [archive, { files, end }] = [this.#archive, this.#survey];
+    const archive = this.#archive;
+    const { files, end } = this.#survey;
     if (this.#primary === undefined) return [];
     const there = [...files.keys()].flatMap((name) => numberOf(archive, name) ?? []);
     const first = firstOfTerm(archive, this.#scene.set.lineage);
@@ -130,7 +134,8 @@ class Work {
 
   /** A newer base backup ends the debt of the files that no node has, and of those that the archive still refuses afterwards. */
   #givenUp(): Ranges {
-    const [archive, { set, hosts }] = [this.#archive, this.#scene];
+    const archive = this.#archive;
+    const { set, hosts } = this.#scene;
     const hole = holeOf(archive, set, hosts);
     const isFinal = hole.nodes.length === 0 && hosts.present.length === hosts.all.length;
     const refused = this.#refusals().flatMap(({ name, backup }) =>
@@ -205,7 +210,8 @@ class Work {
   }
 
   #marks(): Task['marks'] {
-    const [primary, { server }] = [this.#primary, this.#survey];
+    const primary = this.#primary;
+    const { server } = this.#survey;
     if (server === undefined || !isCurrent(this.#scene.set, this.#survey)) return [];
     const outdated = server.mode === 'always' ? [] : this.#outdated();
     const share = this.#share();
@@ -230,7 +236,8 @@ class Work {
 
   /** After a promotion, the archiver would send these files, although the archive has them or no restore reads them. */
   #outdated(): readonly string[] {
-    const [archive, { files, end }] = [this.#archive, this.#survey];
+    const archive = this.#archive;
+    const { files, end } = this.#survey;
     const first = firstOfTerm(archive, this.#scene.set.lineage);
     const settled = without(below([[-END, END]], segmentAt(archive, end)), archive.owed);
     return [...files].flatMap(([name, mark]) => {

@@ -122,7 +122,8 @@ export class CatalogCopy implements CatalogView {
   }
 
   save(): SavedCatalog | undefined {
-    const [catalog, confirmedAt] = [this.#catalog, this.#confirmedAt];
+    const catalog = this.#catalog;
+    const confirmedAt = this.#confirmedAt;
     if (catalog === undefined || confirmedAt === undefined) return undefined;
     return { catalog, index: this.#index, indices: this.#indices.save(), confirmedAt };
   }
@@ -159,7 +160,8 @@ export class CatalogCopy implements CatalogView {
 
   #compare(name: string, old: readonly ServiceInstance[], changedNodes: ReadonlySet<NodeId>): void {
     const present = this.instancesOf(name);
-    const [before, after] = [new Set(old), new Set(present)];
+    const before = new Set(old);
+    const after = new Set(present);
     const changed = [
       ...old.filter((item) => !after.has(item)),
       ...present.filter((item) => !before.has(item)),

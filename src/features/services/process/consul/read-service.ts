@@ -96,7 +96,8 @@ function kindOf(check: Fields): CheckKind {
   const ttlMs = timeIn(check, 'TTL');
   if (ttlMs !== undefined) return { kind: 'heartbeat', ttlMs };
   const everyMs = timeIn(check, 'Interval');
-  const [url, tcp] = [check.text('HTTP'), check.text('TCP')];
+  const url = check.text('HTTP');
+  const tcp = check.text('TCP');
   if (url === undefined && tcp === undefined) {
     throw new Refusal(400, 'a check needs TTL, or HTTP or TCP with Interval');
   }

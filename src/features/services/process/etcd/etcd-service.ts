@@ -143,7 +143,8 @@ export class EtcdService {
     if (name === 'cluster/member/list')
       return { header: this.#ids, members: this.#members(exchange) };
     if (name === 'auth/authenticate') {
-      const [user, password] = [call.request.text('name'), call.request.text('password')];
+      const user = call.request.text('name');
+      const password = call.request.text('password');
       return { header: this.#ids, token: logIn(settings, this.#parts.clusterId, user, password) };
     }
     // As in etcd, the id of a lease is enough to renew it: Patroni does not log in again for this call.

@@ -120,7 +120,8 @@ class Draft {
 
   #put({ key, value, lease, wantsBefore }: PutOperation): object {
     const [before] = this.#entriesIn({ key, end: '' });
-    const [newValue, newLease] = [value ?? before?.value, lease ?? before?.lease];
+    const newValue = value ?? before?.value;
+    const newLease = lease ?? before?.lease;
     if (newValue === undefined || newLease === undefined) {
       throw new EtcdError('invalid', 'etcdserver: key not found');
     }

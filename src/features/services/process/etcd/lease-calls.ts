@@ -48,7 +48,8 @@ export function revokeLease({ request, store, header }: Call): Promise<CallAnswe
 
 /** The time that is left is an estimate by the clocks of the hosts, which decide nothing. */
 export function describeLease({ request, store, header }: Call): Promise<CallAnswer> {
-  const [id, wantsKeys] = [request.integer('ID'), request.flag('keys')];
+  const id = request.integer('ID');
+  const wantsKeys = request.flag('keys');
   return store.repeatable(async (replica) => {
     await replica.refresh();
     const node = await leaseNode(replica, id);

@@ -131,8 +131,10 @@ export function readRange(request: Message): RangeOperation {
 
 export function readPut(request: Message): PutOperation {
   const { key } = readKeyRange(request);
-  const [value, lease] = [request.bytes('value'), request.integer('lease')];
-  const [keepsValue, keepsLease] = [request.flag('ignore_value'), request.flag('ignore_lease')];
+  const value = request.bytes('value');
+  const lease = request.integer('lease');
+  const keepsValue = request.flag('ignore_value');
+  const keepsLease = request.flag('ignore_lease');
   if (keepsValue && value !== '') throw invalid('value is provided');
   if (keepsLease && lease !== 0n) throw invalid('lease is provided');
   if (key.length > KEY_BYTES_MAX) {

@@ -109,7 +109,8 @@ function barHtml(
   // Interruptions last: they are short, and must not be covered.
   const inOrder = [...spans.filter(({ node }) => node), ...spans.filter(({ node }) => !node)];
   const parts = inOrder.map((span) => {
-    const [left, right] = [at(span.fromMs), at(span.untilMs ?? nowMs)];
+    const left = at(span.fromMs);
+    const right = at(span.untilMs ?? nowMs);
     const isAway = span.node === undefined;
     const width = Math.max(isAway ? AWAY_MIN : 0, right - left);
     const x = Math.min(left, BAR - width);

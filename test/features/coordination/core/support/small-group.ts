@@ -93,7 +93,8 @@ export class GroupClient {
     const frame = this.#frames.shift();
     if (frame === undefined) return;
     const answer = new WireReader().reset(frame, 4);
-    const [timeoutMs, id] = [answer.int(), answer.long()];
+    const timeoutMs = answer.int();
+    const id = answer.long();
     const given = answer.data() ?? '';
     this.connected = { timeoutMs, session: id, password: given, readOnly: answer.bool() };
   }

@@ -33,7 +33,8 @@ test('the list of members names other nodes only where the client can use them',
     membersOf({ ...usual, ...more }, { self: 'alpha', nodes, open, asked, host: 'db:2379' })
       .flatMap((member) => (member as { readonly clientURLs: readonly string[] }).clientURLs)
       .join(' ');
-  const [own, both] = ['http://db:2379', 'http://db:2379 http://[2001:db8::2]:2379'];
+  const own = 'http://db:2379';
+  const both = 'http://db:2379 http://[2001:db8::2]:2379';
   expect(urls({}, '192.0.2.1', ['192.0.2.1'])).toBe(both);
   expect(urls({}, '198.51.100.1', ['198.51.100.1'])).toBe(own);
   expect(urls({}, '127.0.0.1', ['192.0.2.1'])).toBe(own);

@@ -167,7 +167,8 @@ test('bad requests get one reason, and change nothing', async () => {
 
 test('with users, a token works on every node until the password changes', async () => {
   const users = [tokenHash(userToken('test', 'patroni', 'secret'))];
-  const [first, second] = [await another({ users }), await another({ users })];
+  const first = await another({ users });
+  const second = await another({ users });
   await expect(first.client.value('a')).rejects.toThrow('etcdserver: user name is empty');
   const wrong = await first.client.ask('auth/authenticate', { name: 'patroni', password: 'x' });
   expect(wrong.error).toContain('authentication failed');
@@ -183,14 +184,17 @@ test('with users, a token works on every node until the password changes', async
 
 test('with an authority only its clients get in, and the journal says what others lack', async () => {
   const signed = async (): Promise<{ cert: string; key: string; ca: string }> => {
-    const [authority, node] = [await createAuthority('test'), nodeId('alpha')];
+    const authority = await createAuthority('test');
+    const node = nodeId('alpha');
     const { keyPem: key, requestPem } = await createRequest(node);
     const cert = await signRequest({ authority, clusterUuid: 'test', node, requestPem });
     return { cert, key, ca: authority.certificatePem };
   };
-  const [own, foreign] = [await signed(), await signed()];
+  const own = await signed();
+  const foreign = await signed();
   const tls = { certificate: own.cert, key: own.key, authority: own.ca };
-  const [secure, plain] = [await another({ tls }), await another()];
+  const secure = await another({ tls });
+  const plain = await another();
   const ask = ({ settings }: EtcdNode, options: object): Promise<unknown> =>
     new EtcdClient(settings.port, { checkServerIdentity: () => undefined, ...options }).value('no');
   expect(await ask(secure, own)).toBeUndefined();

@@ -241,7 +241,8 @@ describe('a session', () => {
         behavior,
         ttl: { text: '0.3s', ms: 300 },
       });
-    const [released, deleted] = [await create('release'), await create('delete')];
+    const released = await create('release');
+    const deleted = await create('delete');
     expect((await lost.ask(`PUT /v1/kv/t/released?acquire=${released}`)).text).toBe('true');
     expect((await lost.ask(`PUT /v1/kv/t/deleted?acquire=${deleted}`)).text).toBe('true');
     await lost.service.close();
@@ -251,7 +252,8 @@ describe('a session', () => {
   });
 
   test('ends when its node or a check of it fails', async () => {
-    const [one, two] = [node('alpha', 1), node('bravo', 2)];
+    const one = node('alpha', 1);
+    const two = node('bravo', 2);
     const web = (status: 'passing' | 'critical') =>
       instance('web', one, { checks: [{ id: 'web-check', name: '', status, output: '' }] });
     for (const client of [alpha, bravo])
@@ -277,7 +279,8 @@ describe('a session', () => {
 
 describe('a lock', () => {
   test('has one owner, and counts its owners', async () => {
-    const [first, second] = [await alpha.session(), await bravo.session()];
+    const first = await alpha.session();
+    const second = await bravo.session();
     expect((await alpha.ask(`PUT /v1/kv/lock?acquire=${first}`, { body: 'a' })).text).toBe('true');
     expect((await bravo.ask(`PUT /v1/kv/lock?acquire=${second}`, { body: 'b' })).text).toBe(
       'false',
@@ -293,7 +296,8 @@ describe('a lock', () => {
   });
 
   test('cannot be had for a while after its session was ended', async () => {
-    const [first, second] = [await alpha.session({ LockDelay: '400ms' }), await bravo.session()];
+    const first = await alpha.session({ LockDelay: '400ms' });
+    const second = await bravo.session();
     await alpha.ask(`PUT /v1/kv/delayed?acquire=${first}`);
     const endedAt = performance.now();
     await bravo.ask(`PUT /v1/session/destroy/${first}`);
