@@ -432,6 +432,10 @@ describe('tricks that only save lines', () => {
     expect(found).toEqual([]);
   });
 
+  test('no object is spread into another only to steer the formatter', () => {
+    expect(sources.filter(({ code }) => code.includes('...{')).map(({ path }) => path)).toEqual([]);
+  });
+
   test.each([
     ['const [a, b] = [f(...x), [1]];', [1]],
     ['f();\nlet [a = 1, b] = [\n1, 2] as const;', [2]],

@@ -102,7 +102,9 @@ export class SoakRun {
     }
     const endedAt = new Date().toISOString();
     const run = {
-      ...{ commit, endedAt, seconds },
+      commit,
+      endedAt,
+      seconds,
       ...(piece.isRandom && { seed: firstFailingSeed(details) ?? seed }),
       ...(piece.isTimed && { minutes: Math.floor(minutes * 10) / 10 }),
     };

@@ -55,7 +55,11 @@ export class AdminCommands {
     const command = this.#next;
     this.#next += 1;
     const question: HostCommandQuestion = {
-      ...{ kind: 'begin-command', command, by, from: self, timeoutMs: timeout },
+      kind: 'begin-command',
+      command,
+      by,
+      from: self,
+      timeoutMs: timeout,
       argv: argv.map(String),
     };
     const nodes = await Promise.all(

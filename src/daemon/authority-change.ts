@@ -90,7 +90,9 @@ export class AuthorityChange {
         ? { kind: 'done', changed: true, index: state().index, plan: undefined }
         : await ask({
             ...({ kind: 'change-section', section: authority.name, request: 'announce' } as const),
-            ...{ body: record, what: 'replace the CA', by },
+            body: record,
+            what: 'replace the CA',
+            by,
           });
     if (outcome.kind === 'done') this.#adopt(record);
     return outcome;

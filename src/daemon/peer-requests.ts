@@ -108,7 +108,10 @@ export class PeerRequests {
     );
     const directory = directories.etc;
     this.authority = new AuthorityShare({
-      ...{ self, directory, voters, send },
+      self,
+      directory,
+      voters,
+      send,
       isRemoved: options.isRemoved,
       changeTrouble: () => this.#authorityChange.trouble,
       members: () => state().members(),
@@ -118,13 +121,19 @@ export class PeerRequests {
     const holders = (): readonly NodeId[] => this.#logKeyHolders();
     this.#firstLogKey = new LogKeyShare({ directory, holders, send });
     this.#authorityChange = new AuthorityChange({
-      ...{ directory, state, ask: options.ask, onChange: options.onAuthority },
+      directory,
+      state,
+      ask: options.ask,
+      onChange: options.onAuthority,
       beforeChange: () => this.#firstLogKey.load(),
     });
     const first = (): LogKeyShare['cipher'] => this.#firstLogKey.cipher;
     this.logKeys = new LogKeys({ ...options.logKeys, self, voters, holders, first, send });
     this.#certificate = new CoordinationCertificate({
-      ...{ self, directory, signers, send },
+      self,
+      directory,
+      signers,
+      send,
       isNeeded: () =>
         state().level >= COORDINATION_CERTIFICATE_LEVEL &&
         state().config?.coordination !== undefined,
@@ -307,7 +316,11 @@ export class PeerRequests {
   #hostView(): HostView {
     const { self, version, directories, links, state, ask } = this.#options;
     return {
-      ...{ self, version, directories, links: links(), ask },
+      self,
+      version,
+      directories,
+      links: links(),
+      ask,
       heartPid: process.ppid,
       processesOf: (instance) => this.#options.resources.processesOf(instance),
       config: () => state().config,

@@ -38,8 +38,11 @@ function answerFrom(kind: ApiRequest['kind'], known: KnownState | undefined): Ap
     return apiError('unavailable', 'no agent answers on this host');
   }
   return {
-    ...{ kind: 'config', isCurrent: false, version: 0 },
-    ...{ config: known.config, source: known.source },
+    kind: 'config',
+    isCurrent: false,
+    version: 0,
+    config: known.config,
+    source: known.source,
   };
 }
 

@@ -26,7 +26,10 @@ function two(text = site, over: Partial<StatusReport> = {}): StatusReport {
   const { options, nodes, resources } = configOf(text);
   const base = calm();
   return calm({
-    ...{ options, nodes, resources, assignments: [] },
+    options,
+    nodes,
+    resources,
+    assignments: [],
     raft: { ...base.raft, leader: alpha, voters: [alpha], learners: [bravo] },
     peers: [peer('bravo')],
     links: base.links.filter((link) => link.peer === bravo),

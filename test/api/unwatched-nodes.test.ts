@@ -27,7 +27,9 @@ function statusOn(self: string, isUp: (link: string) => boolean = () => true): S
     peers: watched.map((name) => peer(name, { heard })),
     links: watched.flatMap((name) =>
       ['net0', 'net1'].map((link) => ({
-        ...{ peer: nodeId(name), link: linkId(link), up: isUp(link) },
+        peer: nodeId(name),
+        link: linkId(link),
+        up: isUp(link),
         ...figures,
       })),
     ),

@@ -21,8 +21,14 @@ const SOCKETS_PER_PROCESS = 10_000;
 const SETTLE_MS = 5000;
 
 const operation: Omit<Operation, 'action'> = {
-  ...{ id: 1, instance: instanceId('ip'), agent: { kind: 'address' }, meta: {} },
-  ...{ parameters: { ip: '10.99.0.50' }, timeoutMs: 60_000, incarnation: 5, exclusive: true },
+  id: 1,
+  instance: instanceId('ip'),
+  agent: { kind: 'address' },
+  meta: {},
+  parameters: { ip: '10.99.0.50' },
+  timeoutMs: 60_000,
+  incarnation: 5,
+  exclusive: true,
 };
 const held: HeldAddress = {
   instance: operation.instance,

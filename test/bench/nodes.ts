@@ -83,7 +83,9 @@ async function status(say: Say, { runs }: BenchOptions): Promise<void> {
       hostNames.slice(-3),
     );
     const server = new ControlServer({
-      ...{ socket, group: 'no-such-group', sockets: [] },
+      socket,
+      group: 'no-such-group',
+      sockets: [],
       present: () => ({ version: 1 }),
       handle: (request, respond) => respond(ask(request) ?? apiError('bad-request', request.kind)),
     });

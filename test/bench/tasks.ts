@@ -47,7 +47,9 @@ async function runOnMany({ runs, report, progress }: BenchOptions): Promise<void
   const hosts = defaultHostNames(HOSTS);
   progress(`${HOSTS} hosts form a cluster`);
   const cluster = await TestCluster.up({
-    ...{ name: `many${process.pid % 1_000_000}`, hosts, joinAtOnce: 4 },
+    name: `many${process.pid % 1_000_000}`,
+    hosts,
+    joinAtOnce: 4,
     config: manyConfig,
   });
   try {

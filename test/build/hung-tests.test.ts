@@ -24,7 +24,9 @@ test('a test that blocks its process is ended and named, and the other files sti
   write('good.test.js', "test('passes', () => {});");
 
   const part = vitestPart({
-    ...{ name: 'tests', project: 'unit', report: join(directory, 'report.json') },
+    name: 'tests',
+    project: 'unit',
+    report: join(directory, 'report.json'),
     flags: [`--root=${directory}`, '--maxWorkers=1'],
     minutesMax: 1.5,
     fileMinutesMax: 0.1,

@@ -8,19 +8,23 @@ const atMs = Date.UTC(2026, 11, 18, 15, 4, 5, 67);
 const common = { atMs, node: nodeId('alpha'), outcome: 'changed' } as const;
 const records: readonly AuditRecord[] = [
   {
-    ...{
-      ...common,
-      user: 'root',
-      uid: 0,
-      behind: 'ann',
-      role: 'admin',
-      command: 'node standby alpha',
-    },
+    ...common,
+    user: 'root',
+    uid: 0,
+    behind: 'ann',
+    role: 'admin',
+    command: 'node standby alpha',
     what: 'change the configuration: node standby alpha',
   },
   {
-    ...{ ...common, user: 'vera', uid: 1001, role: 'view', command: 'resource move web' },
-    ...{ what: 'move web', outcome: 'refused', text: 'this needs\u001b[2J more' },
+    ...common,
+    user: 'vera',
+    uid: 1001,
+    role: 'view',
+    command: 'resource move web',
+    what: 'move web',
+    outcome: 'refused',
+    text: 'this needs\u001b[2J more',
   },
 ];
 

@@ -16,7 +16,11 @@ function views(down: readonly string[], silent: readonly string[] = []): readonl
       .filter((peer) => peer !== name)
       .flatMap((peer) =>
         ['net0', 'net1'].map((link) => ({
-          ...{ peer: nodeId(peer), link: linkId(link), forMs: 60_000, rttMs: 1, lossPercent: 0 },
+          peer: nodeId(peer),
+          link: linkId(link),
+          forMs: 60_000,
+          rttMs: 1,
+          lossPercent: 0,
           up: !down.includes(`${name}<${peer} ${link}`),
         })),
       );

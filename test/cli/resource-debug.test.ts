@@ -14,7 +14,11 @@ beforeEach(async () => {
     if (request.kind !== 'debug') return undefined;
     duringOperation();
     return {
-      ...{ kind: 'debug', isLast: false, atMs: 0, environment: {}, steps: undefined },
+      kind: 'debug',
+      isLast: false,
+      atMs: 0,
+      environment: {},
+      steps: undefined,
       instance: instanceId(request.resource),
       action: request.action,
       result: { status: 'done', exitCode: 0, reason: 'ok', stdout: '', stderr: '', durationMs: 1 },

@@ -95,8 +95,11 @@ test('every node that loses its lease during an upgrade is told, once, also afte
   const look = (status: StatusReport): void => losses.look(status);
   hosts.later.push(() => hosts.loses('charlie'));
   await upgradeNode(hosts, {
-    ...{ node: nodeId('bravo'), ...rebuilt, source: { file: rebuilt.file } },
-    ...{ timeoutMs: 60_000, look },
+    node: nodeId('bravo'),
+    ...rebuilt,
+    source: { file: rebuilt.file },
+    timeoutMs: 60_000,
+    look,
   });
   hosts.later.push(
     () => undefined,

@@ -13,7 +13,10 @@ export async function writeServerFiles(directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true });
   const authority = await createAuthority(clusterId);
   const all = Array.from({ length: SIZE_MAX }, (_, i) => ({
-    ...{ node: nodeId(`server${i + 1}`), number: i + 1, hosts: [`127.0.4.${i + 1}`], votes: true },
+    node: nodeId(`server${i + 1}`),
+    number: i + 1,
+    hosts: [`127.0.4.${i + 1}`],
+    votes: true,
   }));
   for (const { node, number } of all) {
     const { requestPem, keyPem } = await createRequest(node);
@@ -26,12 +29,21 @@ export async function writeServerFiles(directory: string): Promise<void> {
     for (let size = number; size <= SIZE_MAX; size += 1) {
       const members = all.slice(0, size);
       const text = coordinationFileText({
-        ...{ clusterId, cluster: 'suites', node, members, peerPort: 0, readOnly: false },
+        clusterId,
+        cluster: 'suites',
+        node,
+        members,
+        peerPort: 0,
+        readOnly: false,
         group: { id: 1, founders: members.map((member) => member.node) },
         clients: { listen: [], port: 0 },
         limits: {
-          ...{ connections: 0, sessions: 10_000, memoryBytes: 1 << 28, requestBytes: 1 << 20 },
-          ...{ sessionMinMs: 4000, sessionMaxMs: 40_000 },
+          connections: 0,
+          sessions: 10_000,
+          memoryBytes: 1 << 28,
+          requestBytes: 1 << 20,
+          sessionMinMs: 4000,
+          sessionMaxMs: 40_000,
         },
         credentials: { authorityPem: authority.certificatePem, certificatePem, keyPem },
         credentialsDirectory: '@DATA@',

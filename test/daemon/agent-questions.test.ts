@@ -7,7 +7,12 @@ import type { Resources } from '../../src/runtime/resources/resources.ts';
 import { alpha, beta, configOf, primitive, StoreWorld } from '../core/store/store-world.ts';
 
 const done: OperationResult = {
-  ...{ status: 'done', exitCode: 0, reason: 'ok', stdout: '', stderr: '', durationMs: 1 },
+  status: 'done',
+  exitCode: 0,
+  reason: 'ok',
+  stdout: '',
+  stderr: '',
+  durationMs: 1,
 };
 const config: ClusterConfig = {
   ...configOf(),

@@ -86,7 +86,11 @@ test('a newcomer is written down with its address, the name it wants and why it 
     'bravo at 10.0.0.2: join with token 12ab: refused: the join token has expired',
   ]);
   expect(records.find(({ outcome }) => outcome === 'changed')).toMatchObject({
-    ...{ node: alpha, user: 'bravo', role: 'newcomer', from: '10.0.0.2', index: 7 },
+    node: alpha,
+    user: 'bravo',
+    role: 'newcomer',
+    from: '10.0.0.2',
+    index: 7,
   });
 });
 

@@ -47,7 +47,9 @@ afterEach(() => removeScratch(root));
 function answer(self: NodeId, request: ApiRequest): ApiResponse {
   if (request.kind === 'status') {
     const status = {
-      ...{ self, clusterId: clusterUuid, raft: { quorate: true } },
+      self,
+      clusterId: clusterUuid,
+      raft: { quorate: true },
       facts: { level, members: members.map((node) => ({ node, fingerprint: 'f' })) },
       authority: { holders: members.filter((node) => hasAuthorityKey(etc(node))) },
     };

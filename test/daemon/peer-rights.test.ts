@@ -81,7 +81,9 @@ beforeAll(async () => {
   const ofVoter = credentials.get('voter') as NodeCredentials;
   credentials.set('coordination', await makeCoordinationCredentials(authority, 'voter', ofVoter));
   const peers = (['voter', 'learner', 'witness'] as const).map((name, at) => ({
-    ...{ node: nodeId(name), number: at + 2, addresses: [] },
+    node: nodeId(name),
+    number: at + 2,
+    addresses: [],
     fingerprints: [fingerprint(credentials.get(name)?.certificatePem ?? '')],
     ...(name === 'witness' ? { isSharedWitness: true as const } : {}),
   }));
@@ -110,7 +112,9 @@ afterAll(() => agent.streams.close());
 async function accepted(peer: Peer): Promise<readonly string[]> {
   const own = credentials.get(peer);
   const socket = connect({
-    ...{ host: '127.0.0.1', port: agent.links[0]?.port ?? 0, rejectUnauthorized: false },
+    host: '127.0.0.1',
+    port: agent.links[0]?.port ?? 0,
+    rejectUnauthorized: false,
     ALPNProtocols: [streamProtocol],
     ...(own === undefined ? {} : { cert: own.certificatePem, key: own.keyPem }),
   });

@@ -144,7 +144,12 @@ export const parsers: readonly Parser[] = [
   {
     name: 'services of Consul',
     samples: json({
-      ...{ Name: 'web', ID: 'web1', Address: '10.0.0.1', Port: 80, Tags: ['a'], Meta: { b: 'c' } },
+      Name: 'web',
+      ID: 'web1',
+      Address: '10.0.0.1',
+      Port: 80,
+      Tags: ['a'],
+      Meta: { b: 'c' },
       Check: { TTL: '1m30s', Status: 'passing' },
       Checks: [
         {

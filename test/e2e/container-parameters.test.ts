@@ -76,10 +76,16 @@ describe('the agent container', () => {
     await holdfast(host, ['secret', 'set', 'db'], { input: password });
     await holdfast(host, ['secret', 'set', 'key'], { input: `${key}\n` });
     const given = {
-      ...{ 'env.PASSWORD': 'secret://db', 'env.KEY': 'secret://key', 'secret.db': 'secret://db' },
+      'env.PASSWORD': 'secret://db',
+      'env.KEY': 'secret://key',
+      'secret.db': 'secret://db',
       'secret.key': 'secret://key',
-      ...{ 'env.PORT': '8080', user: '1000:1000', workdir: '/tmp', network: 'host' },
-      ...{ volumes: '/var/www/site:/usr/share/nginx/html:ro data:/data', health: '8080' },
+      'env.PORT': '8080',
+      user: '1000:1000',
+      workdir: '/tmp',
+      network: 'host',
+      volumes: '/var/www/site:/usr/share/nginx/html:ro data:/data',
+      health: '8080',
     };
     await configure({ app: given });
     await untilRunning('app');

@@ -15,8 +15,14 @@ const overlap = { overlap: 'allowed' } as const;
 function database(meta: Partial<MetaConfig>): ResourceConfig {
   const of = primitive('pg', { kind: 'ocf', provider: 'heartbeat', type: 'pgsql' });
   return {
-    ...{ kind: 'clone', id: resourceId('postgres'), of, meta: { ...of.meta, ...meta } },
-    ...{ max: undefined, maxPerNode: 1, interleave: true, notify: false },
+    kind: 'clone',
+    id: resourceId('postgres'),
+    of,
+    meta: { ...of.meta, ...meta },
+    max: undefined,
+    maxPerNode: 1,
+    interleave: true,
+    notify: false,
     promotable: { max: 1, maxPerNode: 1 },
   };
 }

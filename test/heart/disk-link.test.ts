@@ -28,8 +28,13 @@ beforeEach(() => {
   writeFileSync(disk, '');
   initDisk(disk, 'ours');
   storeNodeFile(directories(), {
-    ...{ format: 1, clusterId: 'ours', node: alpha, number: 1 },
-    ...{ links: [], seeds: [], secrets: { datagramKeys: [] } },
+    format: 1,
+    clusterId: 'ours',
+    node: alpha,
+    number: 1,
+    links: [],
+    seeds: [],
+    secrets: { datagramKeys: [] },
   });
   vi.stubEnv(watchdogVariable, `${directory}/watchdog 60s`);
   [links, sent] = [[], []];

@@ -27,7 +27,9 @@ let visitor: Visitor;
 beforeAll(async () => {
   const deb = await currentPackage();
   const lab = await Lab.up({
-    ...{ name: `blog-${process.pid % 100_000}`, hosts: ['alpha', 'bravo', 'gamma'], owned: true },
+    name: `blog-${process.pid % 100_000}`,
+    hosts: ['alpha', 'bravo', 'gamma'],
+    owned: true,
     packages: wordpressPackages,
     kernels: { deb, slow: Number(process.env.HOLDFAST_LAB_SLOW ?? 6) },
   });

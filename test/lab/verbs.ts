@@ -89,8 +89,14 @@ const verbs: Readonly<Record<string, Verb>> = {
       'up [NAME] [--hosts 3|a,b,c | --machines 3|a,b,c | --kernels 3|a,b,c] [--links 2] [--mtu 1500] [--release bullseye|bookworm|trixie|sid] [--network lab|ifupdown|dhcp|networkd|netplan|network-manager] [--habits ubuntu|rhel|hardened] [--packages a,b] [--slow 4 | --kvm] [--watchdog i6300esb|tco|softdog] [--disks NAME:MIB[:shared],…] [--install FILE.deb]',
     help: 'make a lab (demo), with all hosts on; machines are booted by systemd and have disks of their own; kernels are machines in qemu, and only they take the last five options',
     options: {
-      ...{ hosts: text, machines: text, links: text, mtu: text },
-      ...{ release: text, network: text, habits: text, packages: text },
+      hosts: text,
+      machines: text,
+      links: text,
+      mtu: text,
+      release: text,
+      network: text,
+      habits: text,
+      packages: text,
       kernels: text,
       ...kernelFlags,
     },
@@ -241,7 +247,12 @@ async function up(input: Input): Promise<number> {
   const habits = input.text('habits');
   await prepareAsRoot({ packages: packagesOfKind[kind], say: print });
   const lab = await Lab.up({
-    ...{ name, hosts, links, mtu, machines: kind === 'machines', say: print },
+    name,
+    hosts,
+    links,
+    mtu,
+    machines: kind === 'machines',
+    say: print,
     kernels,
     release: oneOf(labReleases, input.text('release') ?? 'bookworm', '--release'),
     network: network === undefined ? undefined : oneOf(machineNetworks, network, '--network'),

@@ -26,8 +26,11 @@ beforeAll(async () => {
 console.log(JSON.stringify(await serverSettings(JSON.parse(process.argv[2]))));`;
   const resolveDir = join(import.meta.dirname, '../../src/features/volumes');
   const { outputFiles } = buildSync({
-    ...{ stdin: { contents, resolveDir }, bundle: true, write: false },
-    ...{ platform: 'node', format: 'esm' },
+    stdin: { contents, resolveDir },
+    bundle: true,
+    write: false,
+    platform: 'node',
+    format: 'esm',
   });
   await host.writeFile('/srv/settings.mjs', outputFiles[0].text);
   await host.copyIn(process.execPath, '/srv/node');

@@ -8,7 +8,10 @@ function orderOf(...list: readonly (readonly [atMs: number, follows?: number])[]
   const what = { kind: 'leader-elected', node: nodeId('alpha'), term: 1 } as const;
   const events = list.map(
     ([atMs, follows], i): ClusterEvent => ({
-      ...{ number: i + 1, index: i + 1, atMs, what },
+      number: i + 1,
+      index: i + 1,
+      atMs,
+      what,
       ...(follows === undefined ? {} : { follows }),
     }),
   );

@@ -342,14 +342,21 @@ const all: { readonly [K in Happening['kind']]: [Happening & { readonly kind: K 
   ],
   'service-address': [
     {
-      ...{ kind: 'service-address', service: 'ldap', address: '192.0.2.31:389', text: 'refused' },
+      kind: 'service-address',
+      service: 'ldap',
+      address: '192.0.2.31:389',
+      text: 'refused',
       nodes: [alpha, nodeId('bravo')],
     },
     'ldap at 192.0.2.31:389 does not answer alpha and bravo: refused',
   ],
   'service-removed': [
     {
-      ...{ kind: 'service-removed', service: 'cart', node: alpha, id: 'cart-1', check: 'ttl' },
+      kind: 'service-removed',
+      service: 'cart',
+      node: alpha,
+      id: 'cart-1',
+      check: 'ttl',
       criticalMs: 60_000,
     },
     'cart-1 (cart) on alpha was removed from the services: ttl was critical for 60 s',

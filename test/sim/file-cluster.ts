@@ -61,7 +61,11 @@ export abstract class FileCluster<File extends object> {
     const image = createdCluster(first, firstVoters(first, protection), this.firstConfig);
     this.log = new LogChecker(this.#names, (entry) => this.story.onCommit(entry));
     this.simulation = new Simulation({
-      ...{ seed: 1, machines: realMachines, driftMax: 0.0001, trace: undefined, freeze: false },
+      seed: 1,
+      machines: realMachines,
+      driftMax: 0.0001,
+      trace: undefined,
+      freeze: false,
       ...options,
       nodes: nodes + spares,
       protection,

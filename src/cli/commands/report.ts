@@ -74,7 +74,10 @@ export default class Report extends ClusterCommand {
       mkdirSync(directory);
       const progress = new ProgressLines(process.stderr, nodes);
       const missing = await makeReport(this.client, {
-        ...{ nodes, trouble, directory, sinceMs: flags.since ?? Date.now() - DAY_MS },
+        nodes,
+        trouble,
+        directory,
+        sinceMs: flags.since ?? Date.now() - DAY_MS,
         report: (host, state, text) => progress.show({ host, state, text }),
       });
       const bytes = await packReport(place, name, out);

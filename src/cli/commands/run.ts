@@ -69,7 +69,10 @@ export default class Run extends ClusterCommand {
     const run = new NodeRun(
       this.client,
       {
-        ...{ argv, nodes, timeoutMs, limit: flags['at-once'] ?? nodes.length },
+        argv,
+        nodes,
+        timeoutMs,
+        limit: flags['at-once'] ?? nodes.length,
         reportMs: isWatched ? REPORT_MS : QUIET_REPORT_MS,
         skipsShared: all || where !== undefined,
       },

@@ -19,13 +19,19 @@ export async function recoverRunning(
   }
   if (lost.length > 0) await client.ask('recover', { lost: lost.map(nodeId), dryRun });
   return {
-    ...{ cluster, node: self, lastTerm: raft.lastTerm ?? raft.term, lastIndex: raft.lastIndex },
+    cluster,
+    node: self,
+    lastTerm: raft.lastTerm ?? raft.term,
+    lastIndex: raft.lastIndex,
     members: facts.members.map(({ node, presence }) => ({
       node,
       presence,
       isVoter: raft.voters.includes(node),
     })),
-    ...{ lost, damaged: [], damage: undefined, backup: undefined },
+    lost,
+    damaged: [],
+    damage: undefined,
+    backup: undefined,
     stays: facts.members.map(({ node }) => node).filter((node) => !lost.includes(node)),
     changed: !dryRun,
   };

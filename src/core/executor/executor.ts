@@ -314,7 +314,10 @@ export class Executor implements Machine<ExecutorInput, ExecutorEffect> {
       return this.#agenda.schedule(instance, addMs(now, TWIN_LOOK_MS));
     }
     const begun = queue.advance({
-      ...{ incarnation, gateOpen, gateShut, now },
+      incarnation,
+      gateOpen,
+      gateShut,
+      now,
       mayBegin: (order, isExclusive) => {
         if (gateOpen || !isExclusive) return !isAwaited(order) && this.#chains.mayBegin(order);
         this.#gated.add(instance);

@@ -45,7 +45,8 @@ export class Notices {
       if (copies.length === 0) return [notified(round)];
       const meta = {
         ...copyLists(item.clone),
-        ...{ 'notify-type': type, 'notify-operation': fresh[0]?.action ?? '' },
+        'notify-type': type,
+        'notify-operation': fresh[0]?.action ?? '',
       };
       return copies.map(({ instance, work }) => ({ instance, work, meta, round }));
     });

@@ -182,8 +182,11 @@ function operation(
     action,
     parameters: primitive.parameters,
     meta: {
-      ...{ name: action, timeout: String(timeoutMs) },
-      ...{ ...cloneMeta(instance, shape), ...lists, ...how.meta },
+      name: action,
+      timeout: String(timeoutMs),
+      ...cloneMeta(instance, shape),
+      ...lists,
+      ...how.meta,
     },
     timeoutMs,
     ...(unitLimited?.includes(action) ? { isUnitLimited: true } : {}),

@@ -764,7 +764,13 @@ export class ClusterState {
     const view = new ClusterState();
     view.#state = {
       ...view.#state,
-      ...{ index, lastMs, clusterId, configVersion, secrets, level, nextNumber },
+      index,
+      lastMs,
+      clusterId,
+      configVersion,
+      secrets,
+      level,
+      nextNumber,
       config: shown?.config,
       configSource: shown?.source,
       leaving: left,

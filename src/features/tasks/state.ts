@@ -29,8 +29,10 @@ function metricsOf(book: TaskBook): readonly SectionMetric[] {
   return [
     { name: 'tasks_running', help: 'tasks that run now', value: running.length },
     ...all.map(({ task, failedSinceMs }) => ({
-      ...{ name: 'task_failed', help: '1 if the last due time of the task was not carried out' },
-      ...{ labels: { task }, value: failedSinceMs === undefined ? 0 : 1 },
+      name: 'task_failed',
+      help: '1 if the last due time of the task was not carried out',
+      labels: { task },
+      value: failedSinceMs === undefined ? 0 : 1,
     })),
     ...all.flatMap(({ task, successMs }) =>
       successMs === undefined

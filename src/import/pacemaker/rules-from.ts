@@ -206,7 +206,7 @@ function orderFrom(element: Element, from: RulesFrom, place: Place): readonly Ru
       kind: 'order',
       ...shared,
       first: one,
-      ...{ then: other },
+      then: other,
       ...(firstAction === undefined ? {} : { firstAction }),
       ...(thenAction === undefined ? {} : { thenAction }),
       ...(requireAll === undefined ? {} : { require: isTrue(requireAll) ? 'all' : 'any' }),

@@ -25,7 +25,10 @@ export interface DataChoice extends Remedy {
 /** The first choice is the one that a screen shows if it has room for only one. */
 export function dataAdvice({ unit, kind, replicable }: UndecidedData): readonly DataChoice[] {
   const setting = (text: string, resource: string, word: string, line: string): DataChoice => ({
-    ...{ text, resource, word, setting: line },
+    text,
+    resource,
+    word,
+    setting: line,
     command: `holdfast resource set ${resource} ${word}`,
   });
   const choice = (text: string, value: string): DataChoice =>

@@ -99,8 +99,15 @@ function readCertificate(blob: Buffer): Certificate | undefined {
     const authority = hostKeyOf(fields.string());
     const signed = blob.subarray(0, fields.at);
     return {
-      ...{ key: hostKeyOf(plain), isForHosts, principals, validAfter, validBefore },
-      ...{ hasCriticalOptions, authority, signed, signature: fields.string() },
+      key: hostKeyOf(plain),
+      isForHosts,
+      principals,
+      validAfter,
+      validBefore,
+      hasCriticalOptions,
+      authority,
+      signed,
+      signature: fields.string(),
     };
   } catch (error) {
     if (error instanceof RangeError) return undefined;

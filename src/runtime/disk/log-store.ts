@@ -259,9 +259,12 @@ export class LogStore {
     let store: LogStore | undefined;
     const [records, stored = { term: 0, commit: 0, entries: [] }] = await RecordLog.open({
       ...settings,
-      ...{ directory, identity: { ...settings.identity, group: 0 } },
-      ...{ mustExist: !isNew, needsLock: false },
-      ...{ segmentBytes: SEGMENT_BYTES, bytesMax: (settings.kind ?? nodeLog).bytesMax },
+      directory,
+      identity: { ...settings.identity, group: 0 },
+      mustExist: !isNew,
+      needsLock: false,
+      segmentBytes: SEGMENT_BYTES,
+      bytesMax: (settings.kind ?? nodeLog).bytesMax,
       onWritten: (count) => defined(store, 'the store that has written').#written(count),
     });
     try {

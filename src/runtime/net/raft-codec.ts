@@ -209,7 +209,9 @@ function readHeartbeatReply(reader: ByteReader, term: number): HeartbeatReply {
   const received = reader.integer();
   const patienceMs = reader.integer();
   return {
-    ...{ kind: 'heartbeat-reply', term, round },
+    kind: 'heartbeat-reply',
+    term,
+    round,
     ...(received === 0 ? {} : { received: received - 1 }),
     ...(patienceMs === 0 ? {} : { patienceMs }),
   };
@@ -228,10 +230,15 @@ function writeSnapshot(writer: ByteWriter, message: SnapshotMessage): void {
 
 function readSnapshot(reader: ByteReader, term: number): SnapshotMessage {
   return {
-    ...{ kind: 'snapshot', term, index: reader.integer(), snapshotTerm: reader.integer() },
+    kind: 'snapshot',
+    term,
+    index: reader.integer(),
+    snapshotTerm: reader.integer(),
     configuration: JSON.parse(reader.text()) as RaftConfiguration,
     configurationIndex: reader.integer(),
     offset: reader.integer(),
-    ...{ text: '', last: reader.byte() === 1, bytes: reader.bytes() },
+    text: '',
+    last: reader.byte() === 1,
+    bytes: reader.bytes(),
   };
 }

@@ -67,7 +67,10 @@ function ensemble(
   process.once('exit', remove); // A bench that is interrupted leaves nothing either.
   programs.forEach((_, server) => void start(server));
   return {
-    ...{ name, ports, start, kill },
+    name,
+    ports,
+    start,
+    kill,
     pid: (server) => processes[server]?.pid ?? 0,
     end: async () => {
       await Promise.all(programs.map((_, server) => kill(server)));
@@ -98,7 +101,10 @@ export async function startHoldfast(): Promise<Ensemble> {
   const [peerPort = 0, ...ports] = await freePorts(1 + COUNT);
   const nodes = ['alpha', 'beta', 'gamma'].map(nodeId);
   const members = nodes.map((node, i) => ({
-    ...{ node, number: i + 1, hosts: [`127.0.4.${i + 1}`], votes: true },
+    node,
+    number: i + 1,
+    hosts: [`127.0.4.${i + 1}`],
+    votes: true,
   }));
   const programs: Program[] = [];
   for (const [i, node] of nodes.entries()) {
@@ -111,12 +117,20 @@ export async function startHoldfast(): Promise<Ensemble> {
     storeCredentials(join(own, 'credentials'), credentials);
     const file = join(own, 'coordination.json');
     const text = coordinationFileText({
-      ...{ clusterId, cluster: 'bench', node, members, peerPort },
+      clusterId,
+      cluster: 'bench',
+      node,
+      members,
+      peerPort,
       group: { id: 1, founders: nodes },
       clients: { listen: [host], port: ports[i] ?? 0 },
       limits: {
-        ...{ connections: 20_000, sessions: 50_000, memoryBytes: 2 ** 30, requestBytes: 1_048_575 },
-        ...{ sessionMinMs: 4000, sessionMaxMs: 40_000 },
+        connections: 20_000,
+        sessions: 50_000,
+        memoryBytes: 2 ** 30,
+        requestBytes: 1_048_575,
+        sessionMinMs: 4000,
+        sessionMaxMs: 40_000,
       },
       dataDirectory: own,
       credentialsDirectory: join(own, 'credentials'),

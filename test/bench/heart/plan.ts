@@ -41,7 +41,10 @@ export function agentMessages(members: readonly PlannedNode[]): readonly AgentTo
   const timing = {
     intervalMs: detectMinMs / ROUNDS_PER_LEASE,
     marginMs: marginMs(detectMaxMs, selfStopMs),
-    ...{ detectMinMs, detectMaxMs, selfStopMs, agentGraceMs },
+    detectMinMs,
+    detectMaxMs,
+    selfStopMs,
+    agentGraceMs,
   };
   const peers = members.map(({ node, addresses }) => ({ node, addresses }));
   const facts = members.map(({ node, number }) => ({ node, incarnation: number, lost: false }));

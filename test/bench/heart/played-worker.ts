@@ -29,7 +29,10 @@ export class PlayedWorker {
       clock,
     );
     this.#datagrams = new Datagrams({
-      ...{ self: own.node, number: own.number, clusterUuid: clusterId, run: 1 },
+      self: own.node,
+      number: own.number,
+      clusterUuid: clusterId,
+      run: 1,
       links: own.addresses.map((link, number) => ({ ...link, number })),
       onPacket: (from, link, packet) => this.#driver.feed({ kind: 'packet', from, link, packet }),
     });

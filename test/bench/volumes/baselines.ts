@@ -44,10 +44,13 @@ const configuration = `<configuration><crm_config>
 
 export async function baselines({ runs, progress }: BenchOptions): Promise<Baselines> {
   const lab = await Lab.up({
-    ...{ name: `hand-${process.pid % 100_000}`, hosts: ['alpha', 'bravo', 'gamma'] },
-    ...{ release: volumeRelease, packages: ['pacemaker', 'pacemaker-cli-utils', 'corosync'] },
+    name: `hand-${process.pid % 100_000}`,
+    hosts: ['alpha', 'bravo', 'gamma'],
+    release: volumeRelease,
+    packages: ['pacemaker', 'pacemaker-cli-utils', 'corosync'],
     kernels: { disks: [handDisk], slow: Number(process.env.HOLDFAST_LAB_SLOW ?? 4) },
-    ...{ owned: true, say: progress },
+    owned: true,
+    say: progress,
   });
   const site = new Site(new KernelCluster(lab), false);
   try {

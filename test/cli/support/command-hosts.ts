@@ -48,7 +48,8 @@ export class CommandHosts {
     const self = nodeId(name);
     const audit = new Audit(self, new AuditBook(join(this.#directory, `${name}-audit`), () => {}));
     const commands = new AdminCommands({
-      ...{ self, audit },
+      self,
+      audit,
       gate: new MarkerGate(join(this.#directory, name)),
       level: () => this.level,
       ask: (node, question) => this.#ask({ kind: 'ask-host', node, question }),

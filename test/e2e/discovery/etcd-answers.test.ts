@@ -62,7 +62,11 @@ const put = some(
 const remove = some({ key, range_end: end, prev_kv: fc.boolean() }, 'key');
 const range = some(
   {
-    ...{ key, range_end: end, limit: fc.nat(3), keys_only: seldom, count_only: seldom },
+    key,
+    range_end: end,
+    limit: fc.nat(3),
+    keys_only: seldom,
+    count_only: seldom,
     sort_order: fc.constantFrom('ASCEND', 'DESCEND', 1),
     sort_target: fc.constantFrom('KEY', 'VERSION', 'CREATE', 'MOD', 'VALUE'),
     min_mod_revision: revision,

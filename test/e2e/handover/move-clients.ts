@@ -13,14 +13,23 @@ export function serverCommand(port: number): string {
 }
 
 export const noLoad: MoveLoad = {
-  ...{ perSecond: 0, kept: 0, download: 0, upload: 0, websocket: 0, idle: 0 },
+  perSecond: 0,
+  kept: 0,
+  download: 0,
+  upload: 0,
+  websocket: 0,
+  idle: 0,
   lifeMs: 3000,
 };
 
 /** Every kind of client that is at work. */
 export const mixedLoad: MoveLoad = {
   ...noLoad,
-  ...{ perSecond: 50, kept: 2, download: 2, upload: 2, websocket: 2 },
+  perSecond: 50,
+  kept: 2,
+  download: 2,
+  upload: 2,
+  websocket: 2,
 };
 
 export class MoveClients extends OutsideProgram {

@@ -129,10 +129,16 @@ describe('the list of servers', () => {
   /** What the leader appends, at this time after the last entry. */
   function lead(changes: Partial<LeaderAround> = {}, laterMs = 0): void {
     const around: LeaderAround = {
-      ...{ now: instant(0), wallMs: index * 1000 + laterMs, config, level: 11, lastEvent: 0 },
+      now: instant(0),
+      wallMs: index * 1000 + laterMs,
+      config,
+      level: 11,
+      lastEvent: 0,
       members: () => [alpha, bravo, charlie].map((node) => member(node)),
       voters: () => [alpha, bravo, charlie],
-      ...{ eventsAfter: () => [], changed: 0, place: () => [] },
+      eventsAfter: () => [],
+      changed: 0,
+      place: () => [],
       ...changes,
     };
     const leader = coordination.lead?.({ now: instant(0), nextId: () => 1 });

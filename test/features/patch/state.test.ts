@@ -6,8 +6,13 @@ import type { SectionEntry } from '../../../src/sections/section.ts';
 
 const nodes = ['alpha', 'bravo', 'charlie'].map(nodeId);
 const order: PatchOrder = {
-  ...{ id: 'one', argv: ['true'], reboot: 'if-needed' },
-  ...{ timeoutMs: 60_000, settleMs: 0, stay: false, allowStop: false },
+  id: 'one',
+  argv: ['true'],
+  reboot: 'if-needed',
+  timeoutMs: 60_000,
+  settleMs: 0,
+  stay: false,
+  allowStop: false,
 };
 
 /** A patch of three nodes that has just begun. */

@@ -28,8 +28,12 @@ ${counters('lo:1 pe:0 ua:0 ap:1')}
 it('reads each device from its own lines', () => {
   expect(deviceIn(devices, 0)).toBeUndefined();
   expect(deviceIn(devices, 900)).toEqual({
-    ...{ link: 'seeking', isPrimary: true, isPeerPrimary: false },
-    ...{ disk: 'current', peerDisk: 'unknown', isFrozen: true },
+    link: 'seeking',
+    isPrimary: true,
+    isPeerPrimary: false,
+    disk: 'current',
+    peerDisk: 'unknown',
+    isFrozen: true,
   });
   expect(deviceIn(devices, 901)).toMatchObject({ link: 'syncing', disk: 'partial', percent: 17 });
   expect(deviceIn(devices, 902)).toMatchObject({ link: 'none', disk: 'unproven', isFrozen: false });

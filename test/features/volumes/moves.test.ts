@@ -14,7 +14,12 @@ function moveOf(volume, seen, view = {}) {
   const { ask, step } =
     nextMove(
       {
-        ...{ self: 'a', other: 'b', partner: 'b', isOtherPresent: true, hasQuorum: true, ...view },
+        self: 'a',
+        other: 'b',
+        partner: 'b',
+        isOtherPresent: true,
+        hasQuorum: true,
+        ...view,
         volume: { paths: ['/srv'], ordered: ['/srv'], ...paired, ...volume },
       },
       { hasStorage: true, device: { ...usual, ...seen }, ...seen },

@@ -14,8 +14,12 @@ beforeEach(() => {
 afterEach(() => rmSync(run, { recursive: true, force: true }));
 
 const plain: JournalQuery = {
-  ...{ sinceMs: undefined, after: undefined, priority: 7, resource: undefined },
-  ...{ limit: 100, waitMs: 0 },
+  sinceMs: undefined,
+  after: undefined,
+  priority: 7,
+  resource: undefined,
+  limit: 100,
+  waitMs: 0,
 };
 
 function read(query: Partial<JournalQuery>, names?: readonly string[]): Promise<JournalPage> {

@@ -62,8 +62,12 @@ afterEach(() => {
 });
 
 const plain: JournalQuery = {
-  ...{ sinceMs: undefined, after: undefined, priority: 7, resource: undefined },
-  ...{ limit: 100, waitMs: 0 },
+  sinceMs: undefined,
+  after: undefined,
+  priority: 7,
+  resource: undefined,
+  limit: 100,
+  waitMs: 0,
 };
 
 function read(query: Partial<JournalQuery>, names?: readonly string[]): Promise<JournalPage> {

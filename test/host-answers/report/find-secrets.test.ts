@@ -25,7 +25,10 @@ const metadata: ApiResponse = {
   kind: 'agent',
   agent: 'ocf:heartbeat:db',
   metadata: {
-    ...{ name: 'db', version: '1', summary: '', actions: [] },
+    name: 'db',
+    version: '1',
+    summary: '',
+    actions: [],
     parameters: [
       parameter('phrase', 'Passphrase of the volume'),
       parameter('where', 'File with the password'),

@@ -75,7 +75,9 @@ describe('devices', () => {
   test('a thousand failures all reach their own positions', async () => {
     const changes = Array.from({ length: 2000 }, (_, at) => ({
       kind: at % 2 === 0 ? 'delete-address' : 'set-address',
-      ...{ device: 'net0', address: `10.6.${at >> 8}.${at & 255}`, prefix: 32 },
+      device: 'net0',
+      address: `10.6.${at >> 8}.${at & 255}`,
+      prefix: 32,
     }));
     const errors = await network.change(changes);
     expect([...errors.keys()]).toEqual(Array.from({ length: 1000 }, (_, at) => 2 * at));
@@ -177,7 +179,9 @@ describe('reports', () => {
 
 test('another holder of an address answers a question, and this host does not', async () => {
   const held = ['10.99.0.50', '10.99.0.51', 'fd99::50', 'fd99::51'].map((address) => ({
-    ...{ instance: instanceId('vip'), address, device: 'net0' },
+    instance: instanceId('vip'),
+    address,
+    device: 'net0',
     prefix: address.includes(':') ? 64 : 24,
   }));
   const set = (name: string, { address, prefix }): string =>

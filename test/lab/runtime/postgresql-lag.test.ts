@@ -69,9 +69,13 @@ describe('what a replica lacks', { timeout: 60_000 }, () => {
     const checker = new FitChecker('alpha', root);
     return async (hasPrimary) => {
       const { lag } = await checker.check({
-        ...{ instance: 'db:0', assignment: 1, agent: 'ocf:heartbeat:pgsql', parameters: {} },
+        instance: 'db:0',
+        assignment: 1,
+        agent: 'ocf:heartbeat:pgsql',
+        parameters: {},
         fit: { lag: '16MB', path: replica.directory },
-        ...{ hasPrimary, isPrimaryElsewhere: hasPrimary },
+        hasPrimary,
+        isPrimaryElsewhere: hasPrimary,
       });
       return lag;
     };

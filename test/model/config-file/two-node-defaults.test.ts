@@ -20,7 +20,9 @@ function configOf(text: string, defaults: 'present' | 'former' = 'present'): Clu
 
 type Mode = Pick<ClusterOptions, 'twoNode' | 'takeover' | 'onLeaseLost'>;
 const modeOf = ({ options: { twoNode, takeover, onLeaseLost } }: ClusterConfig): Mode => ({
-  ...{ twoNode, takeover, onLeaseLost },
+  twoNode,
+  takeover,
+  onLeaseLost,
 });
 const on: Mode = { twoNode: true, takeover: 'fencing', onLeaseLost: 'keep' };
 const off: Mode = { twoNode: false, takeover: 'lease', onLeaseLost: 'stop' };

@@ -54,7 +54,10 @@ interface Opened {
 async function open(options: Partial<RecordLogSettings> = {}): Promise<Opened> {
   let written = 0;
   const [log, stored] = await RecordLog.open({
-    ...{ directory, identity, segmentBytes: SEGMENT_BYTES, lockWaitMs: 0 },
+    directory,
+    identity,
+    segmentBytes: SEGMENT_BYTES,
+    lockWaitMs: 0,
     onWritten: (ticket) => {
       written = ticket;
     },
@@ -151,7 +154,9 @@ describe('a log of records', () => {
           const added = Array.from({ length: count }, (_, j) => `${i}.${j}${'x'.repeat(bytes)}`);
           expected = [...expected.slice(0, kept), ...added];
           opened.log.write(i + 1, {
-            ...{ term, commit, truncateFrom: kept + 1 },
+            term,
+            commit,
+            truncateFrom: kept + 1,
             append: added.map((text, j) => command(kept + 1 + j, text, term)),
           });
           if (!restarts) continue;
@@ -325,7 +330,9 @@ describe('snapshots of a log of records', () => {
       const bytes = await log.readPart(file, offset, length);
       const isLast = offset + length === file.bytes;
       follower.log.write(ticket, {
-        ...{ term: 1, commit: 0, piece: { file: received.name, offset, bytes } },
+        term: 1,
+        commit: 0,
+        piece: { file: received.name, offset, bytes },
         ...(isLast
           ? { snapshot: snapshotOf(50, received), discardBefore: 51, truncateFrom: 1 }
           : {}),

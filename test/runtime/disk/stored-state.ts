@@ -10,7 +10,11 @@ export const identity: LogIdentity = {
 /** Opens a log, and throws if a write fails. */
 export function openLog(directory: string, settings: Partial<LogSettings> = {}): Promise<LogStore> {
   return LogStore.open({
-    ...{ directory, identity, lockWaitMs: 0, onWritten: () => {}, onRecovered: () => {} },
+    directory,
+    identity,
+    lockWaitMs: 0,
+    onWritten: () => {},
+    onRecovered: () => {},
     onTrouble: (error) => {
       throw error;
     },

@@ -38,15 +38,30 @@ afterEach(async () => {
 
 function fileOf(node: NodeId): CoordinationFile {
   const members = [...hosts].map(([name, addresses], i) => ({
-    ...{ node: name, number: i + 1, hosts: addresses, votes: true },
+    node: name,
+    number: i + 1,
+    hosts: addresses,
+    votes: true,
   }));
   return {
-    ...{ format: 1, clusterId: clusterUuid, cluster: 'test', node, group: { id: 1 }, members },
-    ...{ peerPort, dataDirectory: '', credentialsDirectory: '', adminSocket: '' },
+    format: 1,
+    clusterId: clusterUuid,
+    cluster: 'test',
+    node,
+    group: { id: 1 },
+    members,
+    peerPort,
+    dataDirectory: '',
+    credentialsDirectory: '',
+    adminSocket: '',
     clients: { listen: [], port: 2181 },
     limits: {
-      ...{ connections: 1, sessions: 1, memoryBytes: 1, requestBytes: 1 },
-      ...{ sessionMinMs: 1, sessionMaxMs: 1 },
+      connections: 1,
+      sessions: 1,
+      memoryBytes: 1,
+      requestBytes: 1,
+      sessionMinMs: 1,
+      sessionMaxMs: 1,
     },
   };
 }
@@ -112,7 +127,11 @@ describe('streams between servers of the coordination service', () => {
     const messages: readonly PeerMessage[] = [
       { kind: 'batch', group: Buffer.from('operations') },
       {
-        ...{ kind: 'append', term: 3, previousIndex: 1, previousTerm: 1, commit: 1 },
+        kind: 'append',
+        term: 3,
+        previousIndex: 1,
+        previousTerm: 1,
+        commit: 1,
         entries: [{ kind: 'command', index: 2, term: 3, command: Buffer.alloc(2 << 20, 5) }],
       },
       { kind: 'heartbeat', term: 3, commit: 1, round: 0 },

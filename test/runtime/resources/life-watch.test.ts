@@ -16,7 +16,11 @@ let life: LifeWatch;
 /** A main process that leaves another one behind: the control group does not become empty. */
 function cellOf(processes: readonly ChildProcess[]): Cell {
   return {
-    ...{ name: 'start-1', fileName: 'web', instance: web, gate: undefined, eventsFile: undefined },
+    name: 'start-1',
+    fileName: 'web',
+    instance: web,
+    gate: undefined,
+    eventsFile: undefined,
     processes: () => processes.flatMap(({ pid }) => pid ?? []),
     enter: () => ['true'],
     kill: () => {},

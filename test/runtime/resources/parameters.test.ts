@@ -126,8 +126,11 @@ describe('parameters of a process', () => {
     expect(asked('db.example:80')).toMatchObject(port('db.example', 80));
     expect(asked('[::1]:80')).toMatchObject(port('::1', 80));
     expect(asked('https://me:pw@localhost:8443/a b')).toMatchObject({
-      ...{ to: { host: 'localhost', port: 8443 }, path: '/a%20b', login: 'me:pw' },
-      ...{ headers: { host: 'localhost:8443' }, tls: { name: 'localhost', trusts: 'system' } },
+      to: { host: 'localhost', port: 8443 },
+      path: '/a%20b',
+      login: 'me:pw',
+      headers: { host: 'localhost:8443' },
+      tls: { name: 'localhost', trusts: 'system' },
     });
     for (const line of ['http', '/', ':80/', 'http://:80/'])
       expect(asked(line)).toMatchObject({ to: { host: '127.0.0.1', port: 80 }, path: '/' });

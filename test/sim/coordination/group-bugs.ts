@@ -144,8 +144,13 @@ function readsEarly(machine: CoordinationMachine): ServerMachine {
 }
 
 const anyone: Session = {
-  ...{ id: 0, password: '', timeoutMs: 0, identities: [] },
-  ...{ server: '', run: 0, attachment: 0 },
+  id: 0,
+  password: '',
+  timeoutMs: 0,
+  identities: [],
+  server: '',
+  run: 0,
+  attachment: 0,
 };
 
 /** Ends a session that has moved to another server, because its client is silent here. */

@@ -205,7 +205,12 @@ export class CopyHost implements SimulatedPort<StepCall> {
     const limits = { max_connections: Math.max(own, this.goal?.limits?.max_connections ?? 0) };
     return {
       ...common,
-      ...{ identity, label, isProven, strayedAt, server, isSealed },
+      identity,
+      label,
+      isProven,
+      strayedAt,
+      server,
+      isSealed,
       data: data.isEmpty ? 'empty' : 'some',
       isOrigin: mode === 'primary',
       position: answers || isSealed ? flushed : undefined,

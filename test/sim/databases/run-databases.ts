@@ -22,7 +22,13 @@ export function runDatabases(options: RunOptions): RunResult {
   const nodes = protection === 'pair' ? 2 : (options.nodes ?? prng.pick([3, 3, 3, 5]));
   const witness = nodes === 3 && (options.witness ?? prng.chance(0.3)) ? hostNames[2] : undefined;
   const cluster = new DatabaseCluster({
-    ...{ seed, machines, trace, freeze, nodes, protection, driftMax: plan.driftMax },
+    seed,
+    machines,
+    trace,
+    freeze,
+    nodes,
+    protection,
+    driftMax: plan.driftMax,
     spares: protection === 'pair' ? 0 : 1,
     file: {
       witness,
@@ -43,16 +49,25 @@ export function runDatabases(options: RunOptions): RunResult {
   const { queue, world } = simulation;
   const { failure } = company;
   return {
-    ...{ seed, nodes, failure, profile: 'storm', features: ['databases', ...company.features] },
+    seed,
+    nodes,
+    failure,
+    profile: 'storm',
+    features: ['databases', ...company.features],
     findings: failure ? [classified(failure)] : [],
     ...(failure && options.hasStory && { story: story.lines }),
     accepted: [...cluster.accepted],
-    ...{ virtualMs: queue.now, hash: queue.hash, events: queue.fired },
+    virtualMs: queue.now,
+    hash: queue.hash,
+    events: queue.fired,
     limits: world.judge.doubles.filter(({ kind }) => kind === 'limit').length,
     commands: cluster.log.last,
     acknowledged: cluster.replication.ledger.commits,
     takeovers: Math.max(0, cluster.set.lineage.length - 1),
-    ...{ losses: 0, fencings: 0, ...company.counts, takeoverMs: [] },
+    losses: 0,
+    fencings: 0,
+    ...company.counts,
+    takeoverMs: [],
   };
 }
 

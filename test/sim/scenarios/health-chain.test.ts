@@ -18,7 +18,9 @@ function site({ nodes = 3, level = undefined, health = {} } = {}) {
   const owner = cluster.ownerOf('vip');
   const front = new FrontWatch(cluster.simulation);
   return {
-    ...{ cluster, owner, front },
+    cluster,
+    owner,
+    front,
     port: owner.ports.of(HealthHost),
     restarted: () => members.filter((it) => front.starts(it).length > 0),
     story: () => front.events.map(happeningText).join('\n'),

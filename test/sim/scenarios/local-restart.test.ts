@@ -30,7 +30,10 @@ class Operations extends Observer {
 
 /** The simulated hosts leave some deaths to a monitor. These report each one as certain, as systemd does. */
 const { machines } = installBug({
-  ...{ name: 'certain-ends', rule: '', what: '', seedsMax: 0 },
+  name: 'certain-ends',
+  rule: '',
+  what: '',
+  seedsMax: 0,
   node: () => (input, step) => step(input.kind === 'ended' ? { ...input, certain: true } : input),
 });
 

@@ -74,7 +74,9 @@ export class LargeCluster {
     });
     // A new node gets the members with its admission, and the log from the leader.
     const seeds = names.map((node, index) => ({
-      ...{ node, number: index + 1, addresses: addressesOf(index, linkNames) },
+      node,
+      number: index + 1,
+      addresses: addressesOf(index, linkNames),
       ...(index < VOTERS_MAX ? {} : { isWorker: true as const }),
     }));
     this.simulation = new Simulation({
@@ -94,7 +96,11 @@ export class LargeCluster {
       },
       image: (host) => (host < members ? { ...snapshot, entries: [] } : emptyImage()),
       observers: [log, this.counts],
-      ...{ driftMax: 0.0001, trace: undefined, freeze: false, protection: 'none', hasNtp: true },
+      driftMax: 0.0001,
+      trace: undefined,
+      freeze: false,
+      protection: 'none',
+      hasNtp: true,
     });
     this.faults = new Faults(this.simulation);
   }

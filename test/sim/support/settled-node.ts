@@ -35,10 +35,17 @@ export function settledNode(
   const head = { index: state.index, term: 1, configuration, configurationIndex: 1 };
   const now = instant(0);
   const machine = new NodeMachine({
-    ...{ self, version: VERSION, level: FEATURE_LEVEL, addresses: addressesOf(0, linkNames) },
+    self,
+    version: VERSION,
+    level: FEATURE_LEVEL,
+    addresses: addressesOf(0, linkNames),
     disk: { ...emptyImage(), term: 1, snapshot: { ...head, data: state.snapshot() } },
-    ...{ seeds: [], secrets: state.secrets, prng: forkPrng(1, 'settled'), firstOperation: 1 },
-    ...{ now, wallOffsetMs: AT_MS + 3_600_000 },
+    seeds: [],
+    secrets: state.secrets,
+    prng: forkPrng(1, 'settled'),
+    firstOperation: 1,
+    now,
+    wallOffsetMs: AT_MS + 3_600_000,
   });
   const peers = names.slice(1).map((node): PeerView => {
     const heard = !down.includes(node);

@@ -46,7 +46,12 @@ export function runTasks(seed: number, log?: (line: string) => void): TaskRunRes
   const config = { ...sampleConfig([]), tasks: planned.map((task) => task.config) };
   const plan = taskStorm(seed);
   const simulation = new Simulation({
-    ...{ seed, nodes: NODES, machines: realMachines, wallMs, freeze: false, protection: 'none' },
+    seed,
+    nodes: NODES,
+    machines: realMachines,
+    wallMs,
+    freeze: false,
+    protection: 'none',
     image: createdCluster(names, names, config),
     observers: [committed, ledger],
     driftMax: plan.driftMax,
@@ -95,7 +100,11 @@ function taskOf({ schedule, timeZone }: Pattern, at: number): TaskConfig {
     { missed: 'all', overlap: 'skip', interrupted: 'again' },
   ] as const;
   return {
-    ...{ ...complete(taskSettings, {}), run: 'true', id: resourceId(`task-${at}`) },
-    ...{ schedule, timeZone, ...policies[at % policies.length] },
+    ...complete(taskSettings, {}),
+    run: 'true',
+    id: resourceId(`task-${at}`),
+    schedule,
+    timeZone,
+    ...policies[at % policies.length],
   };
 }

@@ -73,8 +73,13 @@ export class Zone {
 
   constructor(name: string) {
     this.#format = new Intl.DateTimeFormat('en-GB', {
-      ...{ timeZone: name, hourCycle: 'h23', year: 'numeric', month: 'numeric' },
-      ...{ day: 'numeric', hour: 'numeric', minute: 'numeric' },
+      timeZone: name,
+      hourCycle: 'h23',
+      year: 'numeric',
+      month: 'numeric',
+      day: 'numeric',
+      hour: 'numeric',
+      minute: 'numeric',
     });
   }
 

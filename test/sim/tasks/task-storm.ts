@@ -21,7 +21,9 @@ const names = [
 
 /** A user sets the clock, or it was wrong after a boot. */
 const clockShift: FaultKind = {
-  ...{ name: 'clock set', minMs: 0, maxMs: 0 },
+  name: 'clock set',
+  minMs: 0,
+  maxMs: 0,
   strike: ({ host, prng }) => {
     const mostMs = prng.pick([5000, 60_000, HOUR_MS, 3 * HOUR_MS]);
     host.stepWallClock(between(prng, -mostMs, mostMs));

@@ -328,8 +328,14 @@ export class SimSite implements Voter {
     const isManual = config.failover === 'manual';
     const isRunning = place?.step === 'run' && local === 'granted';
     const facts = {
-      ...{ ticket: TICKET, config, local, times: this.times, isActive: place !== undefined },
-      ...{ isFailing: false, isBusy: false, canRun: true },
+      ticket: TICKET,
+      config,
+      local,
+      times: this.times,
+      isActive: place !== undefined,
+      isFailing: false,
+      isBusy: false,
+      canRun: true,
       readiness: {
         ticket: TICKET,
         isManual,

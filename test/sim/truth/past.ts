@@ -62,8 +62,11 @@ export class Past {
 
   change({ name, node, isRunning, isPowerOff, atMs, unseenMs = 0 }: Change): void {
     const life = this.#lives.get(name) ?? {
-      ...{ since: new Map<string, number>(), ended: new Map<string, number>(), down: undefined },
-      ...{ outagesMs: [], stays: new Set<string>() },
+      since: new Map<string, number>(),
+      ended: new Map<string, number>(),
+      down: undefined,
+      outagesMs: [],
+      stays: new Set<string>(),
     };
     this.#lives.set(name, life);
     if (isRunning) {

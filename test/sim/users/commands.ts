@@ -62,8 +62,11 @@ export const userCommands: Readonly<Record<string, UserCommand>> = {
     of: ['patch'],
     share: 3,
     args: (it, { node: nodes }) => ({
-      ...{ id: word(it), argv: ['true'], nodes },
-      ...{ timeoutMs: 20_000, settleMs: 0 },
+      id: word(it),
+      argv: ['true'],
+      nodes,
+      timeoutMs: 20_000,
+      settleMs: 0,
     }),
   },
   'patch.postpone': { of: ['patch'] },

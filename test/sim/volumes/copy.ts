@@ -36,7 +36,9 @@ export class Copy {
     const { backing, device, note } = this;
     const saved = backing && {
       ...backing,
-      ...{ durable: backing.blocks, cached: new Set(), marked: new Set(backing.marked) },
+      durable: backing.blocks,
+      cached: new Set(),
+      marked: new Set(backing.marked),
       ...(device && { stored: device.isGood ? 'unproven' : device.disk }),
       hasCrashed: backing.hasCrashed || device?.isPrimary === true,
     };

@@ -57,7 +57,11 @@ export class Drbd {
     const { resync } = this.#connection ?? {};
     const linked = resync === undefined ? 'connected' : 'syncing';
     return {
-      ...{ isPrimary, isFrozen, disk, peerDisk, isPeerPrimary: this.#isPeerPrimary },
+      isPrimary,
+      isFrozen,
+      disk,
+      peerDisk,
+      isPeerPrimary: this.#isPeerPrimary,
       link: this.#connection ? linked : this.#target ? 'seeking' : 'none',
       ...(resync && { percent: Math.floor(100 * (1 - resync.left.length / resync.total)) }),
     };

@@ -23,7 +23,13 @@ export function runVolumes(options: RunOptions): RunResult {
   const nodes = protection === 'pair' ? 2 : (options.nodes ?? prng.pick([3, 3, 3, 4]));
   const witness = nodes === 3 && (options.witness ?? prng.chance(0.4)) ? hostNames[2] : undefined;
   const cluster = new VolumeCluster({
-    ...{ seed, machines, trace, freeze, nodes, protection, driftMax: plan.driftMax },
+    seed,
+    machines,
+    trace,
+    freeze,
+    nodes,
+    protection,
+    driftMax: plan.driftMax,
     file: {
       witness,
       site: { replicate: { paths: [MYSQL, WWW] }, ...(prng.chance(0.6) && { patience: '0s' }) },
@@ -42,15 +48,25 @@ export function runVolumes(options: RunOptions): RunResult {
   const { queue, world } = simulation;
   const { failure } = company;
   return {
-    ...{ seed, nodes, failure, profile: 'storm', features: ['volumes', ...company.features] },
+    seed,
+    nodes,
+    failure,
+    profile: 'storm',
+    features: ['volumes', ...company.features],
     findings: failure ? [classified(failure)] : [],
     ...(failure && options.hasStory && { story: story.lines }),
     accepted: [...cluster.accepted],
-    ...{ virtualMs: queue.now, hash: queue.hash, events: queue.fired },
+    virtualMs: queue.now,
+    hash: queue.hash,
+    events: queue.fired,
     limits: world.judge.doubles.filter(({ kind }) => kind === 'limit').length,
     commands: cluster.log.last,
     acknowledged: cluster.site.ledger.writes,
-    ...{ takeovers: 0, losses: 0, fencings: 0, ...company.counts, takeoverMs: [] },
+    takeovers: 0,
+    losses: 0,
+    fencings: 0,
+    ...company.counts,
+    takeoverMs: [],
   };
 }
 

@@ -44,15 +44,16 @@ export class Steps {
     if (device?.link === 'connected' && device.disk === 'current') this.#error = undefined;
     const failed = this.#failedPaths && { paths: this.#failedPaths, isDone: false };
     return {
-      ...{ ...this.#memory, hasStorage: note !== undefined, device, isMounted: !!mount },
+      ...this.#memory,
+      hasStorage: note !== undefined,
+      device,
+      isMounted: !!mount,
       sizeMb: device && deviceMb,
       isSmall:
         (note?.storageMb ?? sizeMb) < sizeMb || (paths !== undefined && this.#grownMb < sizeMb),
-      ...{
-        usedPercent: paths && Math.round((100 * this.#copy.usedMb) / deviceMb),
-        survey: this.#survey,
-        copied: this.#copied,
-      },
+      usedPercent: paths && Math.round((100 * this.#copy.usedMb) / deviceMb),
+      survey: this.#survey,
+      copied: this.#copied,
       started: failed ?? (paths && { paths, isDone: true }),
       trouble: this.#error ?? this.#trouble,
     };
@@ -187,7 +188,8 @@ export class Steps {
     if (step.outdates && this.#device.isGood) this.#device.disk = 'outdated';
     yield;
     this.#device.connect({
-      ...{ route, discards: step.discards },
+      route,
+      discards: step.discards,
       device: () => peer.copies.get(layout.id)?.device,
       isReached: () => port.reaches(peer, route),
     });

@@ -106,7 +106,9 @@ export class VolumeCluster extends FileCluster<VolumeFile> {
         const blocks = port.copies.get(id)?.backing?.blocks ?? new Set();
         for (const path of paths)
           ledger.check(path, {
-            ...{ host: port.index, where: `the copy of ${path} on ${port.id}`, isPlain: false },
+            host: port.index,
+            where: `the copy of ${path} on ${port.id}`,
+            isPlain: false,
             records: () => recordsIn(blocks, directoriesIn(blocks).get(path)),
           });
       }

@@ -23,7 +23,9 @@ interface Scene extends Strike {
 /** The faults of volumes, and the commands of their users. */
 export function volumeKinds(cluster: VolumeCluster): readonly FaultKind[] {
   return Object.entries({ ...faultsOf(cluster), ...commandsOf(cluster) }).map(([name, act]) => ({
-    ...{ name, minMs: 1000, maxMs: 25_000 },
+    name,
+    minMs: 1000,
+    maxMs: 25_000,
     strike: (strike) => act(sceneOf(cluster, strike)) as Undo | undefined,
   }));
 }

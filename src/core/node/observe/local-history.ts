@@ -239,8 +239,11 @@ export class LocalHistory implements NodePart {
   completed(answer: EventsAnswer, context: NodeContext): EventsAnswer {
     const { state, wallMs, now } = context;
     const event = (agoMs: number, follows: number, what: ClusterEvent['what']): ClusterEvent => ({
-      ...{ number: UNREPORTED, index: 0 },
-      ...{ atMs: wallMs - agoMs, what, follows },
+      number: UNREPORTED,
+      index: 0,
+      atMs: wallMs - agoMs,
+      what,
+      follows,
     });
     const known = state.eventsAfter(0, Number.MAX_SAFE_INTEGER);
     const local = [...this.#events.reports(now), ...this.resets.reports(context)]

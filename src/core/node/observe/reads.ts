@@ -83,7 +83,9 @@ function whyAnswer(
   const placements = placementsOf(alone ?? snapshot);
   const input = {
     ...(alone ?? snapshot).config,
-    ...{ assignments, actions, facts: (alone ?? snapshot).status },
+    assignments,
+    actions,
+    facts: (alone ?? snapshot).status,
     quorate: alone !== undefined || status.raft.quorate,
     placementsOf: placements,
     history: { events: context.state.eventsAfter(0, EVENTS_KEPT), nowMs: status.wallMs },

@@ -37,7 +37,8 @@ export function workOf(state: ClusterState, instance: InstanceId, self: NodeId):
   // The heart holds the addresses of all copies of a clone.
   const isInGate = isBound(instance, shape) || kindOf(primitive.agent).setsAddresses === true;
   return {
-    ...{ primitive, shape },
+    primitive,
+    shape,
     isOnlyDemoted: isOnlyDemoted(state.config, primitive, shape),
     isOnlyPaused:
       isInGate &&

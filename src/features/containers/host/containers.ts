@@ -279,7 +279,10 @@ export class Containers {
     const sinceMs = Date.now();
     const outcome = await runCommand({
       ...prepareRun({ instance, node, spec, files, logPath, unlimited }),
-      ...{ launcher, cell, outputDirectory, signal },
+      launcher,
+      cell,
+      outputDirectory,
+      signal,
       // A container that inherits a login id cannot run sshd or cron (ADR 40).
       isMarked: false,
       timeoutMs: Math.max(1, until - performance.now()),

@@ -84,7 +84,13 @@ export function readContainer(parameters: Texts): {
     problems.push({ key: 'finish', message });
   }
   const spec: ContainerSpec = {
-    ...{ image, pull, user, workdir, ports, network, health },
+    image,
+    pull,
+    user,
+    workdir,
+    ports,
+    network,
+    health,
     command: words('command'),
     entrypoint: parameters.entrypoint === undefined ? undefined : words('entrypoint'),
     volumes: words('volumes'),

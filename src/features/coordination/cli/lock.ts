@@ -45,7 +45,11 @@ export default class Lock extends TreeCommand {
     check(name, ttlMs, graceMs);
     const file = flags['auth-file'];
     const options = {
-      ...{ name, argv, ttlMs: Math.round(ttlMs), graceMs, timeoutMs },
+      name,
+      argv,
+      ttlMs: Math.round(ttlMs),
+      graceMs,
+      timeoutMs,
       user: file === undefined ? undefined : readInput(file).text.trimEnd(),
       servers: await this.servers(flags),
       owner: `process ${process.pid} on ${hostname()}`,

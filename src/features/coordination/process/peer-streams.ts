@@ -84,13 +84,11 @@ export class PeerStreams {
     this.#settings = settings;
     const { file, credentials, onRefused } = settings;
     this.#streams = new Streams({
-      ...{
-        self: file.node,
-        clusterUuid: file.clusterId,
-        protocol: `${PROTOCOL}/${file.group.id}`,
-        isForCoordination: true,
-        limits,
-      },
+      self: file.node,
+      clusterUuid: file.clusterId,
+      protocol: `${PROTOCOL}/${file.group.id}`,
+      isForCoordination: true,
+      limits,
       links: ownLinks(file),
       credentials,
       onMessage: (peer, message) => this.#take(peer, message),

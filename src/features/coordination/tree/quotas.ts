@@ -71,8 +71,10 @@ export class Quotas {
     };
     const used = this.#quotas.get(top) ?? this.#measure(top);
     const quota = {
-      ...{ count: used.count, bytes: used.bytes },
-      ...{ countMax: limit('countHardLimit'), bytesMax: limit('byteHardLimit') },
+      count: used.count,
+      bytes: used.bytes,
+      countMax: limit('countHardLimit'),
+      bytesMax: limit('byteHardLimit'),
     };
     this.#quotas.set(top, quota);
     this.#show(top, quota);

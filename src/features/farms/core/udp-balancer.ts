@@ -93,8 +93,14 @@ export class UdpBalancer implements Machine<UdpInput, UdpEffect> {
     this.#watched.clear();
     for (const server of plan.servers) {
       const watched = former.get(server.name) ?? {
-        ...{ server, works: undefined, streak: new Streak(), reason: undefined, checkAt: now },
-        ...{ doubtUntil: undefined, hasClients: false, drainsUntil: undefined },
+        server,
+        works: undefined,
+        streak: new Streak(),
+        reason: undefined,
+        checkAt: now,
+        doubtUntil: undefined,
+        hasClients: false,
+        drainsUntil: undefined,
       };
       watched.server = server;
       watched.drainsUntil =

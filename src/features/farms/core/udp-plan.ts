@@ -24,7 +24,11 @@ export function udpPlan(farm: FarmConfig, servers: readonly UdpServer[]): UdpPla
     .map((address): UdpServer => ({ name: serverName(address), share: 1, isFallback: true }))
     .filter((fallback) => !servers.some((server) => server.name === fallback.name));
   return {
-    ...{ farm: name, algorithm, check, drainMs, connectMs },
+    farm: name,
+    algorithm,
+    check,
+    drainMs,
+    connectMs,
     listeners: farm.listen
       .flatMap((text) => readListener(text) ?? [])
       .map(({ host, port }) => ({ address: host, port })),

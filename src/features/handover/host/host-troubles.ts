@@ -7,8 +7,12 @@ import { type Place, ruleCommands, tableCommands, tablesOf } from './duty-tables
 
 const mac = '02:00:00:00:00:01';
 const place: Place = {
-  ...{ addresses: ['192.0.2.1'], networks: [], device: 'lo', mac },
-  ...{ virtualMac: undefined, ownAddress: undefined },
+  addresses: ['192.0.2.1'],
+  networks: [],
+  device: 'lo',
+  mac,
+  virtualMac: undefined,
+  ownAddress: undefined,
 };
 const about = { id: 0, resource: 'check' as ResourceId, parameters: {}, ignored: [], round: 0 };
 const holding: readonly Duty[] = [{ ...about, kind: 'close', quietMs: 0 }];

@@ -34,7 +34,11 @@ export class Reporter {
       it.lag > LAG_MAX_BYTES || it.isStalled ? it.node : [],
     );
     const report: CopyReport = {
-      ...{ data, identity, isOrigin, percent, goal },
+      data,
+      identity,
+      isOrigin,
+      percent,
+      goal,
       counts: counts(view, look),
       term: lineage && position !== undefined ? tipOf(lineage, position).term : known?.term,
       sealsStopped: (look.server === 'stopped' && look.isSealed) || undefined,

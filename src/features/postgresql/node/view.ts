@@ -40,7 +40,11 @@ export function viewOf(
     (it) => it.node === holder && isOwn(it) && (it.isPromoted || isOutside(it)),
   );
   return {
-    ...{ database, set, self, config, status },
+    database,
+    set,
+    self,
+    config,
+    status,
     own: copyOn(set, self, { status }),
     order: status.orders.find((it) => it.node === self && isOwn(it) && it.action !== 'probe'),
     primary: mayWrite ? holder : undefined,

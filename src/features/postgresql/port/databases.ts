@@ -124,7 +124,9 @@ export class Databases {
     const isOwn = (it: Pick<Operation, 'instance'>): boolean =>
       primitiveOf(it.instance) === resource;
     return {
-      ...{ resource, self, stateDirectory: directories.state },
+      resource,
+      self,
+      stateDirectory: directories.state,
       database: () => databaseOf(state().config, resource),
       set: () =>
         state()

@@ -63,12 +63,14 @@ export function archiveMetrics(status: StatusReport): readonly SectionMetric[] {
       {
         name: 'database_archive_failing',
         help: 'whether the archiver of the primary fails or hangs',
-        ...{ labels, value: Number(archive.stall !== undefined) },
+        labels,
+        value: Number(archive.stall !== undefined),
       },
       {
         name: 'database_archive_missing_files',
         help: 'WAL files of previous primaries that are not known to be archived',
-        ...{ labels, value: sizeOf(overdue(archive, set.lineage)) },
+        labels,
+        value: sizeOf(overdue(archive, set.lineage)),
       },
     ];
   });

@@ -133,7 +133,13 @@ function outsideInstances(
       const { status, output } = findingAt(probe, services.addresses.get(key));
       const check = { id: 'holdfast', name: `answers at ${text}`, status, output };
       return {
-        ...{ service, id: `holdfast:${text}`, node: undefined, address, port, tags, meta },
+        service,
+        id: `holdfast:${text}`,
+        node: undefined,
+        address,
+        port,
+        tags,
+        meta,
         weights: { passing: weight, warning: 1 },
         status,
         checks: probe === undefined ? [] : [check],

@@ -189,8 +189,16 @@ export class TaskRunner {
     const isKnown = files.begunMs !== undefined;
     const task = config?.id ?? run.task;
     const followed: Followed = {
-      ...{ task, run, part, files, timeoutMs: config?.timeoutMs, isFinishing: false },
-      ...{ cause: undefined, killAtMs: undefined, hasEnded: undefined, isSignalled: false },
+      task,
+      run,
+      part,
+      files,
+      timeoutMs: config?.timeoutMs,
+      isFinishing: false,
+      cause: undefined,
+      killAtMs: undefined,
+      hasEnded: undefined,
+      isSignalled: false,
     };
     this.#followed.set(name, followed);
     if (config === undefined && !isKnown) {

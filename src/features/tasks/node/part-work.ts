@@ -154,7 +154,10 @@ export class PartWork {
   /** The parts that the log has given to this node. */
   #workOf({ number }: ArrayRun, { taken }: SpreadNode, now: Instant): Work {
     const work = this.#works.get(number) ?? {
-      ...{ parts: new Map(), paceMs: undefined, reportedAt: undefined, reason: undefined },
+      parts: new Map(),
+      paceMs: undefined,
+      reportedAt: undefined,
+      reason: undefined,
     };
     this.#works.set(number, work);
     const ids = taken.flatMap((item) =>
@@ -217,7 +220,13 @@ export class PartWork {
     work.reportedAt = now;
     work.reason = undefined;
     const command: PartsCommand = {
-      ...{ kind: 'parts', task, run, node: self, incarnation, ended: endsOf(over), want },
+      kind: 'parts',
+      task,
+      run,
+      node: self,
+      incarnation,
+      ended: endsOf(over),
+      want,
       slots: Math.max(slots, inPhase(work, 'running').length),
       ...(reason === undefined ? {} : { reason }),
     };

@@ -172,7 +172,11 @@ function runNow(
   const { run } = status;
   if (run !== undefined) return refused('exists', runsAlready(run));
   const waiting: TaskDue = {
-    ...{ dueMs: entry.atMs, by, attempt: 1, failures: 0, interruptions: 0 },
+    dueMs: entry.atMs,
+    by,
+    attempt: 1,
+    failures: 0,
+    interruptions: 0,
     ...(parts === undefined ? {} : { parts }),
   };
   return { ...withoutWaiting(status, `${by} started it by hand`, entry), waiting };
@@ -221,7 +225,11 @@ function spread(
   if (waiting === undefined || count === undefined || nodes.length === 0) return unchanged;
   const { notBeforeMs: _, parts = { count, only: allParts(count) }, ...open } = waiting;
   const begun: ArrayRun = {
-    ...{ ...open, parts, task: status.task, number: entry.index, sinceMs: entry.atMs },
+    ...open,
+    parts,
+    task: status.task,
+    number: entry.index,
+    sinceMs: entry.atMs,
     spread: { waiting: parts.only, failed: noParts, nodes: [], interrupted: [] },
   };
   return { ...rest, run: new ArrayParts(begun).spreadTo(nodes) };

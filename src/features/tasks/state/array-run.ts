@@ -76,7 +76,9 @@ export class ArrayParts {
     const { nodes } = this.#run.spread;
     const ends = nodes.filter(isLost).flatMap(({ node, taken }) =>
       taken.map(({ number, parts }) => ({
-        ...{ taken: number, parts, node },
+        taken: number,
+        parts,
+        node,
         outcome: 'interrupted' as const,
       })),
     );

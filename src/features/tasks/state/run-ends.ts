@@ -38,7 +38,13 @@ export function ended(
       : { ...next, parts: { count, only: left } };
   const { dueMs, by, attempt, number, node } = run;
   const end: TaskEnd = {
-    ...{ dueMs, attempt, outcome, reason, durationMs, run: number, atMs: entry.atMs },
+    dueMs,
+    attempt,
+    outcome,
+    reason,
+    durationMs,
+    run: number,
+    atMs: entry.atMs,
     ...(node === undefined ? {} : { node }),
     ...(parts === undefined ? {} : { parts }),
     ...(by === undefined ? {} : { by }),

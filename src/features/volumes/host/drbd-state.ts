@@ -29,8 +29,11 @@ export function deviceIn(text: string, minor: number): Device | undefined {
   const link = links.find(([words]) => words.test(cs))?.[1] ?? 'seeking';
   const percent = /sync'ed: *(\d+)/.exec(rest)?.[1];
   return {
-    ...{ link, isPrimary: role === 'Primary', isPeerPrimary: peer === 'Primary' },
-    ...{ disk: disks[disk] ?? 'unknown', peerDisk: disks[peerDisk] ?? 'unknown' },
+    link,
+    isPrimary: role === 'Primary',
+    isPeerPrimary: peer === 'Primary',
+    disk: disks[disk] ?? 'unknown',
+    peerDisk: disks[peerDisk] ?? 'unknown',
     isFrozen: flag === 's',
     ...(percent !== undefined && { percent: Number(percent) }),
   };

@@ -58,7 +58,8 @@ export async function hostFacts({ paths, storage, servers = [] }: HostWish): Pro
     accounts: Object.fromEntries(
       accounts.map((it) => it.split(':')).map(([name, id]) => [name, Number(id)]),
     ),
-    ...{ room, directories },
+    room,
+    directories,
     servers: settings.filter((it) => it !== undefined),
   };
 }

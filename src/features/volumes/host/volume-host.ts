@@ -197,13 +197,16 @@ export class VolumeHost {
     if (device?.link === 'connected' && device.disk === 'current') this.#error = undefined;
     const failed = this.#failedPaths && { paths: this.#failedPaths, isDone: false };
     return {
-      ...{ ...this.#memory, hasStorage: note !== undefined, device },
+      ...this.#memory,
+      hasStorage: note !== undefined,
+      device,
       isMounted: mountsOf(minor).length > 0,
       sizeMb: deviceSizeMb(minor),
       isSmall:
         (note?.storageMb ?? sizeMb) < sizeMb || (paths !== undefined && this.#grownMb < sizeMb),
       usedPercent: space && Math.round(100 * (1 - space.bavail / space.blocks)),
-      ...{ survey: this.#survey, copied: this.#copied },
+      survey: this.#survey,
+      copied: this.#copied,
       started: failed ?? (paths && { paths, isDone: true }),
       trouble: (this.isStuck ? stuckText : this.#error) ?? this.#background.trouble,
     };

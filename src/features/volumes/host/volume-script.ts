@@ -15,14 +15,15 @@ const STEP_MS = 60_000;
 export function scriptFor(layout: Layout): string {
   const storage = storageOf(layout);
   const values = {
-    ...{
-      ID: layout.id,
-      SIZE: layout.sizeMb,
-      MINOR: minorOf(layout),
-      DEVICE: `/dev/drbd${minorOf(layout)}`,
-    },
-    ...{ RUN: `${runDirectory}/${layout.id}`, BASE: `${volumeDirectory}/${layout.id}` },
-    ...{ KIND: storage.kind, STORAGE: storage.path, GROUP: layout.storage ?? '' },
+    ID: layout.id,
+    SIZE: layout.sizeMb,
+    MINOR: minorOf(layout),
+    DEVICE: `/dev/drbd${minorOf(layout)}`,
+    RUN: `${runDirectory}/${layout.id}`,
+    BASE: `${volumeDirectory}/${layout.id}`,
+    KIND: storage.kind,
+    STORAGE: storage.path,
+    GROUP: layout.storage ?? '',
   };
   const head = Object.entries(values).map(([name, value]) => `${name}='${value}'`);
   return `set -e\n${head.join(' ')}\n${commonScript}${filesScript}${directoryScript}${deviceScript}\n"$@"\n`;

@@ -83,7 +83,11 @@ function primitiveFor(
     parameters: { volume: id, slot: String(slot), paths: ordered.join(':') },
     operations: { startTimeoutMs: START_MS, stopTimeoutMs: STOP_MS, monitors: [monitor] },
     meta: {
-      ...{ targetRole: 'started', overlap: 'never', managed, maintenance, priority },
+      targetRole: 'started',
+      overlap: 'never',
+      managed,
+      maintenance,
+      priority,
       ...(needsProof && { needs: 'fencing' }),
       ...(patienceMs !== undefined && { patienceMs }),
     },

@@ -45,7 +45,9 @@ export function granted(volume: Volume, asking: Asking): Partial<Standing> | und
       if (doubts && current.length === 0) return onlyCopy(volume, node);
       return {
         current: sortedTexts(nodes),
-        ...{ outdated: undefined, isForced: undefined, hasReopened: undefined },
+        outdated: undefined,
+        isForced: undefined,
+        hasReopened: undefined,
       };
     case 'yield':
       return current.length === 0 && other !== undefined && other !== outdated

@@ -53,7 +53,11 @@ export function viewOf(volume: Volume, around: Around, context: NodeContext): Vi
   const member = other && state.member(other);
   const { invites } = (other && volume.copies[other]) ?? {};
   return {
-    ...{ ...around, volume, self, incarnation, other },
+    ...around,
+    volume,
+    self,
+    incarnation,
+    other,
     isOtherPresent: member?.presence === 'joined' && isReached,
     route: routes[0],
     invitedRoute: routes.find(

@@ -26,7 +26,9 @@ export function copiesOf(volume: Volume, { facts }: StatusReport): readonly Copy
     const isPresent = facts.members.some((it) => it.node === node && it.presence === 'joined');
     return {
       ...(isPresent && volume.copies[node]),
-      ...{ volume, node, isPresent },
+      volume,
+      node,
+      isPresent,
       isCurrent: volume.current.includes(node),
       isMounted: running.includes(node),
     };
@@ -38,7 +40,10 @@ function allCopies(status: StatusReport): readonly Copy[] {
   const copies = (status.facts.volumes ?? []).flatMap((it) => copiesOf(it, status));
   if (!isOutdated(status)) return copies;
   return copies.map(({ volume, node, isCurrent, isMounted }) => ({
-    ...{ volume, node, isCurrent, isMounted },
+    volume,
+    node,
+    isCurrent,
+    isMounted,
     isPresent: false,
   }));
 }

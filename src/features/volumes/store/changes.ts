@@ -64,7 +64,9 @@ function changed(state: State, volume: Volume, { node, change, atMs }: Entry): P
       if (volume.earlier !== undefined)
         return { ...chosen(volume, node, change.isPlain), ...voided };
       return {
-        ...{ ...voided, ...onlyCopy(volume, node), isForced: true },
+        ...voided,
+        ...onlyCopy(volume, node),
+        isForced: true,
         // The plain directories of the other node are given up too.
         ...(pin !== undefined && pin !== node && { pin: node, ordered: paths }),
       };
@@ -112,7 +114,10 @@ function changed(state: State, volume: Volume, { node, change, atMs }: Entry): P
 function recalled(found: Layout): Partial<Volume> {
   const [holder, partner] = found.nodes;
   return {
-    ...{ ...layoutOf(found), ordered: found.paths, holder, earlier: undefined },
+    ...layoutOf(found),
+    ordered: found.paths,
+    holder,
+    earlier: undefined,
     ...(partner === undefined ? { current: found.nodes } : { current: [], link: 'open' }),
   };
 }

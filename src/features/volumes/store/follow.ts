@@ -112,7 +112,10 @@ export function followRemoval(state: State, node: NodeId): void {
   state.volumes = state.volumes?.map((volume) => {
     const { [node]: _, ...earlier } = volume.earlier ?? {};
     return {
-      ...{ ...volume, ...withoutNode(volume, node), index: state.index, grant: undefined },
+      ...volume,
+      ...withoutNode(volume, node),
+      index: state.index,
+      grant: undefined,
       surveyed: volume.surveyed.filter((it) => it !== node),
       earlier: Object.keys(earlier).length === 0 ? undefined : earlier,
     };

@@ -79,7 +79,7 @@ export function readOrders(line: Line): readonly Element[] {
   const attributes = {
     id,
     first: first.name,
-    ...{ then: second.name },
+    then: second.name,
     'first-action': first.word,
     'then-action': second.word,
     kind,

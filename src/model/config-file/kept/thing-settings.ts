@@ -14,8 +14,12 @@ const otherKeys: readonly string[] = [
 
 /** The word of the command `NOUN set` for each section that has one. */
 const nouns: Readonly<Record<string, string>> = {
-  ...{ resources: 'resource', groups: 'resource', clones: 'resource', bundles: 'resource' },
-  ...{ templates: 'template', alerts: 'alert' },
+  resources: 'resource',
+  groups: 'resource',
+  clones: 'resource',
+  bundles: 'resource',
+  templates: 'template',
+  alerts: 'alert',
 };
 
 export function thingSettings(file: FilePart): readonly KeptSetting[] {

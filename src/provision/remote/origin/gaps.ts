@@ -102,7 +102,9 @@ export function jobWarnings(
       (command) => pathsIn(command).length > 0 && line.includes(command),
     );
     return {
-      ...{ host, severity: 'warning', topic: 'application' },
+      host,
+      severity: 'warning',
+      topic: 'application',
       text: `has a cron job in ${file} that uses the application, and would not follow it: ${line}`,
       fix: isTask
         ? 'remove that line, because a task does the same'

@@ -57,8 +57,10 @@ ${installedScript} | sed 's/^/package /'`,
   );
   const has = (what: string): boolean => valuesOf(text, 'has').includes(what);
   return {
-    ...{ runsUnits: has('units'), hasData: has('data') },
-    ...{ isMarked: has('mark'), hasModule: has('module') },
+    runsUnits: has('units'),
+    hasData: has('data'),
+    isMarked: has('mark'),
+    hasModule: has('module'),
     files: valuesOf(text, 'file'),
     accounts: accountsIn(text),
     packages: parseInstalled(valuesOf(text, 'package')),

@@ -99,8 +99,11 @@ describe('why it is where it is', () => {
     };
     const score = 100;
     const home: Rule = {
-      ...{ kind: 'location', id: 'home', resource: resourceId('site') },
-      ...{ node: nodeId('charlie'), score },
+      kind: 'location',
+      id: 'home',
+      resource: resourceId('site'),
+      node: nodeId('charlie'),
+      score,
     };
     const everywhere = ['alpha', 'bravo', 'charlie'].flatMap((node) =>
       ['ip', 'web'].map((id): [string, Known] => [`${id}@${node}`, { stoppedBy: 1 }]),

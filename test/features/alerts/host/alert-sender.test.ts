@@ -59,7 +59,9 @@ function program(name: string, text: string): string {
 }
 
 const script = (file: string, to: readonly string[] = []): AlertChannel => ({
-  ...{ kind: 'script', file, to },
+  kind: 'script',
+  file,
+  to,
   timeFormat: '%s',
 });
 
@@ -87,7 +89,11 @@ echo "$CRM_alert_version $CRM_alert_node_sequence $CRM_alert_timestamp $CRM_aler
       { kind: 'node-joined', node: alpha, incarnation: 4 },
       { kind: 'fence-done', node: alpha, device: 'ipmi', action: 'off', text: 'off' },
       {
-        ...{ kind: 'done', order: 1, action: 'start', instance: web, node: alpha },
+        kind: 'done',
+        order: 1,
+        action: 'start',
+        instance: web,
+        node: alpha,
         outcome: 'started',
         durationMs: 12.4,
       },

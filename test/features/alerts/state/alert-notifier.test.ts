@@ -15,8 +15,12 @@ const lost = (name = 'alpha'): Happening => ({
   incarnation: 5,
 });
 const failed = (name: string): Happening => ({
-  ...{ kind: 'failed', instance: instanceId(name), node: alpha, action: 'monitor' },
-  ...{ exitCode: 1, text: 'x' },
+  kind: 'failed',
+  instance: instanceId(name),
+  node: alpha,
+  action: 'monitor',
+  exitCode: 1,
+  text: 'x',
 });
 
 function numbersFrom(first: number): () => number {

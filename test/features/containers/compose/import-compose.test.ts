@@ -240,8 +240,13 @@ describe('variables', () => {
       'H=',
     ];
     expect(Object.fromEntries(readVariables('.env', lines.join('\r\n'), scope))).toEqual({
-      ...{ A: 'a', B: 'b c', C: 'a#b', D: '$A' },
-      ...{ E: 'b c\t$A"', F: '1\n2', H: '' },
+      A: 'a',
+      B: 'b c',
+      C: 'a#b',
+      D: '$A',
+      E: 'b c\t$A"',
+      F: '1\n2',
+      H: '',
     });
     expect(() => readVariables('.env', 'A="b\nC=d', scope)).toThrow('closed quotes');
   });

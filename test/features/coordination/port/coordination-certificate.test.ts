@@ -39,7 +39,9 @@ async function start(name: string): Promise<CoordinationCertificate> {
   storeCredentials(directory, await makeCredentials(authority, name));
   if (name === 'alpha') storeAuthority(directory, authority);
   const agent = new CoordinationCertificate({
-    ...{ self, directory, isNeeded: () => true },
+    self,
+    directory,
+    isNeeded: () => true,
     signers: () => [nodeId('alpha')],
     send: (to, message) => agents.get(to)?.receive(self, message),
   });

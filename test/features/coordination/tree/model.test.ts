@@ -97,7 +97,8 @@ test('a snapshot has the state of its beginning, whatever changes while it is wr
   for (let at = 0; at < 7000; at += 1) client.send(create(`/n${at}`, { data: String(at) }));
   const hash = server.tree.hash();
   const loader = new TreeLoader({
-    ...{ server: 'beta', run: 1 },
+    server: 'beta',
+    run: 1,
     outcomes: { applied: () => {}, detached: () => {} },
   });
   let pieces = 0;

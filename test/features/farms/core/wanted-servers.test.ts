@@ -6,9 +6,18 @@ import { sampleFarm } from './sample-farm.ts';
 
 function instance(address: string, more: Partial<ServiceInstance> = {}): ServiceInstance {
   return {
-    ...{ service: 'web', id: address, node: nodeId('alpha'), address, port: 8080 },
-    ...{ tags: [], meta: {}, weights: { passing: 1, warning: 1 }, status: 'passing', checks: [] },
-    ...{ source: 'program', createdAt: 1 },
+    service: 'web',
+    id: address,
+    node: nodeId('alpha'),
+    address,
+    port: 8080,
+    tags: [],
+    meta: {},
+    weights: { passing: 1, warning: 1 },
+    status: 'passing',
+    checks: [],
+    source: 'program',
+    createdAt: 1,
     ...more,
   };
 }

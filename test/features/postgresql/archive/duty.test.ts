@@ -41,17 +41,22 @@ const refusing = { files: [[3, 4]], refused: [[3, 4]], error: 'no room' } as con
 function setWith(more: Partial<Archive>): ReplicaSet {
   return {
     ...emptySet(resourceId('db-server'), 0),
-    ...{ origin: { id: 'set', identity: 'data' }, lineage, primary: { node: bravo, order: 1 } },
+    origin: { id: 'set', identity: 'data' },
+    lineage,
+    primary: { node: bravo, order: 1 },
     archive: {
-      ...{ origin: 'set', term: 2, sinceMs: 0, segmentBytes, timelines, isDescribed: true },
-      ...{
-        owed: [
-          [3, 4],
-          [9, END],
-        ],
-        holdings: { alpha: nothing, bravo: holding },
-        ...more,
-      },
+      origin: 'set',
+      term: 2,
+      sinceMs: 0,
+      segmentBytes,
+      timelines,
+      isDescribed: true,
+      owed: [
+        [3, 4],
+        [9, END],
+      ],
+      holdings: { alpha: nothing, bravo: holding },
+      ...more,
     },
   };
 }
@@ -67,8 +72,13 @@ function dutyOfBravo(
   return dutyOf(
     { ...scene, isLate: false },
     {
-      ...{ label: { set: 'set', lineage }, end: 9.5 * segmentBytes, ledTerms: [], saved: [] },
-      ...{ files: new Map(mark && [[name, mark]]), pushed: [], failures: [] },
+      label: { set: 'set', lineage },
+      end: 9.5 * segmentBytes,
+      ledTerms: [],
+      saved: [],
+      files: new Map(mark && [[name, mark]]),
+      pushed: [],
+      failures: [],
       server: { mode: more.mode ?? 'on', hasLibrary: false, segmentBytes, primary },
       ...more,
     },
@@ -81,8 +91,10 @@ function problems(archive: Partial<Archive>, seconds: number, present = [alpha, 
     presence: present.includes(node) ? 'joined' : 'down',
   }));
   const status = {
-    ...{ wallMs: seconds * 1000, nodes: {}, databases: [{ name: 'db', primary: bravo }] },
-    ...{ facts: { members, replicaSets: [setWith(archive)] } },
+    wallMs: seconds * 1000,
+    nodes: {},
+    databases: [{ name: 'db', primary: bravo }],
+    facts: { members, replicaSets: [setWith(archive)] },
   } as unknown as StatusReport;
   return archiveProblems(status.databases ?? [], status)
     .map(({ code, text }) => `${code}: ${text}`)

@@ -73,13 +73,23 @@ export class World {
     [this.#prng, this.#bug] = [prng, bug];
     const lineage = [{ term: 1, start: 0 }];
     this.hosts = ['alpha', 'bravo', 'charlie'].map((name) => ({
-      ...{ node: nodeId(name), isOn: true, lineage, timelines: [{ id: 1, start: 0 }], end: 1 },
-      ...{ files: new Map(), ledTerms: [], saved: [], slot: 0, pushed: [], failures: [] },
+      node: nodeId(name),
+      isOn: true,
+      lineage,
+      timelines: [{ id: 1, start: 0 }],
+      end: 1,
+      files: new Map(),
+      ledTerms: [],
+      saved: [],
+      slot: 0,
+      pushed: [],
+      failures: [],
     }));
     this.primary = prng.pick(this.hosts);
     this.set = {
       ...emptySet(resourceId('db-server'), 0),
-      ...{ origin: { id: 'set', identity: 'data' }, lineage },
+      origin: { id: 'set', identity: 'data' },
+      lineage,
       primary: { node: this.primary.node, order: 1 },
     };
     this.tend(this.primary);
@@ -112,8 +122,11 @@ export class World {
     const files = this.#bug === 'no rescue' ? [] : filesToSave(this.set, this.#survey(host));
     const saved = files.map((it) => ({ ...it, content: host.files.get(it.name)?.content ?? '' }));
     Object.assign(host, {
-      ...{ files: structuredClone(primary.files), lineage: primary.lineage },
-      ...{ timelines: primary.timelines, end: primary.end, saved: [...host.saved, ...saved] },
+      files: structuredClone(primary.files),
+      lineage: primary.lineage,
+      timelines: primary.timelines,
+      end: primary.end,
+      saved: [...host.saved, ...saved],
       ledTerms: this.#bug === 'marks outlast a repair' ? host.ledTerms : [],
       slot: segmentAt({ segmentBytes }, primary.end - 1),
     });

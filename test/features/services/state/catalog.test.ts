@@ -54,8 +54,14 @@ describe('a service that the cluster runs', () => {
     expect(world.linesOf('web')).toEqual(['alpha critical: web does not run']);
     const assignment = world.start(web, alpha) ?? 0;
     world.apply({
-      ...{ kind: 'failure', node: alpha, incarnation: world.incarnation(alpha), instance: web },
-      ...{ assignment, action: 'exit', exitCode: 7, reason: 'killed by SIGKILL' },
+      kind: 'failure',
+      node: alpha,
+      incarnation: world.incarnation(alpha),
+      instance: web,
+      assignment,
+      action: 'exit',
+      exitCode: 7,
+      reason: 'killed by SIGKILL',
     });
     expect(world.linesOf('web')).toEqual(['alpha critical: web failed: killed by SIGKILL']);
   });

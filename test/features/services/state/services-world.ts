@@ -92,7 +92,10 @@ export class ServicesWorld extends StoreWorld {
     const { config } = this.state;
     if (config === undefined) throw new Error('there is no configuration');
     return {
-      ...{ now: now as typeof fake.now, wallMs: now, config, lastEvent: this.state.lastEvent },
+      now: now as typeof fake.now,
+      wallMs: now,
+      config,
+      lastEvent: this.state.lastEvent,
       members: () => this.state.members(),
       voters: () => [],
       eventsAfter: () => [],

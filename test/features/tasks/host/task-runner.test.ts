@@ -27,14 +27,12 @@ let launchers: Launcher[];
 function runner(clusterId = 'shop'): TaskRunner {
   const launcher = new Launcher();
   const made = new TaskRunner({
-    ...{
-      clusterId,
-      node: nodeId('alpha'),
-      gate,
-      launcher,
-      runDirectory: directory,
-      stateDirectory: directory,
-    },
+    clusterId,
+    node: nodeId('alpha'),
+    gate,
+    launcher,
+    runDirectory: directory,
+    stateDirectory: directory,
     onEnd: (run, end, part) => ends.set(part === undefined ? run : `${run}/${part.part}`, end),
   });
   runners.push(made);

@@ -7,8 +7,11 @@ import { Script } from '../../../core/scheduler/script.ts';
 
 const dump = resourceId('dump');
 const together: Rule = {
-  ...{ kind: 'colocation', id: 'dump-caches', dependent: dump },
-  ...{ primary: resourceId('caches'), score: INFINITY_SCORE },
+  kind: 'colocation',
+  id: 'dump-caches',
+  dependent: dump,
+  primary: resourceId('caches'),
+  score: INFINITY_SCORE,
 };
 
 test('a task that is placed with a clone runs with a copy that is in use', () => {

@@ -146,7 +146,10 @@ export class TaskCluster {
 
   #around(): LeaderAround {
     return {
-      ...{ now: instant(this.#now), wallMs: this.wallMs, config: this.config, lastEvent: 0 },
+      now: instant(this.#now),
+      wallMs: this.wallMs,
+      config: this.config,
+      lastEvent: 0,
       changed: this.#index,
       level: this.level,
       place: (resources, rules) =>
@@ -154,7 +157,8 @@ export class TaskCluster {
           const only = rules.find((rule) => rule.kind === 'only' && rule.resource === resource);
           const node = only?.kind === 'only' ? only.nodes[0] : this.node;
           return {
-            ...{ instance: instanceId(resource), resource },
+            instance: instanceId(resource),
+            resource,
             node: this.node === undefined ? undefined : node,
             reason: { rule: 'should-run', resource },
           };

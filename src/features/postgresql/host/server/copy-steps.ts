@@ -128,7 +128,9 @@ export class CopySteps {
     const { isLost, trouble } = follows ? this.#following.findings : {};
     const term = lastTerm(server.around.set()?.lineage ?? []);
     return this.#tending.amended({
-      ...{ ...look, work: this.#work?.kind, isLost },
+      ...look,
+      work: this.#work?.kind,
+      isLost,
       end: live && !look.isSealed ? this.#following.endOf(live) : undefined,
       resistsRewind: this.#unrewindableTo?.key === term,
       clearance: this.#clearances.present,

@@ -60,7 +60,11 @@ export class Examiner {
     const isSealed = pid === undefined && isStandby && cleanEnd !== undefined;
     const refusal = String(Object(server.silence).message);
     return {
-      ...{ identity, label, isProven, strayedAt, isSealed },
+      identity,
+      label,
+      isProven,
+      strayedAt,
+      isSealed,
       data:
         label || identity === this.#used || (await hasUserFiles(server.installation))
           ? 'some'
@@ -139,7 +143,11 @@ export class Examiner {
     const missesAddress =
       floating !== undefined && !facts.addresses.some((it) => covering.includes(it));
     return {
-      ...{ identity, label, isProven, strayedAt, position },
+      identity,
+      label,
+      isProven,
+      strayedAt,
+      position,
       data: label === undefined && isPrimary && (await this.#isUnused(identity)) ? 'empty' : 'some',
       isOrigin: isPrimary || leads !== undefined,
       server: isPrimary ? 'primary' : 'replica',

@@ -150,7 +150,11 @@ export class Following {
     const hasConsumers = server.around.set()?.copies[source.node]?.server?.slots?.length;
     await server.takeRole(
       {
-        ...{ kind: 'replica', source, place, slot: server.slotOf(source.key), isSlow },
+        kind: 'replica',
+        source,
+        place,
+        slot: server.slotOf(source.key),
+        isSlow,
         ...(hasConsumers && { syncsSlots: true }),
         ...(attempt.restore && { restoreCommand: attempt.restore.command }),
       },

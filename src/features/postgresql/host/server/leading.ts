@@ -145,7 +145,8 @@ export class Leading {
       ?.map((node) => this.#server.slotOf(offer.key, node))
       .filter((name) => live.slots.includes(name));
     return {
-      ...{ kind: 'primary', waitsFor },
+      kind: 'primary',
+      waitsFor,
       ...(hasConsumers && standbySlots?.length && { standbySlots }),
       ...(around.set()?.archive && !this.#isLasting(live, step) && { holdsArchive: true }),
     };

@@ -86,7 +86,12 @@ export class Session {
     if (performance.now() - this.#refusedAtMs < LOGIN_PAUSE_MS) return undefined;
     const { socketDirectory: host, port } = this.#installation;
     const client = new Client({
-      ...{ host, port, options, user: AGENT_ROLE, password: 'none', database: 'postgres' },
+      host,
+      port,
+      options,
+      user: AGENT_ROLE,
+      password: 'none',
+      database: 'postgres',
       ...(isSender && { replication: 'database' }),
       application_name: 'holdfast agent',
       connectionTimeoutMillis: ANSWER_MS,

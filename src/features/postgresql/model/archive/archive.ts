@@ -86,7 +86,9 @@ export function inLastTerm(
   const first = firstOfTerm(archive, lineage);
   return {
     ...archive,
-    ...{ term: lastTerm(lineage), sinceMs: nowMs, isDescribed: false },
+    term: lastTerm(lineage),
+    sinceMs: nowMs,
+    isDescribed: false,
     owed: union(archive.owed, [[first, END]]).slice(-RANGES_KEPT),
     holdings: {},
     stall: undefined,
@@ -126,9 +128,14 @@ export function changedArchive(
 /** The history file of each new timeline is owed, and that of an abandoned one no longer is. */
 function described(set: ReplicaSet, layout: WalLayout, nowMs: number): Archive {
   const known: Archive = set.archive ?? {
-    ...{ origin: set.origin?.id ?? '', term: lastTerm(set.lineage), sinceMs: nowMs },
-    ...{ segmentBytes: layout.segmentBytes, timelines: [], isDescribed: false },
-    ...{ owed: [[0, END]], holdings: {} },
+    origin: set.origin?.id ?? '',
+    term: lastTerm(set.lineage),
+    sinceMs: nowMs,
+    segmentBytes: layout.segmentBytes,
+    timelines: [],
+    isDescribed: false,
+    owed: [[0, END]],
+    holdings: {},
   };
   const added = layout.timelines.filter(
     ({ id, start }) => !known.timelines.some((it) => it.id === id && it.start === start),

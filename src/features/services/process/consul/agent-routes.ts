@@ -119,7 +119,10 @@ function readRoutes({ copy, node, rows, own }: ConsulContext): readonly Route[] 
     read('/v1/agent/members', () => {
       const members = (copy.catalog?.nodes ?? []).map(
         ({ node: Name, address: Addr, isMember }) => ({
-          ...{ Name, Addr, Port: 8301, Tags: {} },
+          Name,
+          Addr,
+          Port: 8301,
+          Tags: {},
           // Alive, or failed.
           Status: isMember ? 1 : 4,
         }),

@@ -20,16 +20,17 @@ const alpha = {
 
 function instance(service: string, over: Partial<ServiceInstance> = {}): ServiceInstance {
   return {
-    ...{
-      service,
-      id: service,
-      node: alpha.node,
-      address: '192.0.2.1',
-      port: 80,
-      tags: [],
-      meta: {},
-    },
-    ...{ weights: { passing: 1, warning: 1 }, status: 'passing', checks: [], source: 'program' },
+    service,
+    id: service,
+    node: alpha.node,
+    address: '192.0.2.1',
+    port: 80,
+    tags: [],
+    meta: {},
+    weights: { passing: 1, warning: 1 },
+    status: 'passing',
+    checks: [],
+    source: 'program',
     createdAt: 1,
     ...over,
   };

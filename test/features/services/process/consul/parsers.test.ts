@@ -81,22 +81,24 @@ describe('a service in the body of a client', () => {
     expect(
       read({ ID: '', Name: 'web', Tags: null, Port: 80, Address: '', Check: check, Checks: null }),
     ).toEqual({
-      ...{
-        id: 'web',
-        service: 'web',
-        port: 80,
-        tags: [],
-        meta: {},
-        weights: { passing: 1, warning: 1 },
-      },
+      id: 'web',
+      service: 'web',
+      port: 80,
+      tags: [],
+      meta: {},
+      weights: { passing: 1, warning: 1 },
       checks: [
         {
           id: 'service:web',
           name: "Service 'web' check",
           status: undefined,
           kind: {
-            ...{ kind: 'http', url: 'http://127.0.0.1/health', method: 'GET', headers: {} },
-            ...{ everyMs: 10_000, timeoutMs: 10_000 },
+            kind: 'http',
+            url: 'http://127.0.0.1/health',
+            method: 'GET',
+            headers: {},
+            everyMs: 10_000,
+            timeoutMs: 10_000,
           },
         },
       ],

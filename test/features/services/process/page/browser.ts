@@ -77,7 +77,9 @@ export class Browser {
   async open(url: string, { width, height, isDark, withScripts }: Look): Promise<void> {
     const isMobile = width < 600;
     await this.#ask('Emulation.setDeviceMetricsOverride', {
-      ...{ width, height: height ?? (isMobile ? 800 : 900), mobile: isMobile },
+      width,
+      height: height ?? (isMobile ? 800 : 900),
+      mobile: isMobile,
       deviceScaleFactor: isMobile ? 2 : 1,
     });
     await this.#ask('Emulation.setScriptExecutionDisabled', { value: withScripts === false });

@@ -68,8 +68,13 @@ test('the page answers at / alone, and changes nothing', async () => {
   const part = pagePart(() => client, catalogView([]));
   const call = (method: string, path: string): ReturnType<typeof part> =>
     part({
-      ...{ method, path, query: new URLSearchParams(), headers: {}, body: Buffer.alloc(0) },
-      ...{ role: 'view', signal: new AbortController().signal },
+      method,
+      path,
+      query: new URLSearchParams(),
+      headers: {},
+      body: Buffer.alloc(0),
+      role: 'view',
+      signal: new AbortController().signal,
     });
   expect(call('GET', '/v1/kv/x')).toBeUndefined();
   expect(await call('GET', '/')).toMatchObject({

@@ -23,7 +23,11 @@ test('services that moved together are one failover, with the longest time away'
   ]);
   expect(found).toEqual([
     {
-      ...{ resources: ['ip', 'web'], atMs: 5000, from: 'alpha', to: 'bravo', awayMs: 900 },
+      resources: ['ip', 'web'],
+      atMs: 5000,
+      from: 'alpha',
+      to: 'bravo',
+      awayMs: 900,
       why: 'alpha is lost',
     },
   ]);

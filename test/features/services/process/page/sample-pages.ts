@@ -31,8 +31,11 @@ function history(
         agoMs,
         {
           kind: 'ordered',
-          ...{ decision, order: decision, action: 'start' },
-          ...{ instance: instanceId(instance), node: nodeId(node) },
+          decision,
+          order: decision,
+          action: 'start',
+          instance: instanceId(instance),
+          node: nodeId(node),
           reason: { rule: 'should-run', resource: instanceId(instance) },
         },
       ],
@@ -40,8 +43,12 @@ function history(
         agoMs - 230,
         {
           kind: 'done',
-          ...{ order: decision, action: 'start', outcome: 'started', durationMs: 212 },
-          ...{ instance: instanceId(instance), node: nodeId(node) },
+          order: decision,
+          action: 'start',
+          outcome: 'started',
+          durationMs: 212,
+          instance: instanceId(instance),
+          node: nodeId(node),
         },
       ],
     ] as unknown as readonly (readonly [number, Happening])[];
@@ -91,8 +98,11 @@ export function instance(
 
 export function catalogView(instances: readonly ServiceInstance[], ageMs = 0): CatalogView {
   const catalog = {
-    ...{ clusterId: '6f1d4f9e-0000-4000-8000-000000000000', cluster: 'demo', version: 40 },
-    ...{ nodes: [], instances },
+    clusterId: '6f1d4f9e-0000-4000-8000-000000000000',
+    cluster: 'demo',
+    version: 40,
+    nodes: [],
+    instances,
   };
   return { catalog, ageMs, indexOf: () => 1, index: 1, onChange: () => () => {} };
 }
@@ -142,13 +152,21 @@ function withFarm(): SamplePage {
     (address, i) => ({ address, state: i === 0 ? 'up' : 'down', reason: 'refused' }) as const,
   );
   const balancers = ['alpha', 'bravo'].map((node) => ({
-    ...{ farm: 'shop', node: nodeId(node), sinceMs: wallMs, backEnds },
+    farm: 'shop',
+    node: nodeId(node),
+    sinceMs: wallMs,
+    backEnds,
   }));
   const addresses = [{ address: '10.77.0.100', resource: 'ip' }];
   const status = calm({ farms: [{ name: 'shop', addresses, named: [], balancers }] });
   const copies = balancers.map(({ node }, number) => ({
-    ...{ instance: instanceId(`shop-balancer:${number}`), node, role: 'started' as const },
-    ...{ assignment: 1, failed: undefined, blocked: undefined, sinceMs: wallMs },
+    instance: instanceId(`shop-balancer:${number}`),
+    node,
+    role: 'started' as const,
+    assignment: 1,
+    failed: undefined,
+    blocked: undefined,
+    sinceMs: wallMs,
   }));
   const instances = [...status.facts.instances, ...copies];
   return sample({ ...status, facts: { ...status.facts, instances } });
