@@ -878,6 +878,8 @@ describe('preparation of an update', { timeout: 120_000 }, () => {
     expect((await type(`config rollback ${former} --part books`)).error).toContain(
       "has no part 'books'",
     );
-    expect((await type(`config rollback ${former}`)).out).toMatch(/removes .*db.*\nstops db/);
+    expect((await type(`config rollback ${former}`)).error).toMatch(/removes .*db/);
+    const { out } = await type(`config rollback ${former} --yes`);
+    expect(out).toMatch(/removes .*db.*\nstops db/);
   });
 });
