@@ -184,11 +184,9 @@ trial('a node opens no server to strangers, also if the command was not asked', 
   await reload(first);
   const resources = { db: { agent: 'postgresql', with: { address: `${address}/24` } } };
   await first.writeFile('/srv/cluster.yaml', JSON.stringify({ cluster: 'machines', resources }));
-  await shell(
-    first,
-    `api() { curl -sSf --unix-socket /run/holdfast/agent.sock "$@" http://localhost/v1/config; }
-    api -X PUT -H "If-Match: $(api -D - -o /dev/null | sed -n 's/^etag: \\(".*"\\).*/\\1/Ip')" --data-binary @/srv/cluster.yaml`,
-  );
+  const { configVersion } = (await db.status()).status;
+  const put = `-X PUT -H 'If-Match: "${configVersion}"' --data-binary @/srv/cluster.yaml`;
+  await shell(first, `curl -sSf --unix-socket /run/holdfast/agent.sock ${put} localhost/v1/config`);
   await db.untilProblem(/would then admit more machines: host all all all trust/);
   expect(await sql(first, 'show listen_addresses')).toBe('localhost');
 
