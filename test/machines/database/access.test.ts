@@ -192,6 +192,6 @@ trial('a node opens no server to strangers, also if the command was not asked', 
 
   const own = db.nodes.map((host) => host.address());
   await db.type(`resource set db with.settings.listen_addresses=localhost,${own.join()}`);
-  await db.open();
+  await db.untilCopy(db.lab.host('alpha'), 'streams', ({ state }) => state === 'streaming');
   expect(await shell(first, 'cat /var/log/postgresql/*.log')).not.toContain('"0.0.0.0"');
 });
