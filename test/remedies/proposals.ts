@@ -22,7 +22,7 @@ const entries: readonly string[] = [
 
 /** Their commands are in messages of errors, which `hints.test.ts` checks, or in scripts. */
 const withoutRemedies: readonly RegExp[] = [
-  /^src\/(?:client|sections|host|forecast|runtime\/(?:gate|identity|resources))\//,
+  /^src\/(?:client|sections|host-answers|forecast|runtime\/(?:gate|identity|resources))\//,
   /^src\/api\/declared\//,
   /^src\/features\/(?:commands|sections)\.ts/,
   /^src\/cli\/(?:cluster-command|known-names|shared-witness)\.ts/,
