@@ -167,7 +167,7 @@ const purePatterns: readonly string[] = [
   'test/features/*/{config,model}.test.ts',
 ];
 /** The code of these folders keeps timers, caches and handles for the life of its process. */
-const hostCode = /\/(?:runtime|heart|daemon|host|process)\//;
+const hostCode = /\/(?:runtime|heart|daemon|host|host-answers|process)\//;
 /** A module that is imported only for its effect adds something to a registry of the product. */
 const changesProcess =
   /^import '|\bvi\.(?:mock|doMock|stub|spyOn|useFake)|\bprocess\.(?:env|chdir|on|umask)/m;

@@ -3,7 +3,7 @@ import { projectFiles, read } from '../../test/tidy/source-tree.ts';
 import type { Piece } from './pieces.ts';
 
 /** These folders do nothing unless a configuration or a command asks for it, so only tests that name them cover them. */
-const optional = /^src\/(?:features\/([^/]+)|(import|forecast|stand-in|tui))\//;
+const optional = /^src\/(?:features\/([^/]+)|(import|forecast|stand-in))\//;
 
 /** The words by which tests use an optional folder, where its own name is not enough. */
 const otherWords: Readonly<Record<string, RegExp>> = {
