@@ -55,6 +55,8 @@ export class AddressRoutes {
   /** The cluster no longer holds these addresses here, so their routes do not get them as their source again. */
   async stop(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) this.#ledger.stop(address);
+    // A list that began earlier may lack the substitutes that the heart has just added, and those would stay for ever.
+    if (this.#areUsed(addresses)) this.#changes += 1;
     await this.settle(addresses);
   }
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { AddressRoutes } from '../../../src/runtime/resources/address-routes.ts';
 import { RouteLedger } from '../../../src/runtime/routes/route-ledger.ts';
 
 const address = '10.99.0.100';
@@ -39,4 +40,29 @@ test('an added route ends with each stop, also if the reports of its substitute 
     ]);
     for (const isDeleted of [false, true]) ledger.routeChanged(substitute, isDeleted);
   }
+});
+
+test('an added route ends with a stop that arrives during a list from before its substitute', async () => {
+  const begun = Promise.withResolvers();
+  const early = Promise.withResolvers();
+  let kernel = [];
+  let lists = 0;
+  const network = {
+    routes() {
+      begun.resolve();
+      return lists++ === 0 ? early.promise : kernel;
+    },
+    change(changes) {
+      if (changes.some(({ verb }) => verb === 'del')) kernel = [];
+    },
+  };
+  const files = { load: () => [{ route: added, address, origin: 'added' }], save() {} };
+  const routes = new AddressRoutes(network, { look: () => devicesWith() }, files);
+  routes.take({ kind: 'address-gone', address });
+  await begun.promise;
+  kernel = [substitute];
+  const stopped = routes.stop([address]);
+  early.resolve([]);
+  await stopped;
+  expect(kernel).toEqual([]);
 });
