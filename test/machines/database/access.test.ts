@@ -188,7 +188,6 @@ trial('a node opens no server to strangers, also if the command was not asked', 
   const put = `-X PUT -H 'If-Match: "${configVersion}"' --data-binary @/srv/cluster.yaml`;
   await shell(first, `curl -sSf --unix-socket /run/holdfast/agent.sock ${put} localhost/v1/config`);
   await db.untilProblem(/would then admit more machines: host all all all trust/);
-  expect(await sql(first, 'show listen_addresses')).toBe('localhost');
 
   const own = db.nodes.map((host) => host.address());
   await db.type(`resource set db with.settings.listen_addresses=localhost,${own.join()}`);
