@@ -163,7 +163,8 @@ export class PackageStore {
   }
 
   #empty(): void {
-    rmSync(this.#directory, { recursive: true, force: true });
+    // A copy that is under way may create its file during the removal.
+    rmSync(this.#directory, { recursive: true, force: true, maxRetries: 1 });
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
   }
 
