@@ -99,7 +99,7 @@ export function addressPlaceText({ address, node, isUnknown }: SeenAddress): str
 }
 
 /** Whether only balancers of which there is no news have reported back ends. */
-export function hasNoNews({ balancers }: SeenFarm): boolean {
+function hasNoNews({ balancers }: SeenFarm): boolean {
   const reporting = balancers.filter(({ backEnds }) => backEnds !== undefined);
   return reporting.length > 0 && reporting.every(({ isUnknown }) => isUnknown);
 }

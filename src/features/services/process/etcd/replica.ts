@@ -104,8 +104,8 @@ export class Replica {
       .run(() => {
         this.#isRefreshWaiting = false;
         return this.#update();
-        // Watches must not stay open on a copy that no longer follows.
       })
+      // Watches must not stay open on a copy that no longer follows.
       .catch((error: Error) => this.#discard(error.message));
   }
 
